@@ -48,7 +48,7 @@
             <validValue name="ABORT" description="Leave ownership with the source; irreversible">3</validValue>
             <validValue name="FINISH" description="Both groups have completed their steps">4</validValue>
         </enum>
-        <enum name="HandoffAction" encodingType="uint8" description="Migration step applied by the source or destination group">
+        <enum name="GroupMigrationAction" encodingType="uint8" description="Migration step applied by the source or destination group">
             <validValue name="IMPORT_BEGIN" description="Destination: create a staging copy, invisible to reads">0</validValue>
             <validValue name="EXPORT_BEGIN" description="Source: start tracking changes to the shard">1</validValue>
             <validValue name="SEAL" description="Source: stop accepting writes to the shard">2</validValue>
@@ -60,7 +60,7 @@
             <validValue name="OPEN" description="Destination, after DROP: start accepting writes">8</validValue>
         </enum>
         <enum name="PlacementAction" encodingType="uint8" description="Placement change recorded by the metadata group">
-            <validValue name="WANT" description="Set the nodes that should host the group">0</validValue>
+            <validValue name="ASSIGN" description="Set the nodes that should host the group">0</validValue>
             <validValue name="REPORT" description="Record the membership reported by the group's leader">1</validValue>
             <validValue name="DRAIN" description="Mark the node as draining">2</validValue>
             <validValue name="CANCEL_DRAIN" description="Allow the node to host replicas again">3</validValue>
@@ -68,9 +68,9 @@
             <validValue name="RETIRE_GROUP" description="Start moving the group's shards to other groups">5</validValue>
             <validValue name="RESUME_GROUP" description="Cancel the group's retirement">6</validValue>
             <validValue name="PARK_GROUP" description="Remove a group that owns no shards from the shard table">7</validValue>
-            <validValue name="GIVE_UP_GROUP" description="Abandon a group that owns no shards and has lost its quorum">8</validValue>
+            <validValue name="ABANDON_GROUP" description="Abandon a group that owns no shards and has lost its quorum">8</validValue>
         </enum>
-        <enum name="PlacementWish" encodingType="uint8" description="Placement change requested by an operator">
+        <enum name="PlacementOperation" encodingType="uint8" description="Placement change requested by an operator">
             <validValue name="MOVE_REPLICA" description="Move one replica between nodes; a node id of -1 only adds or only removes a replica">0</validValue>
             <validValue name="DRAIN_NODE" description="Move all replicas off a node">1</validValue>
             <validValue name="CANCEL_DRAIN" description="Allow the node to host replicas again">2</validValue>
@@ -88,7 +88,7 @@
             <validValue name="RUN" description="Start a plan">2</validValue>
             <validValue name="END" description="End the plan; no executable moves remain">3</validValue>
         </enum>
-        <enum name="RebalanceWish" encodingType="uint8" description="Rebalancing operation requested by an operator">
+        <enum name="RebalanceOperation" encodingType="uint8" description="Rebalancing operation requested by an operator">
             <validValue name="STATUS" description="Report the progress of the current plan">0</validValue>
             <validValue name="PLAN" description="Compute a plan without running it">1</validValue>
             <validValue name="RUN" description="Compute a plan and run it">2</validValue>
@@ -119,11 +119,11 @@
         </enum>
         <enum name="SessionStatus" encodingType="uint8" description="State change of a session">
             <validValue name="OPEN" description="The session is open">0</validValue>
-            <validValue name="REFUSED" description="The connection was rejected; see code and text">1</validValue>
+            <validValue name="REJECTED" description="The connection was rejected; see code and text">1</validValue>
             <validValue name="CLOSED" description="Closed by either side, or timed out">2</validValue>
             <validValue name="LEADER_CHANGED" description="The session is still open and leaderNodeId has changed">3</validValue>
         </enum>
-        <enum name="BeatState" encodingType="uint8" description="Hibernation state carried by a group's heartbeat or its reply">
+        <enum name="HeartbeatState" encodingType="uint8" description="Hibernation state carried by a group's heartbeat or its reply">
             <validValue name="AWAKE" description="Raft timers are running">0</validValue>
             <validValue name="HIBERNATING" description="Leader: requests hibernation. Follower: hibernates while the leader's node is reachable">1</validValue>
             <validValue name="WOKEN" description="Follower, unsolicited: has left hibernation and requests a heartbeat">2</validValue>
@@ -134,11 +134,11 @@
             <validValue name="COMMAND" description="A command encoded as a message of this schema, including its header">1</validValue>
             <validValue name="CONFIGURATION" description="Group membership">2</validValue>
         </enum>
-        <enum name="LifeVerdict" encodingType="uint8" description="Result of checking a node's storage id and incarnation">
-            <validValue name="ASKED" description="No verdict: the sender requests a check of its own identity">0</validValue>
+        <enum name="IdentityVerdict" encodingType="uint8" description="Result of checking a node's storage id and incarnation">
+            <validValue name="REQUEST" description="No verdict: the sender requests a check of its own identity">0</validValue>
             <validValue name="KNOWN" description="The receiver's storage id is durably recorded, and no other is known for its node id">1</validValue>
-            <validValue name="OTHER_DISK" description="Another storage id is recorded: the receiver's data directory was wiped or replaced. Remove the node and add it again">2</validValue>
-            <validValue name="LATER_LIFE" description="A later incarnation is recorded: the receiver is running on an old copy of its data">3</validValue>
+            <validValue name="STORAGE_MISMATCH" description="Another storage id is recorded: the receiver's data directory was wiped or replaced. Remove the node and add it again">2</validValue>
+            <validValue name="STALE_INCARNATION" description="A later incarnation is recorded: the receiver is running on an old copy of its data">3</validValue>
             <validValue name="LOST_ACKNOWLEDGED" description="The receiver has lost entries that an earlier incarnation acknowledged">4</validValue>
             <validValue name="NOT_A_MEMBER" description="The receiver is not a member and must be added by a membership change">5</validValue>
         </enum>
@@ -156,7 +156,7 @@
             <validValue name="BATCH_HEADER" description="First record of a batch frame">5</validValue>
             <validValue name="BATCH_TRAILER" description="Last record of a batch frame">6</validValue>
             <validValue name="GROUP_STATE" description="Full state of a group at the start of a segment, so that older segments can be recycled">7</validValue>
-            <validValue name="LIFE" description="Storage id and incarnation of the local node or a peer">8</validValue>
+            <validValue name="INCARNATION" description="Storage id and incarnation of the local node or a peer">8</validValue>
         </enum>
         <enum name="ErrorCode" encodingType="uint16" description="Reason for a failure; see docs/reference/errors.md">
             <validValue name="OK" description="No error">0</validValue>
@@ -208,8 +208,8 @@
         </enum>
 
         <composite name="pointId" description="128-bit point id: a UUID or an unsigned 64-bit integer">
-            <type name="most" primitiveType="uint64" description="Upper 64 bits; zero for numeric ids"/>
-            <type name="least" primitiveType="uint64" description="Lower 64 bits"/>
+            <type name="high" primitiveType="uint64" description="Upper 64 bits; zero for numeric ids"/>
+            <type name="low" primitiveType="uint64" description="Lower 64 bits"/>
         </composite>
 
         <composite name="journalSegmentHeader" description="First 64 bytes of a journal segment file">
@@ -238,9 +238,9 @@
         <composite name="journalBatchHeader" description="Payload of a BATCH_HEADER record">
             <type name="frameLength" primitiveType="int32" description="Bytes from the batch header to the end of the trailer"/>
             <type name="acknowledged" primitiveType="int32" description="1 if acknowledgements waited for fsync, 0 if only for the write"/>
-            <type name="forcedPosition" primitiveType="int64" description="The journal was synced up to this position when the batch was written"/>
+            <type name="syncedPosition" primitiveType="int64" description="The journal was synced up to this position when the batch was written"/>
             <type name="reserved" primitiveType="int32" description="Zero"/>
-            <type name="opening" primitiveType="int32" description="Random id generated each time the journal is opened, so that sectors from different runs cannot form a valid batch"/>
+            <type name="openId" primitiveType="int32" description="Random id generated each time the journal is opened, so that sectors from different runs cannot form a valid batch"/>
         </composite>
         <composite name="journalBatchTrailer" description="Payload of a BATCH_TRAILER record">
             <type name="frameCrc" primitiveType="uint32" description="CRC32C of the segment's salt, frameLength and the data selected by coverage"/>
@@ -253,8 +253,8 @@
         <composite name="journalSnapshotMark" description="Payload of a SNAPSHOT_MARK record">
             <type name="lastIndex" primitiveType="int64" description="Last log index after the mark is applied; the mark's index if the snapshot replaced the log"/>
         </composite>
-        <composite name="journalLife" description="Payload of an INCARNATION record; the header stores the incarnation in term and the node id in index">
-            <type name="diskId" primitiveType="int64" description="Storage id of the node"/>
+        <composite name="journalIncarnation" description="Payload of an INCARNATION record; the header stores the incarnation in term and the node id in index">
+            <type name="storageId" primitiveType="int64" description="Storage id of the node"/>
             <type name="state" primitiveType="int32" description="0 = known, 1 = the local node may vote, 2 = excluded after losing acknowledged entries, 3 = removed"/>
             <type name="reserved" primitiveType="int32" description="Zero"/>
         </composite>
@@ -401,8 +401,8 @@
     <sbe:message name="RouteQuery" id="28" description="Requests the shard table if it is newer than the client's">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="heldEpoch" id="3" type="int64" description="Epoch of the client's table, or -1"/>
-        <field name="takesChanges" id="4" type="BooleanType" sinceVersion="3" description="Whether the reply may contain only the changes since knownEpoch"/>
+        <field name="knownEpoch" id="3" type="int64" description="Epoch of the client's table, or -1"/>
+        <field name="acceptsDelta" id="4" type="BooleanType" sinceVersion="3" description="Whether the reply may contain only the changes since knownEpoch"/>
     </sbe:message>
     <sbe:message name="TimeAdvance" id="29" sinceVersion="2" description="Log command: advances the replicated clock and expires idle clients">
         <field name="elapsedMs" id="1" type="int64" description="Time on the leader's monotonic clock since its previous TimeAdvance"/>
@@ -420,7 +420,7 @@
         <field name="isForced" id="9" type="BooleanType" description="Remove the node even if it hosts replicas, instead of failing with NODE_NOT_EMPTY"/>
         <data name="endpoint" id="8" type="varStringEncoding" description="host:port of the node to add; empty to remove the node"/>
     </sbe:message>
-    <sbe:message name="FormCluster" id="71" sinceVersion="3" description="Metadata log command: records the cluster's bootstrap parameters">
+    <sbe:message name="BootstrapCluster" id="71" sinceVersion="3" description="Metadata log command: records the cluster's bootstrap parameters">
         <field name="shardCount" id="1" type="int32" description="Number of shards, a power of two; immutable"/>
         <field name="groupCount" id="2" type="int32" description="Number of data groups; their ids start at 1"/>
         <field name="hashVersion" id="3" type="int32" description="Version of the shard hash function"/>
@@ -467,7 +467,7 @@
         <field name="groupId" id="3" type="int32" description="Responding group"/>
         <field name="index" id="4" type="int64" description="Log index that the read observed"/>
         <field name="dimension" id="5" type="int32" description="Vector dimension; 0 if vectors were not requested"/>
-        <field name="moment" id="12" type="int64" sinceVersion="3" description="Scroll: value to send for the next page; otherwise null"/>
+        <field name="readSnapshot" id="12" type="int64" sinceVersion="3" description="Scroll: value to send for the next page; otherwise null"/>
         <field name="more" id="13" type="int32" sinceVersion="3" description="Scroll: 1 if more points follow, 0 if not; otherwise null"/>
         <field name="shardCount" id="14" type="int32" sinceVersion="3" description="First Scroll page: number of shards covered"/>
         <field name="shardsHash" id="15" type="int64" sinceVersion="3" description="First Scroll page: order-independent hash of those shards"/>
@@ -558,7 +558,7 @@
         <field name="lastLogTerm" id="6" type="int64" description="Term of the candidate's last entry"/>
         <field name="preVote" id="7" type="BooleanType" description="Whether this is a pre-vote, which changes no state"/>
         <field name="leadershipTransfer" id="8" type="BooleanType" description="Whether the leader requested this election, which overrides leader stickiness"/>
-        <field name="diskId" id="9" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="storageId" id="9" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
     </sbe:message>
     <sbe:message name="VoteReply" id="61" description="Raft: reply to VoteRequest">
         <field name="groupId" id="1" type="int32" description="Raft group id"/>
@@ -567,7 +567,7 @@
         <field name="term" id="4" type="int64" description="Voter's term, or the requested term if a pre-vote is granted"/>
         <field name="granted" id="5" type="BooleanType" description="Whether the vote is granted; a real vote is persisted first"/>
         <field name="preVote" id="6" type="BooleanType" description="Copied from the request"/>
-        <field name="diskId" id="7" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="storageId" id="7" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
     </sbe:message>
     <sbe:message name="AppendEntries" id="62" description="Raft: replicates entries; a probe or heartbeat if empty">
         <field name="groupId" id="1" type="int32" description="Raft group id"/>
@@ -579,7 +579,7 @@
         <field name="leaderCommit" id="7" type="int64" description="Leader's commit index"/>
         <field name="requestId" id="8" type="int64" description="Incremented for each append to this peer in this term"/>
         <field name="readId" id="9" type="int64" description="ReadIndex confirmation round; echoed in the reply"/>
-        <field name="diskId" id="15" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="storageId" id="15" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
         <group name="entries" id="10" dimensionType="groupSizeEncoding" description="Consecutive entries starting at prevLogIndex + 1">
             <field name="term" id="11" type="int64" description="Term of the entry"/>
             <field name="entryType" id="12" type="EntryType" description="Entry type"/>
@@ -598,8 +598,8 @@
         <field name="readId" id="8" type="int64" description="Copied from the request"/>
         <field name="hintTerm" id="9" type="int64" description="On conflict: term of the follower's entry at prevLogIndex, or -1"/>
         <field name="hintIndex" id="10" type="int64" description="On conflict: first index of that term, or last index + 1"/>
-        <field name="diskId" id="11" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
-        <field name="lossKnown" id="12" type="int32" sinceVersion="2" description="1 if the follower may have lost acknowledged entries because it is under repair or uses a relaxed sync policy"/>
+        <field name="storageId" id="11" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="mayHaveLostEntries" id="12" type="int32" sinceVersion="2" description="1 if the follower may have lost acknowledged entries because it is under repair or uses a relaxed sync policy"/>
         <field name="isBehind" id="13" type="int32" sinceVersion="3" description="1 if the follower's state machine is lagging or has just started, so that clients would wait if it became leader"/>
         <field name="promiseNs" id="14" type="int64" sinceVersion="4" description="Time after leader contact during which the follower votes for no other node, even across a restart; 0 if none. Leader leases depend on it"/>
     </sbe:message>
@@ -608,7 +608,7 @@
         <field name="sourceNodeId" id="2" type="int32" description="Leader"/>
         <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
         <field name="term" id="4" type="int64" description="Leader's term"/>
-        <field name="diskId" id="5" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="storageId" id="5" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
     </sbe:message>
     <sbe:message name="InstallSnapshot" id="65" description="Raft: sends a snapshot chunk to a follower that needs compacted entries">
         <field name="groupId" id="1" type="int32" description="Raft group id"/>
@@ -621,7 +621,7 @@
         <field name="snapshotTerm" id="8" type="int64" description="Term at snapshotIndex"/>
         <field name="totalLength" id="9" type="int64" description="Snapshot length in bytes"/>
         <field name="chunkOffset" id="10" type="int64" description="Offset of this chunk in the snapshot"/>
-        <field name="diskId" id="13" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="storageId" id="13" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
         <data name="configuration" id="11" type="varDataEncoding" description="Membership at snapshotIndex: a GroupConfiguration, including its header"/>
         <data name="chunk" id="12" type="varDataEncoding" description="Snapshot bytes; empty to query the follower's progress"/>
     </sbe:message>
@@ -635,21 +635,21 @@
         <field name="snapshotIndex" id="7" type="int64" description="Copied from the request"/>
         <field name="nextOffset" id="8" type="int64" description="Offset of the next expected chunk"/>
         <field name="installed" id="9" type="BooleanType" description="Whether the snapshot, or newer state, is durable on the follower"/>
-        <field name="diskId" id="10" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="storageId" id="10" type="int64" sinceVersion="2" description="Random id of the sender's data directory; 0 if it has none"/>
     </sbe:message>
-    <sbe:message name="Introduction" id="69" sinceVersion="2" description="Raft: announces a node's storage id and incarnation, or returns a verdict on them">
+    <sbe:message name="IdentityExchange" id="69" sinceVersion="2" description="Raft: announces a node's storage id and incarnation, or returns a verdict on them">
         <field name="groupId" id="1" type="int32" description="Raft group id"/>
         <field name="sourceNodeId" id="2" type="int32" description="Sender"/>
         <field name="incarnation" id="3" type="int64" description="Sender's incarnation"/>
-        <field name="diskId" id="4" type="int64" description="Sender's storage id"/>
-        <field name="verdict" id="5" type="LifeVerdict" description="REQUEST, or the result of checking the receiver's identity"/>
-        <field name="subjectDiskId" id="6" type="int64" description="Storage id that was checked; 0 for REQUEST"/>
+        <field name="storageId" id="4" type="int64" description="Sender's storage id"/>
+        <field name="verdict" id="5" type="IdentityVerdict" description="REQUEST, or the result of checking the receiver's identity"/>
+        <field name="subjectStorageId" id="6" type="int64" description="Storage id that was checked; 0 for REQUEST"/>
         <field name="subjectIncarnation" id="7" type="int64" description="Incarnation that was checked; 0 for REQUEST"/>
     </sbe:message>
     <sbe:message name="NodeHeartbeat" id="67" sinceVersion="2" description="Raft: batches the heartbeats of all groups for one peer; signals liveness if empty">
         <field name="sourceNodeId" id="1" type="int32" description="Leader of the listed groups"/>
         <field name="incarnation" id="2" type="int64" description="Sender's incarnation"/>
-        <field name="diskId" id="11" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="storageId" id="11" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
         <group name="groups" id="3" dimensionType="groupSizeEncoding" description="Groups with a heartbeat due and nothing else to send">
             <field name="groupId" id="4" type="int32" description="Raft group id"/>
             <field name="term" id="5" type="int64" description="Leader's term"/>
@@ -657,33 +657,33 @@
             <field name="indexTerm" id="7" type="int64" description="Term of the leader's entry at index; the peer commits up to index only if its own entry matches"/>
             <field name="requestId" id="8" type="int64" description="Shares the counter of AppendEntries.requestId"/>
             <field name="readId" id="9" type="int64" description="See AppendEntries.readId"/>
-            <field name="state" id="10" type="BeatState" description="AWAKE, or HIBERNATING to request hibernation at index"/>
+            <field name="state" id="10" type="HeartbeatState" description="AWAKE, or HIBERNATING to request hibernation at index"/>
         </group>
     </sbe:message>
     <sbe:message name="NodeHeartbeatReply" id="68" sinceVersion="2" description="Raft: reply to NodeHeartbeat; acknowledges no entries">
         <field name="sourceNodeId" id="1" type="int32" description="Follower in the listed groups"/>
         <field name="incarnation" id="2" type="int64" description="Sender's incarnation"/>
-        <field name="diskId" id="9" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
+        <field name="storageId" id="9" type="int64" description="Random id of the sender's data directory; 0 if it has none"/>
         <group name="groups" id="3" dimensionType="groupSizeEncoding" description="Groups from the heartbeat that the follower hosts and whose term matches">
             <field name="groupId" id="4" type="int32" description="Raft group id"/>
             <field name="term" id="5" type="int64" description="Follower's term"/>
             <field name="requestId" id="6" type="int64" description="Copied from the heartbeat; 0 for WOKEN"/>
             <field name="readId" id="7" type="int64" description="Copied from the heartbeat; 0 for WOKEN"/>
-            <field name="state" id="8" type="BeatState" description="Follower's hibernation state"/>
+            <field name="state" id="8" type="HeartbeatState" description="Follower's hibernation state"/>
         </group>
     </sbe:message>
     <sbe:message name="GroupConfiguration" id="70" description="Raft: group membership in a CONFIGURATION entry; effective once appended">
         <group name="voters" id="1" dimensionType="groupSizeEncoding" description="Voters; during joint consensus, the new voters">
             <field name="nodeId" id="2" type="int32" description="Node id"/>
-            <field name="diskId" id="7" type="int64" sinceVersion="2" description="Member's storage id; 0 until the leader has received it"/>
+            <field name="storageId" id="7" type="int64" sinceVersion="2" description="Member's storage id; 0 until the leader has received it"/>
         </group>
         <group name="outgoing" id="3" dimensionType="groupSizeEncoding" description="Old voters during joint consensus; otherwise empty">
             <field name="nodeId" id="4" type="int32" description="Node id"/>
-            <field name="diskId" id="8" type="int64" sinceVersion="2" description="Member's storage id; 0 until the leader has received it"/>
+            <field name="storageId" id="8" type="int64" sinceVersion="2" description="Member's storage id; 0 until the leader has received it"/>
         </group>
         <group name="learners" id="5" dimensionType="groupSizeEncoding" description="Members that receive the log but do not vote">
             <field name="nodeId" id="6" type="int32" description="Node id"/>
-            <field name="diskId" id="9" type="int64" sinceVersion="2" description="Member's storage id; 0 until the leader has received it"/>
+            <field name="storageId" id="9" type="int64" sinceVersion="2" description="Member's storage id; 0 until the leader has received it"/>
         </group>
     </sbe:message>
 
@@ -695,8 +695,8 @@
         <field name="source" id="4" type="int32" description="START: source group"/>
         <field name="destination" id="5" type="int32" description="START: destination group"/>
     </sbe:message>
-    <sbe:message name="HandoffCommand" id="91" sinceVersion="3" description="Data log command: applies a migration step in the source or destination group">
-        <field name="action" id="1" type="HandoffAction" description="Migration step"/>
+    <sbe:message name="GroupMigrationCommand" id="91" sinceVersion="3" description="Data log command: applies a migration step in the source or destination group">
+        <field name="action" id="1" type="GroupMigrationAction" description="Migration step"/>
         <field name="shard" id="2" type="int32" description="Shard to migrate"/>
         <field name="migrationId" id="3" type="int64" description="Migration number assigned by the metadata group"/>
         <field name="otherGroup" id="4" type="int32" description="The other group in the migration"/>
@@ -718,7 +718,7 @@
         <field name="isEnd" id="9" type="BooleanType" description="Whether this chunk ends the round"/>
         <data name="rowBytes" id="10" type="varDataEncoding" description="Rows, deletions and deduplication windows; see docs/design/sharding.md"/>
     </sbe:message>
-    <sbe:message name="HandoffView" id="200" sinceVersion="3" description="Peer message: reports a group's migration state to a node that does not host the group">
+    <sbe:message name="MigrationReport" id="200" sinceVersion="3" description="Peer message: reports a group's migration state to a node that does not host the group">
         <field name="sourceNodeId" id="1" type="int32" description="Group's leader"/>
         <field name="groupId" id="2" type="int32" description="Source or destination group"/>
         <field name="shard" id="3" type="int32" description="Shard to migrate"/>
@@ -743,7 +743,7 @@
             <field name="longCpuNs" id="12" type="float" description="CPU nanoseconds per second, 5-minute average"/>
             <field name="rows" id="13" type="int64" description="Live points at the last count"/>
             <field name="deletedRows" id="14" type="int64" description="Deleted or overwritten rows awaiting compaction at the last count"/>
-            <field name="heldBytes" id="15" type="int64" description="Size of vectors and payloads at the last consistency check"/>
+            <field name="storedBytes" id="15" type="int64" description="Size of vectors and payloads at the last consistency check"/>
         </group>
     </sbe:message>
     <sbe:message name="NodeAddresses" id="202" sinceVersion="3" description="Peer message: lists node addresses, or requests them if empty; uses the bulk stream">
@@ -774,7 +774,7 @@
     <sbe:message name="RebalanceRequest" id="166" sinceVersion="3" description="Admin request: queries or controls rebalancing">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="wish" id="3" type="RebalanceWish" description="Requested operation"/>
+        <field name="operation" id="3" type="RebalanceOperation" description="Requested operation"/>
     </sbe:message>
     <sbe:message name="RebalanceReply" id="167" sinceVersion="3" description="Admin reply: a rebalancing plan and its progress">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -784,7 +784,7 @@
         <field name="paused" id="5" type="int32" description="1 if rebalancing is paused, otherwise 0"/>
         <field name="automatic" id="6" type="int32" description="1 if automatic rebalancing is enabled, otherwise 0"/>
         <field name="underReplicated" id="7" type="int32" description="Number of under-replicated groups; migrations start only when it is 0"/>
-        <field name="atATime" id="8" type="int32" description="Maximum concurrent migrations"/>
+        <field name="maxConcurrent" id="8" type="int32" description="Maximum concurrent migrations"/>
         <field name="etaMs" id="9" type="int64" description="Estimated time remaining; -1 if unknown"/>
         <group name="moves" id="10" dimensionType="groupSizeEncoding" description="Planned moves, in execution order">
             <field name="shard" id="11" type="int32" description="Shard to migrate"/>
@@ -832,7 +832,7 @@
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION; on later pages, the first reply's index"/>
-        <field name="moment" id="4" type="int64" description="-1 for the first page, then the value from the previous reply"/>
+        <field name="readSnapshot" id="4" type="int64" description="-1 for the first page, then the value from the previous reply"/>
         <field name="collectionId" id="5" type="int32" description="Collection id"/>
         <field name="groupId" id="6" type="int32" description="Target group; may be null if there is one data group"/>
         <field name="pageSize" id="7" type="int32" description="Maximum points per page; the node may return fewer"/>
@@ -922,7 +922,7 @@
     <sbe:message name="ChangePlacement" id="156" sinceVersion="3" description="Admin request: moves replicas; WriteReply confirms acceptance, not completion">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="wish" id="3" type="PlacementWish" description="Requested operation"/>
+        <field name="operation" id="3" type="PlacementOperation" description="Requested operation"/>
         <field name="groupId" id="4" type="int32" description="MOVE_REPLICA: the group; otherwise 0"/>
         <field name="fromNodeId" id="5" type="int32" description="Source node"/>
         <field name="toNodeId" id="6" type="int32" description="Destination node, or -1"/>

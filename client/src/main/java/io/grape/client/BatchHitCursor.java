@@ -28,19 +28,19 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class BatchHitCursor {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
-    private static final int ID_MOST = HitsDecoder.idEncodingOffset() + PointIdDecoder.mostEncodingOffset();
-    private static final int ID_LEAST = HitsDecoder.idEncodingOffset() + PointIdDecoder.leastEncodingOffset();
+    private static final int ID_HIGH_OFFSET = HitsDecoder.idEncodingOffset() + PointIdDecoder.highEncodingOffset();
+    private static final int ID_LOW_OFFSET = HitsDecoder.idEncodingOffset() + PointIdDecoder.lowEncodingOffset();
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SearchBatchReplyDecoder reply = new SearchBatchReplyDecoder();
     private DirectBuffer buffer = new UnsafeBuffer(new byte[0]);
     private int queryLength;
     private int queryOffset;
-    private int queriesLeft;
+    private int remainingQueries;
     private int hitLength;
     private int hitOffset;
-    private int hitsLeft;
-    private int hitsOfQuery;
+    private int remainingHits;
+    private int remainingQueryHits;
 
     /** Creates an empty cursor. Applications normally use the cursor passed to their callback instead. */
     public BatchHitCursor() {}
@@ -49,25 +49,25 @@ public final class BatchHitCursor {
     void wrap(DirectBuffer source, int offset) {
         reply.wrapAndApplyHeader(source, offset, header);
         buffer = source;
-        int queries = reply.limit();
-        queryLength = blockLength(queries);
-        queriesLeft = count(queries);
-        queryOffset = queries + GroupSizeEncodingDecoder.ENCODED_LENGTH - queryLength;
-        int hits = queryOffset + (queriesLeft + 1) * queryLength;
-        hitLength = blockLength(hits);
-        hitsLeft = count(hits);
-        hitOffset = hits + GroupSizeEncodingDecoder.ENCODED_LENGTH - hitLength;
-        hitsOfQuery = 0;
+        int queriesOffset = reply.limit();
+        queryLength = blockLength(queriesOffset);
+        remainingQueries = count(queriesOffset);
+        queryOffset = queriesOffset + GroupSizeEncodingDecoder.ENCODED_LENGTH - queryLength;
+        int hitsOffset = queryOffset + (remainingQueries + 1) * queryLength;
+        hitLength = blockLength(hitsOffset);
+        remainingHits = count(hitsOffset);
+        hitOffset = hitsOffset + GroupSizeEncodingDecoder.ENCODED_LENGTH - hitLength;
+        remainingQueryHits = 0;
     }
 
     @HotPath
-    private int blockLength(int group) {
-        return buffer.getShort(group + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), ORDER) & 0xFFFF;
+    private int blockLength(int groupOffset) {
+        return buffer.getShort(groupOffset + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), ORDER) & 0xFFFF;
     }
 
     @HotPath
-    private int count(int group) {
-        return buffer.getShort(group + GroupSizeEncodingDecoder.numInGroupEncodingOffset(), ORDER) & 0xFFFF;
+    private int count(int groupOffset) {
+        return buffer.getShort(groupOffset + GroupSizeEncodingDecoder.numInGroupEncodingOffset(), ORDER) & 0xFFFF;
     }
 
     /**
@@ -80,13 +80,13 @@ public final class BatchHitCursor {
         while (nextHit()) {
             // Skip unread hits: the hits of all queries are stored contiguously.
         }
-        if (queriesLeft == 0) {
+        if (remainingQueries == 0) {
             return false;
         }
-        queriesLeft--;
+        remainingQueries--;
         queryOffset += queryLength;
-        hitsOfQuery =
-                Math.clamp(buffer.getInt(queryOffset + QueriesDecoder.hitCountEncodingOffset(), ORDER), 0, hitsLeft);
+        remainingQueryHits =
+                Math.clamp(buffer.getInt(queryOffset + QueriesDecoder.hitCountEncodingOffset(), ORDER), 0, remainingHits);
         return true;
     }
 
@@ -97,11 +97,11 @@ public final class BatchHitCursor {
      */
     @HotPath
     public boolean nextHit() {
-        if (hitsOfQuery == 0) {
+        if (remainingQueryHits == 0) {
             return false;
         }
-        hitsOfQuery--;
-        hitsLeft--;
+        remainingQueryHits--;
+        remainingHits--;
         hitOffset += hitLength;
         return true;
     }
@@ -119,13 +119,13 @@ public final class BatchHitCursor {
     /** Returns the current hit's unsigned numeric id, or the low 64 bits of its UUID. */
     @HotPath
     public long id() {
-        return buffer.getLong(hitOffset + ID_LEAST, ORDER);
+        return buffer.getLong(hitOffset + ID_LOW_OFFSET, ORDER);
     }
 
     /** Returns the high 64 bits of the current hit's id, which are zero for a numeric id. */
     @HotPath
-    public long idMost() {
-        return buffer.getLong(hitOffset + ID_MOST, ORDER);
+    public long idHigh() {
+        return buffer.getLong(hitOffset + ID_HIGH_OFFSET, ORDER);
     }
 
     /** Returns the current hit's {@linkplain SearchHit#score() score}. */

@@ -62,8 +62,8 @@ public final class BatchIngestor implements AutoCloseable {
     /** The batch being filled for each group id, created on first use. */
     private final Int2ObjectHashMap<PointBatch> batches = new Int2ObjectHashMap<>();
 
-    private final Semaphore places;
-    private final ManyToManyConcurrentArrayQueue<InFlight> spare;
+    private final Semaphore permits;
+    private final ManyToManyConcurrentArrayQueue<PendingBatch> freeList;
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
 
@@ -90,8 +90,8 @@ public final class BatchIngestor implements AutoCloseable {
         this.batchPoints = Math.min(batchPoints, Math.min(PointBatch.MAX_POINTS, client.maxBatchPoints()));
         this.maxBatchesInFlight = maxBatchesInFlight;
         this.listener = listener;
-        this.places = new Semaphore(maxBatchesInFlight);
-        this.spare = new ManyToManyConcurrentArrayQueue<>(Math.max(2, maxBatchesInFlight));
+        this.permits = new Semaphore(maxBatchesInFlight);
+        this.freeList = new ManyToManyConcurrentArrayQueue<>(Math.max(2, maxBatchesInFlight));
     }
 
     /**
@@ -108,10 +108,10 @@ public final class BatchIngestor implements AutoCloseable {
      */
     public void add(long id, float[] vector, byte @Nullable [] payload) {
         int payloadLength = payload == null ? 0 : payload.length;
-        PointBatch batch = batchOf(client.groupOf(collection, id));
+        PointBatch batch = batchFor(client.groupOf(collection, id));
         // The batch may already be full if an earlier attempt to submit it failed.
-        if (batch.size() >= batchPoints || !fits(batch.size() + 1, (long) batch.payloadBytes() + payloadLength)) {
-            if (!fits(1, payloadLength)) {
+        if (batch.size() >= batchPoints || !fitsInMessage(batch.size() + 1, (long) batch.payloadBytes() + payloadLength)) {
+            if (!fitsInMessage(1, payloadLength)) {
                 throw new GrapeException(
                         ErrorCode.PAYLOAD_TOO_LARGE,
                         "point " + Long.toUnsignedString(id) + " with its payload of " + payloadLength + " bytes exceeds the maximum message length of " + client.maxMessageLength() + " bytes");
@@ -124,7 +124,7 @@ public final class BatchIngestor implements AutoCloseable {
         }
     }
 
-    private PointBatch batchOf(int group) {
+    private PointBatch batchFor(int group) {
         PointBatch batch = batches.get(group);
         if (batch == null) {
             batch = new PointBatch(collection.dimension());
@@ -133,7 +133,7 @@ public final class BatchIngestor implements AutoCloseable {
         return batch;
     }
 
-    private boolean fits(int points, long payloadBytes) {
+    private boolean fitsInMessage(int points, long payloadBytes) {
         return PointBatch.encodedLength(points, collection.dimension(), payloadBytes) <= client.maxMessageLength();
     }
 
@@ -141,42 +141,42 @@ public final class BatchIngestor implements AutoCloseable {
         if (batch.isEmpty()) {
             return;
         }
-        client.checkNotPolling();
-        takePlaces(1);
-        InFlight sent = spare.poll();
-        if (sent == null) {
-            sent = new InFlight(batchPoints);
+        client.checkNotPollingThread();
+        acquirePermits(1);
+        PendingBatch pending = freeList.poll();
+        if (pending == null) {
+            pending = new PendingBatch(batchPoints);
         }
-        sent.take(batch);
+        pending.copyIds(batch);
         boolean isSubmitted = false;
         try {
-            client.submitUpsert(collection, batch, sent);
+            client.submitUpsert(collection, batch, pending);
             isSubmitted = true;
         } finally {
             if (!isSubmitted) {
-                giveBack(sent);
+                release(pending);
             }
         }
         batch.clear();
     }
 
-    private void giveBack(InFlight sent) {
-        spare.offer(sent);
-        places.release();
+    private void release(PendingBatch pending) {
+        freeList.offer(pending);
+        permits.release();
     }
 
     /** A pooled reply handler that retains the ids of an in-flight batch. */
-    private final class InFlight implements ReplyHandler {
+    private final class PendingBatch implements ReplyHandler {
         private final long[] ids;
         private int count;
         /** Per-group commit positions. Empty unless a shard table change caused the batch to be split. */
         private final List<Position> positions = new ArrayList<>(0);
 
-        InFlight(int capacity) {
+        PendingBatch(int capacity) {
             ids = new long[capacity];
         }
 
-        void take(PointBatch points) {
+        void copyIds(PointBatch points) {
             count = points.size();
             positions.clear();
             for (int i = 0; i < count; i++) {
@@ -199,17 +199,17 @@ public final class BatchIngestor implements AutoCloseable {
                 acknowledged.addAndGet(count);
                 listener.onAcknowledged(ids, count, ReplyDecoder.write(buffer, offset, positions));
             } finally {
-                giveBack(this);
+                release(this);
             }
         }
 
         @Override
-        public void onError(ErrorCode code, String text) {
+        public void onError(ErrorCode code, String message) {
             try {
                 failed.addAndGet(count);
-                listener.onFailed(ids, count, new GrapeException(code, text));
+                listener.onFailed(ids, count, new GrapeException(code, message));
             } finally {
-                giveBack(this);
+                release(this);
             }
         }
     }
@@ -224,13 +224,13 @@ public final class BatchIngestor implements AutoCloseable {
         for (PointBatch batch : batches.values()) {
             send(batch);
         }
-        takePlaces(maxBatchesInFlight);
-        places.release(maxBatchesInFlight);
+        acquirePermits(maxBatchesInFlight);
+        permits.release(maxBatchesInFlight);
     }
 
-    private void takePlaces(int count) {
+    private void acquirePermits(int count) {
         try {
-            places.acquire(count);
+            permits.acquire(count);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new GrapeException(

@@ -25,19 +25,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallbackClient {
     /** Headroom for handlers whose request has completed but that have not yet returned to the pool. */
-    private static final int SPARE_REPLIES = 64;
+    private static final int EXTRA_POOLED_REPLIES = 64;
 
     private final int maxInFlight;
     private final RequestRouter router;
-    private final ManyToManyConcurrentArrayQueue<CallbackReply> spare;
+    private final ManyToManyConcurrentArrayQueue<CallbackReply> freeList;
 
     CallbackClient(ClientCore core, long timeoutNs) {
         this.maxInFlight = core.maxInFlight();
         this.router = new RequestRouter(core, false, timeoutNs);
-        int count = maxInFlight + SPARE_REPLIES;
-        this.spare = new ManyToManyConcurrentArrayQueue<>(count);
+        int count = maxInFlight + EXTRA_POOLED_REPLIES;
+        this.freeList = new ManyToManyConcurrentArrayQueue<>(count);
         for (int i = 0; i < count; i++) {
-            spare.offer(new CallbackReply(spare));
+            freeList.offer(new CallbackReply(freeList));
         }
     }
 
@@ -54,7 +54,7 @@ public final class CallbackClient {
     @HotPath
     public boolean upsert(CollectionInfo collection, PointBatch batch, WriteCallback callback) {
         Objects.requireNonNull(callback, "callback");
-        return send(router.request().upsert(collection, batch), reply().forWrite(callback));
+        return send(router.request().upsert(collection, batch), acquireReply().forWrite(callback));
     }
 
     /**
@@ -68,7 +68,7 @@ public final class CallbackClient {
     @HotPath
     public boolean delete(CollectionInfo collection, long[] ids, WriteCallback callback) {
         Objects.requireNonNull(callback, "callback");
-        return send(router.request().delete(collection, null, ids, null), reply().forWrite(callback));
+        return send(router.request().delete(collection, null, ids, null), acquireReply().forWrite(callback));
     }
 
     /**
@@ -83,9 +83,9 @@ public final class CallbackClient {
      */
     @HotPath
     public boolean deleteIf(CollectionInfo collection, long[] ids, long[] expectedVersions, WriteCallback callback) {
-        RequestChecks.expectedVersions(ids, expectedVersions);
+        RequestValidator.checkExpectedVersions(ids, expectedVersions);
         Objects.requireNonNull(callback, "callback");
-        return send(router.request().delete(collection, null, ids, expectedVersions), reply().forWrite(callback));
+        return send(router.request().delete(collection, null, ids, expectedVersions), acquireReply().forWrite(callback));
     }
 
     /**
@@ -125,7 +125,7 @@ public final class CallbackClient {
             SearchCallback callback) {
         Objects.requireNonNull(callback, "callback");
         ClientRequest request = router.request().search(collection, query, k, options);
-        return send(request.at(consistency), reply().forSearch(callback));
+        return send(request.withConsistency(consistency), acquireReply().forSearch(callback));
     }
 
     /**
@@ -143,7 +143,7 @@ public final class CallbackClient {
             CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency, GetCallback callback) {
         Objects.requireNonNull(callback, "callback");
         ClientRequest request = router.request().get(collection, null, ids, withVectors);
-        return send(request.at(consistency), reply().forGet(callback));
+        return send(request.withConsistency(consistency), acquireReply().forGet(callback));
     }
 
     /**
@@ -162,13 +162,13 @@ public final class CallbackClient {
     private boolean send(ClientRequest request, CallbackReply reply) {
         boolean isSent = router.send(request, reply);
         if (!isSent) {
-            reply.giveBack();
+            reply.release();
         }
         return isSent;
     }
 
-    private CallbackReply reply() {
-        @Nullable CallbackReply reply = spare.poll();
-        return reply == null ? new CallbackReply(spare) : reply;
+    private CallbackReply acquireReply() {
+        @Nullable CallbackReply reply = freeList.poll();
+        return reply == null ? new CallbackReply(freeList) : reply;
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * for another request. For reads it returns afterwards, because it owns the cursor.
  */
 final class CallbackReply implements ReplyHandler {
-    private final ManyToManyConcurrentArrayQueue<CallbackReply> spare;
+    private final ManyToManyConcurrentArrayQueue<CallbackReply> freeList;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final WriteReplyDecoder writeReply = new WriteReplyDecoder();
     private final HitCursor hits = new HitCursor();
@@ -29,8 +29,8 @@ final class CallbackReply implements ReplyHandler {
     private @Nullable SearchCallback search;
     private @Nullable GetCallback get;
 
-    CallbackReply(ManyToManyConcurrentArrayQueue<CallbackReply> spare) {
-        this.spare = spare;
+    CallbackReply(ManyToManyConcurrentArrayQueue<CallbackReply> freeList) {
+        this.freeList = freeList;
     }
 
     CallbackReply forWrite(WriteCallback callback) {
@@ -49,85 +49,85 @@ final class CallbackReply implements ReplyHandler {
     }
 
     /** Clears the callback and returns this handler to the pool. */
-    void giveBack() {
+    void release() {
         write = null;
         search = null;
         get = null;
-        spare.offer(this);
+        freeList.offer(this);
     }
 
     @Override
     @HotPath
     public void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
-        WriteCallback forWrite = write;
-        SearchCallback forSearch = search;
-        GetCallback forGet = get;
-        if (forWrite != null && templateId == WriteReplyDecoder.TEMPLATE_ID) {
+        WriteCallback writeCallback = write;
+        SearchCallback searchCallback = search;
+        GetCallback getCallback = get;
+        if (writeCallback != null && templateId == WriteReplyDecoder.TEMPLATE_ID) {
             writeReply.wrapAndApplyHeader(buffer, offset, header);
             int groupId = writeReply.groupId();
             long index = writeReply.index();
             int changed = writeReply.changed();
             boolean isDuplicate = writeReply.duplicate() == BooleanType.TRUE;
-            giveBack();
-            forWrite.onWritten(groupId, index, changed, isDuplicate);
-        } else if (forSearch != null && templateId == SearchReplyDecoder.TEMPLATE_ID) {
+            release();
+            writeCallback.onWritten(groupId, index, changed, isDuplicate);
+        } else if (searchCallback != null && templateId == SearchReplyDecoder.TEMPLATE_ID) {
             try {
-                forSearch.onHits(hits.wrap(buffer, offset));
+                searchCallback.onHits(hits.wrap(buffer, offset));
             } finally {
-                giveBack();
+                release();
             }
-        } else if (forGet != null && templateId == GetReplyDecoder.TEMPLATE_ID) {
+        } else if (getCallback != null && templateId == GetReplyDecoder.TEMPLATE_ID) {
             try {
-                forGet.onPoints(points.wrap(buffer, offset));
+                getCallback.onPoints(points.wrap(buffer, offset));
             } finally {
-                giveBack();
+                release();
             }
         } else {
-            onError(ErrorCode.INTERNAL, unexpected(templateId));
+            onError(ErrorCode.INTERNAL, unexpectedTemplateMessage(templateId));
         }
     }
 
     @Override
     public void onPart(int groupId, long index) {
-        WriteCallback forWrite = write;
-        if (forWrite != null) {
-            forWrite.onPart(groupId, index);
+        WriteCallback writeCallback = write;
+        if (writeCallback != null) {
+            writeCallback.onPart(groupId, index);
         }
     }
 
-    private static String unexpected(int templateId) {
+    private static String unexpectedTemplateMessage(int templateId) {
         return "unexpected reply template " + templateId;
     }
 
     @Override
-    public void onError(ErrorCode code, String text) {
-        WriteCallback forWrite = write;
-        SearchCallback forSearch = search;
-        GetCallback forGet = get;
-        giveBack();
-        if (forWrite != null) {
-            forWrite.onError(code, text);
-        } else if (forSearch != null) {
-            forSearch.onError(code, text);
-        } else if (forGet != null) {
-            forGet.onError(code, text);
+    public void onError(ErrorCode code, String message) {
+        WriteCallback writeCallback = write;
+        SearchCallback searchCallback = search;
+        GetCallback getCallback = get;
+        release();
+        if (writeCallback != null) {
+            writeCallback.onError(code, message);
+        } else if (searchCallback != null) {
+            searchCallback.onError(code, message);
+        } else if (getCallback != null) {
+            getCallback.onError(code, message);
         } else {
-            throw new GrapeException(ErrorCode.INTERNAL, "reply handler has no pending request: " + text);
+            throw new GrapeException(ErrorCode.INTERNAL, "reply handler has no pending request: " + message);
         }
     }
 
     @Override
     public boolean isCancelled() {
-        WriteCallback forWrite = write;
-        SearchCallback forSearch = search;
-        GetCallback forGet = get;
-        return (forWrite != null && forWrite.isCancelled())
-                || (forSearch != null && forSearch.isCancelled())
-                || (forGet != null && forGet.isCancelled());
+        WriteCallback writeCallback = write;
+        SearchCallback searchCallback = search;
+        GetCallback getCallback = get;
+        return (writeCallback != null && writeCallback.isCancelled())
+                || (searchCallback != null && searchCallback.isCancelled())
+                || (getCallback != null && getCallback.isCancelled());
     }
 
     @Override
     public void onCancelled() {
-        giveBack();
+        release();
     }
 }

@@ -26,7 +26,7 @@ public final class ChangeCursor {
     private DirectBuffer buffer = new UnsafeBuffer(new byte[0]);
     private int entryLength;
     private int entryOffset;
-    private int left;
+    private int remaining;
     private int frameOffset;
     private int frameLength;
 
@@ -37,11 +37,11 @@ public final class ChangeCursor {
     void wrap(DirectBuffer source, int offset) {
         reply.wrapAndApplyHeader(source, offset, header);
         buffer = source;
-        int entries = reply.limit();
-        entryLength = source.getShort(entries + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), ORDER) & 0xFFFF;
-        left = source.getShort(entries + GroupSizeEncodingDecoder.numInGroupEncodingOffset(), ORDER) & 0xFFFF;
-        entryOffset = entries + GroupSizeEncodingDecoder.ENCODED_LENGTH - entryLength;
-        frameOffset = entryOffset + (left + 1) * entryLength + ChangesReplyDecoder.framesHeaderLength();
+        int entriesOffset = reply.limit();
+        entryLength = source.getShort(entriesOffset + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), ORDER) & 0xFFFF;
+        remaining = source.getShort(entriesOffset + GroupSizeEncodingDecoder.numInGroupEncodingOffset(), ORDER) & 0xFFFF;
+        entryOffset = entriesOffset + GroupSizeEncodingDecoder.ENCODED_LENGTH - entryLength;
+        frameOffset = entryOffset + (remaining + 1) * entryLength + ChangesReplyDecoder.framesHeaderLength();
         frameLength = 0;
     }
 
@@ -52,10 +52,10 @@ public final class ChangeCursor {
      */
     @HotPath
     public boolean next() {
-        if (left == 0) {
+        if (remaining == 0) {
             return false;
         }
-        left--;
+        remaining--;
         entryOffset += entryLength;
         frameOffset += frameLength;
         frameLength = buffer.getInt(entryOffset + ChangesDecoder.lengthEncodingOffset(), ORDER);

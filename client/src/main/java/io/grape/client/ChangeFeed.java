@@ -6,8 +6,8 @@ import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.DropCollectionDecoder;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.HandoffAction;
-import io.grape.codecs.sbe.HandoffCommandDecoder;
+import io.grape.codecs.sbe.GroupMigrationAction;
+import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
@@ -41,8 +41,8 @@ public final class ChangeFeed {
     /** The page size that the feed requests, in bytes. */
     public static final int PAGE_BYTES = 64 * 1024;
 
-    private static final long LEAST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long MOST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MIN_BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long MAX_BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final GrapeClient client;
     private final RequestRouter router;
@@ -66,28 +66,28 @@ public final class ChangeFeed {
     /**
      * Returns the next page of changes and advances the feed, waiting if none are available.
      *
-     * @param wait maximum time to wait for a change once the feed has reached the end of the log
+     * @param timeout maximum time to wait for a change once the feed has reached the end of the log
      * @return the changes in log order; empty if the wait timed out
      * @throws GrapeException with {@code COMPACTED} if the log no longer contains the next entry; scroll the
      *     collections to resynchronize, then start a new feed from the scroll's position
      */
-    public List<Change> poll(Duration wait) {
-        client.checkNotPolling();
-        long deadlineNs = System.nanoTime() + wait.toNanos();
-        long pauseNs = LEAST_PAUSE_NS;
+    public List<Change> poll(Duration timeout) {
+        client.checkNotPollingThread();
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        long backoffNs = MIN_BACKOFF_NS;
         while (true) {
             ChangesPage page = GrapeClient.await(readAsync(next));
             next = page.next();
             if (!page.changes().isEmpty()) {
                 return page.changes();
             }
-            long leftNs = deadlineNs - System.nanoTime();
+            long remainingNs = deadlineNs - System.nanoTime();
             if (page.isLast()) {
-                if (leftNs <= 0 || Thread.currentThread().isInterrupted()) {
+                if (remainingNs <= 0 || Thread.currentThread().isInterrupted()) {
                     return page.changes();
                 }
-                LockSupport.parkNanos(Math.min(pauseNs, leftNs));
-                pauseNs = Math.min(MOST_PAUSE_NS, pauseNs * 2);
+                LockSupport.parkNanos(Math.min(backoffNs, remainingNs));
+                backoffNs = Math.min(MAX_BACKOFF_NS, backoffNs * 2);
             }
         }
     }
@@ -116,85 +116,85 @@ public final class ChangeFeed {
             indices[i] = entries.index();
             lengths[i] = entries.length();
         }
-        int at = reply.limit() + ChangesReplyDecoder.framesHeaderLength();
+        int frameOffset = reply.limit() + ChangesReplyDecoder.framesHeaderLength();
         List<Change> changes = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            changes.add(change(buffer, at, new Position(reply.groupId(), indices[i])));
-            at += lengths[i];
+            changes.add(decodeChange(buffer, frameOffset, new Position(reply.groupId(), indices[i])));
+            frameOffset += lengths[i];
         }
         return new ChangesPage(
                 changes, new Position(reply.groupId(), reply.nextIndex()), reply.nextIndex() > reply.index());
     }
 
-    private static Change change(DirectBuffer buffer, int at, Position position) {
-        MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, at);
+    private static Change decodeChange(DirectBuffer buffer, int frameOffset, Position position) {
+        MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, frameOffset);
         return switch (header.templateId()) {
-            case UpsertDecoder.TEMPLATE_ID -> upsert(buffer, at, header, position);
+            case UpsertDecoder.TEMPLATE_ID -> decodeUpsert(buffer, frameOffset, header, position);
             case DeleteDecoder.TEMPLATE_ID -> {
-                DeleteDecoder delete = new DeleteDecoder().wrapAndApplyHeader(buffer, at, header);
+                DeleteDecoder delete = new DeleteDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
                 int collectionId = delete.collectionId();
                 List<StoredPoint> points = new ArrayList<>();
-                for (DeleteDecoder.PointsDecoder each : delete.points()) {
-                    points.add(new StoredPoint(each.id().most(), each.id().least(), StoredPoint.ABSENT, null, null));
+                for (DeleteDecoder.PointsDecoder point : delete.points()) {
+                    points.add(new StoredPoint(point.id().high(), point.id().low(), StoredPoint.ABSENT, null, null));
                 }
                 yield new Change(position, Change.Kind.DELETED, collectionId, "", points);
             }
             case CreateCollectionDecoder.TEMPLATE_ID -> {
-                CreateCollectionDecoder create = new CreateCollectionDecoder().wrapAndApplyHeader(buffer, at, header);
+                CreateCollectionDecoder create = new CreateCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
                 yield new Change(position, Change.Kind.CREATED, -1, create.name(), List.of());
             }
             case DropCollectionDecoder.TEMPLATE_ID -> {
-                DropCollectionDecoder drop = new DropCollectionDecoder().wrapAndApplyHeader(buffer, at, header);
+                DropCollectionDecoder drop = new DropCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
                 yield new Change(position, Change.Kind.DROPPED, drop.collectionId(), "", List.of());
             }
             case RenameCollectionDecoder.TEMPLATE_ID -> {
-                RenameCollectionDecoder rename = new RenameCollectionDecoder().wrapAndApplyHeader(buffer, at, header);
+                RenameCollectionDecoder rename = new RenameCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
                 yield new Change(position, Change.Kind.RENAMED, rename.collectionId(), rename.name(), List.of());
             }
-            case HandoffCommandDecoder.TEMPLATE_ID -> {
-                HandoffCommandDecoder handoff = new HandoffCommandDecoder().wrapAndApplyHeader(buffer, at, header);
-                boolean came = handoff.action() == HandoffAction.OWN;
+            case GroupMigrationCommandDecoder.TEMPLATE_ID -> {
+                GroupMigrationCommandDecoder migration = new GroupMigrationCommandDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
+                boolean isIncoming = migration.action() == GroupMigrationAction.OWN;
                 yield new Change(
                         position,
-                        came ? Change.Kind.SHARD_CAME : Change.Kind.SHARD_LEFT,
+                        isIncoming ? Change.Kind.SHARD_CAME : Change.Kind.SHARD_LEFT,
                         -1,
                         "",
                         List.of(),
-                        new Change.ShardMove(handoff.shard(), handoff.shardEpoch(), handoff.otherGroup()));
+                        new Change.ShardMove(migration.shard(), migration.shardEpoch(), migration.otherGroup()));
             }
             default -> throw new IllegalArgumentException("unknown change template " + header.templateId());
         };
     }
 
-    private static Change upsert(DirectBuffer buffer, int at, MessageHeaderDecoder header, Position position) {
-        UpsertDecoder upsert = new UpsertDecoder().wrapAndApplyHeader(buffer, at, header);
+    private static Change decodeUpsert(DirectBuffer buffer, int frameOffset, MessageHeaderDecoder header, Position position) {
+        UpsertDecoder upsert = new UpsertDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
         int dimension = upsert.dimension();
-        UpsertDecoder.PointsDecoder each = upsert.points();
-        int count = each.count();
-        long[] most = new long[count];
-        long[] least = new long[count];
+        UpsertDecoder.PointsDecoder point = upsert.points();
+        int count = point.count();
+        long[] idsHigh = new long[count];
+        long[] idsLow = new long[count];
         int[] payloadLengths = new int[count];
         for (int i = 0; i < count; i++) {
-            each.next();
-            most[i] = each.id().most();
-            least[i] = each.id().least();
-            payloadLengths[i] = each.payloadLength();
+            point.next();
+            idsHigh[i] = point.id().high();
+            idsLow[i] = point.id().low();
+            payloadLengths[i] = point.payloadLength();
         }
-        int vectors = upsert.limit() + UpsertDecoder.vectorsHeaderLength();
-        int payloads = vectors + upsert.vectorsLength() + UpsertDecoder.payloadsHeaderLength();
+        int vectorsOffset = upsert.limit() + UpsertDecoder.vectorsHeaderLength();
+        int payloadOffset = vectorsOffset + upsert.vectorsLength() + UpsertDecoder.payloadsHeaderLength();
         List<StoredPoint> points = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             float[] vector = new float[dimension];
             for (int j = 0; j < dimension; j++) {
-                vector[j] = buffer.getFloat(vectors + (i * dimension + j) * Float.BYTES, ByteOrder.LITTLE_ENDIAN);
+                vector[j] = buffer.getFloat(vectorsOffset + (i * dimension + j) * Float.BYTES, ByteOrder.LITTLE_ENDIAN);
             }
             byte[] payload = null;
             if (payloadLengths[i] > 0) {
                 payload = new byte[payloadLengths[i]];
-                buffer.getBytes(payloads, payload);
-                payloads += payloadLengths[i];
+                buffer.getBytes(payloadOffset, payload);
+                payloadOffset += payloadLengths[i];
             }
-            points.add(new StoredPoint(most[i], least[i], position.index(), vector, payload));
+            points.add(new StoredPoint(idsHigh[i], idsLow[i], position.index(), vector, payload));
         }
         return new Change(position, Change.Kind.UPSERTED, upsert.collectionId(), "", points);
     }

@@ -101,9 +101,9 @@ public record ClientConfig(
             if (port < 1 || port > 65_535) {
                 throw invalid("endpoints", "the port of '" + endpoint + "' must be between 1 and 65535");
             }
-        } catch (NumberFormatException notANumber) {
+        } catch (NumberFormatException cause) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "endpoints: '" + endpoint + "' is not host:port", notANumber);
+                    ErrorCode.INVALID_CONFIGURATION, "endpoints: '" + endpoint + "' is not host:port", cause);
         }
     }
 
@@ -113,8 +113,8 @@ public record ClientConfig(
         }
     }
 
-    private static GrapeException invalid(String key, String text) {
-        return new GrapeException(ErrorCode.INVALID_CONFIGURATION, key + ": " + text);
+    private static GrapeException invalid(String key, String reason) {
+        return new GrapeException(ErrorCode.INVALID_CONFIGURATION, key + ": " + reason);
     }
 
     /** Returns whether any endpoint uses shared memory. */
@@ -180,11 +180,11 @@ public record ClientConfig(
         /**
          * Adds several seed nodes.
          *
-         * @param more the nodes' addresses as {@code host:port}
+         * @param values the nodes' addresses as {@code host:port}
          * @return this builder
          */
-        public Builder endpoints(List<String> more) {
-            endpoints.addAll(more);
+        public Builder endpoints(List<String> values) {
+            endpoints.addAll(values);
             return this;
         }
 

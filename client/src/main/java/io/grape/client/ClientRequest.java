@@ -20,10 +20,10 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.MoveShardEncoder;
 import io.grape.codecs.sbe.PlacementQueryEncoder;
-import io.grape.codecs.sbe.PlacementWish;
+import io.grape.codecs.sbe.PlacementOperation;
 import io.grape.codecs.sbe.ReadChangesEncoder;
 import io.grape.codecs.sbe.RebalanceRequestEncoder;
-import io.grape.codecs.sbe.RebalanceWish;
+import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.codecs.sbe.RenameCollectionEncoder;
 import io.grape.codecs.sbe.ScrollEncoder;
 import io.grape.codecs.sbe.SearchBatchEncoder;
@@ -84,9 +84,9 @@ final class ClientRequest {
 
     @HotPath
     ClientRequest upsert(CollectionInfo collection, PointBatch batch) {
-        RequestChecks.batch(collection, batch, maxBatchPoints, maxMessageLength);
+        RequestValidator.checkBatch(collection, batch, maxBatchPoints, maxMessageLength);
         batch.encodeInto(upsert.wrapAndApplyHeader(buffer, 0, header).dimension(batch.dimension()));
-        return encoded(upsert.limit()).in(collection);
+        return finishEncoding(upsert.limit()).inCollection(collection);
     }
 
     /**
@@ -94,31 +94,31 @@ final class ClientRequest {
      * delete.
      */
     @HotPath
-    ClientRequest delete(CollectionInfo collection, long @Nullable [] idsMost, long[] ids, long @Nullable [] versions) {
-        RequestChecks.ids(ids);
-        RequestChecks.count(ids.length, maxBatchPoints);
+    ClientRequest delete(CollectionInfo collection, long @Nullable [] idsHigh, long[] ids, long @Nullable [] versions) {
+        RequestValidator.checkIds(ids);
+        RequestValidator.checkPointCount(ids.length, maxBatchPoints);
         DeleteEncoder.PointsEncoder points = delete.wrapAndApplyHeader(buffer, 0, header).pointsCount(ids.length);
         for (int i = 0; i < ids.length; i++) {
             points.next().expectedVersion(versions == null ? PointBatch.ANY_VERSION : versions[i]);
-            points.id().most(idsMost == null ? 0 : idsMost[i]).least(ids[i]);
+            points.id().high(idsHigh == null ? 0 : idsHigh[i]).low(ids[i]);
         }
-        return encoded(delete.limit()).in(collection);
+        return finishEncoding(delete.limit()).inCollection(collection);
     }
 
     @HotPath
-    ClientRequest get(CollectionInfo collection, long @Nullable [] idsMost, long[] ids, boolean withVectors) {
-        RequestChecks.ids(ids);
+    ClientRequest get(CollectionInfo collection, long @Nullable [] idsHigh, long[] ids, boolean withVectors) {
+        RequestValidator.checkIds(ids);
         get.wrapAndApplyHeader(buffer, 0, header).withVectors(flag(withVectors));
         GetEncoder.PointsEncoder points = get.pointsCount(ids.length);
         for (int i = 0; i < ids.length; i++) {
-            points.next().id().most(idsMost == null ? 0 : idsMost[i]).least(ids[i]);
+            points.next().id().high(idsHigh == null ? 0 : idsHigh[i]).low(ids[i]);
         }
-        return encoded(get.limit()).in(collection);
+        return finishEncoding(get.limit()).inCollection(collection);
     }
 
     @HotPath
     ClientRequest search(CollectionInfo collection, float[] query, int k, SearchOptions options) {
-        RequestChecks.options(options);
+        RequestValidator.checkOptions(options);
         search.wrapAndApplyHeader(buffer, 0, header)
                 .k(k)
                 .exact(flag(options.isExact()))
@@ -127,13 +127,13 @@ final class ClientRequest {
                 .scoreLimit(options.scoreLimit());
         buffer.putInt(search.limit(), query.length * Float.BYTES, ORDER);
         int offset = putQuery(search.limit() + SearchEncoder.vectorHeaderLength(), query, collection);
-        return encoded(options.encodeIds(buffer, offset)).in(collection);
+        return finishEncoding(options.encodeIds(buffer, offset)).inCollection(collection);
     }
 
     @HotPath
     ClientRequest searchBatch(CollectionInfo collection, float[][] queries, int k, SearchOptions options) {
-        RequestChecks.count(queries.length, maxBatchPoints);
-        RequestChecks.options(options);
+        RequestValidator.checkPointCount(queries.length, maxBatchPoints);
+        RequestValidator.checkOptions(options);
         searchBatch
                 .wrapAndApplyHeader(buffer, 0, header)
                 .k(k)
@@ -148,85 +148,85 @@ final class ClientRequest {
             offset = putQuery(offset, query, collection);
         }
         int length = options.encodeIds(buffer, offset);
-        RequestChecks.messageLength(length, maxMessageLength);
-        return encoded(length).in(collection);
+        RequestValidator.checkMessageLength(length, maxMessageLength);
+        return finishEncoding(length).inCollection(collection);
     }
 
     @HotPath
     ClientRequest count(CollectionInfo collection) {
-        return encoded(count.wrapAndApplyHeader(buffer, 0, header).limit()).in(collection);
+        return finishEncoding(count.wrapAndApplyHeader(buffer, 0, header).limit()).inCollection(collection);
     }
 
     /** Encodes a request for the page after the given id, or for the first page of a new snapshot if {@code snapshot} is -1. */
     @HotPath
     ClientRequest scroll(
-            CollectionInfo collection, int limit, boolean withVectors, long snapshot, long afterMost, long afterLeast) {
-        RequestChecks.count(limit, maxBatchPoints);
+            CollectionInfo collection, int limit, boolean withVectors, long snapshot, long afterIdHigh, long afterIdLow) {
+        RequestValidator.checkPointCount(limit, maxBatchPoints);
         scroll.wrapAndApplyHeader(buffer, 0, header).pageSize(limit).withVectors(flag(withVectors));
-        scroll.moment(snapshot).fromStart(flag(snapshot == -1));
-        scroll.after().most(afterMost).least(afterLeast);
-        return encoded(scroll.limit()).in(collection);
+        scroll.readSnapshot(snapshot).fromStart(flag(snapshot == -1));
+        scroll.after().high(afterIdHigh).low(afterIdLow);
+        return finishEncoding(scroll.limit()).inCollection(collection);
     }
 
     @HotPath
     ClientRequest readChanges(int group, long fromIndex) {
         readChanges.wrapAndApplyHeader(buffer, 0, header).fromIndex(fromIndex).maxBytes(ChangeFeed.PAGE_BYTES);
-        return encoded(readChanges.limit()).toGroup(group).toNode(RequestSlot.ANY_NODE);
+        return finishEncoding(readChanges.limit()).toGroup(group).toNode(RequestSlot.ANY_NODE);
     }
 
     ClientRequest createCollection(String name, int dimension, Metric metric) {
         var encoder = new CreateCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.dimension(dimension).metric(metric).elementType(ElementType.FLOAT32);
-        return encoded(encoder.name(name).limit());
+        return finishEncoding(encoder.name(name).limit());
     }
 
     ClientRequest dropCollection(CollectionInfo collection) {
         var encoder = new DropCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
-        return encoded(encoder.limit()).in(collection);
+        return finishEncoding(encoder.limit()).inCollection(collection);
     }
 
     ClientRequest renameCollection(CollectionInfo collection, String name) {
         var encoder = new RenameCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.name(Objects.requireNonNull(name, "name"));
-        return encoded(encoder.limit()).in(collection);
+        return finishEncoding(encoder.limit()).inCollection(collection);
     }
 
     ClientRequest listCollections() {
         var encoder = new ListCollectionsEncoder().wrapAndApplyHeader(buffer, 0, header);
-        return encoded(encoder.limit());
+        return finishEncoding(encoder.limit());
     }
 
     ClientRequest status(int group) {
         var encoder = new StatusEncoder().wrapAndApplyHeader(buffer, 0, header);
-        return encoded(encoder.limit()).toGroup(group);
+        return finishEncoding(encoder.limit()).toGroup(group);
     }
 
     /** Encodes a request to add a node, or to remove it if the endpoint is empty. */
     ClientRequest changeNode(int nodeId, String endpoint, boolean isForced) {
         var encoder = new ChangeNodeEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.nodeId(nodeId).isForced(flag(isForced)).endpoint(endpoint);
-        return encoded(encoder.limit());
+        return finishEncoding(encoder.limit());
     }
 
     ClientRequest moveShard(int shard, int destination) {
         var encoder = new MoveShardEncoder().wrapAndApplyHeader(buffer, 0, header);
-        return encoded(encoder.shard(shard).destination(destination).limit());
+        return finishEncoding(encoder.shard(shard).destination(destination).limit());
     }
 
-    ClientRequest rebalance(RebalanceWish action) {
+    ClientRequest rebalance(RebalanceOperation action) {
         var encoder = new RebalanceRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        return encoded(encoder.wish(action).limit());
+        return finishEncoding(encoder.operation(action).limit());
     }
 
-    ClientRequest changePlacement(PlacementWish action, int group, int fromNodeId, int toNodeId) {
+    ClientRequest changePlacement(PlacementOperation action, int group, int fromNodeId, int toNodeId) {
         var encoder = new ChangePlacementEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.wish(action).groupId(group).fromNodeId(fromNodeId).toNodeId(toNodeId);
-        return encoded(encoder.limit());
+        encoder.operation(action).groupId(group).fromNodeId(fromNodeId).toNodeId(toNodeId);
+        return finishEncoding(encoder.limit());
     }
 
     ClientRequest placementQuery() {
         var encoder = new PlacementQueryEncoder().wrapAndApplyHeader(buffer, 0, header);
-        return encoded(encoder.limit());
+        return finishEncoding(encoder.limit());
     }
 
     /** Restores a request from its frame. Not for at-least reads, whose frames hold only one group's position. */
@@ -234,12 +234,12 @@ final class ClientRequest {
         buffer.putBytes(0, frame, 0, frame.capacity());
         view.tryWrap(buffer, 0, frame.capacity());
         boolean isLocal = view.consistency() == io.grape.codecs.sbe.Consistency.LOCAL;
-        return encoded(frame.capacity()).in(collection).at(isLocal ? Consistency.LOCAL : Consistency.LINEARIZABLE);
+        return finishEncoding(frame.capacity()).inCollection(collection).withConsistency(isLocal ? Consistency.LOCAL : Consistency.LINEARIZABLE);
     }
 
     /** Sets a read's consistency level. Linearizable reads, the default, go to the leader and others to any replica. */
     @HotPath
-    ClientRequest at(Consistency level) {
+    ClientRequest withConsistency(Consistency level) {
         consistency = Objects.requireNonNull(level, "consistency");
         if (view.has(RequestField.CONSISTENCY)) {
             short value = encode(level).value();
@@ -252,10 +252,10 @@ final class ClientRequest {
     @HotPath
     ClientRequest atLeast(long index) {
         minPosition = index;
-        return at(AT_LEAST);
+        return withConsistency(AT_LEAST);
     }
 
-    /** Sets the recipient: a node id, {@link RequestSlot#LEADER} or {@link RequestSlot#ANY_NODE}. Call it after {@link #at}. */
+    /** Sets the recipient: a node id, {@link RequestSlot#LEADER} or {@link RequestSlot#ANY_NODE}. Call it after {@link #withConsistency}. */
     ClientRequest toNode(int node) {
         target = node;
         return this;
@@ -359,16 +359,16 @@ final class ClientRequest {
 
     /** Completes the frame and resets the routing arguments. */
     @HotPath
-    private ClientRequest encoded(int length) {
+    private ClientRequest finishEncoding(int length) {
         view.tryWrap(buffer, 0, length);
         collection = null;
         minPosition = 0;
         groupId = NO_GROUP;
-        return at(Consistency.LINEARIZABLE);
+        return withConsistency(Consistency.LINEARIZABLE);
     }
 
     @HotPath
-    private ClientRequest in(CollectionInfo info) {
+    private ClientRequest inCollection(CollectionInfo info) {
         collection = info;
         RequestFields.putInt(buffer, RequestField.COLLECTION_ID, info.id());
         return this;
@@ -376,7 +376,7 @@ final class ClientRequest {
 
     @HotPath
     private int putQuery(int offset, float[] query, CollectionInfo info) {
-        RequestChecks.dimension("query", query.length, info);
+        RequestValidator.checkDimension("query", query.length, info);
         for (int i = 0; i < query.length; i++) {
             buffer.putFloat(offset + i * Float.BYTES, query[i], ORDER);
         }

@@ -2,7 +2,7 @@ package io.grape.client;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.PlacementWish;
+import io.grape.codecs.sbe.PlacementOperation;
 
 /**
  * Manages cluster membership and replica placement. Obtain an instance from {@link GrapeClient#admin}.
@@ -71,13 +71,13 @@ public final class ClusterAdmin {
      * long as its nodes remain in the cluster.
      *
      * @param groupId the data group whose replica to move
-     * @param from the source node
-     * @param to the destination node
+     * @param fromNodeId the source node
+     * @param toNodeId the destination node
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the move is not possible; the message gives the
      *     reason
      */
-    public void moveReplica(int groupId, int from, int to) {
-        execute(router.request().changePlacement(PlacementWish.MOVE_REPLICA, groupId, from, to));
+    public void moveReplica(int groupId, int fromNodeId, int toNodeId) {
+        execute(router.request().changePlacement(PlacementOperation.MOVE_REPLICA, groupId, fromNodeId, toNodeId));
     }
 
     /**
@@ -88,7 +88,7 @@ public final class ClusterAdmin {
      *     message lists their groups
      */
     public void drain(int nodeId) {
-        execute(router.request().changePlacement(PlacementWish.DRAIN_NODE, NO_GROUP, nodeId, NO_NODE));
+        execute(router.request().changePlacement(PlacementOperation.DRAIN_NODE, NO_GROUP, nodeId, NO_NODE));
     }
 
     /**
@@ -97,17 +97,17 @@ public final class ClusterAdmin {
      * @param nodeId the node being drained
      */
     public void cancelDrain(int nodeId) {
-        execute(router.request().changePlacement(PlacementWish.CANCEL_DRAIN, NO_GROUP, nodeId, NO_NODE));
+        execute(router.request().changePlacement(PlacementOperation.CANCEL_DRAIN, NO_GROUP, nodeId, NO_NODE));
     }
 
     /**
      * Starts moving all replicas from one node to another.
      *
-     * @param down the node to replace, which may be unreachable
-     * @param with the replacement, which must already have joined the cluster
+     * @param oldNodeId the node to replace, which may be unreachable
+     * @param newNodeId the replacement, which must already have joined the cluster
      */
-    public void replace(int down, int with) {
-        execute(router.request().changePlacement(PlacementWish.REPLACE_NODE, NO_GROUP, down, with));
+    public void replace(int oldNodeId, int newNodeId) {
+        execute(router.request().changePlacement(PlacementOperation.REPLACE_NODE, NO_GROUP, oldNodeId, newNodeId));
     }
 
     private void execute(ClientRequest request) {

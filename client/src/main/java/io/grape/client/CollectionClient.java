@@ -40,7 +40,7 @@ public final class CollectionClient {
      * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the collection has been dropped
      */
     public CountResult count(Consistency consistency) {
-        client.checkNotPolling();
+        client.checkNotPollingThread();
         return GrapeClient.await(countAsync(consistency));
     }
 
@@ -51,7 +51,7 @@ public final class CollectionClient {
      * @return a future for the count
      */
     public CompletableFuture<CountResult> countAsync(Consistency consistency) {
-        return router.call(router.request().count(collection).at(consistency), ReplyDecoder::count);
+        return router.call(router.request().count(collection).withConsistency(consistency), ReplyDecoder::count);
     }
 
     /**
@@ -74,7 +74,7 @@ public final class CollectionClient {
      *     if {@code limit} is too high, or {@code UNKNOWN_COLLECTION} if the collection has been dropped
      */
     public ScrollPage scrollPage(ScrollCursor cursor, int limit, boolean withVectors, Consistency consistency) {
-        client.checkNotPolling();
+        client.checkNotPollingThread();
         return GrapeClient.await(scrollPageAsync(cursor, limit, withVectors, consistency));
     }
 
@@ -103,17 +103,17 @@ public final class CollectionClient {
      * @return an iterable that starts a new scroll for each iterator; the iterators block and are not thread-safe
      */
     public Iterable<StoredPoint> scroll(int pageSize, boolean withVectors, Consistency consistency) {
-        return () -> new Pages(pageSize, withVectors, consistency);
+        return () -> new ScrollIterator(pageSize, withVectors, consistency);
     }
 
-    private final class Pages implements Iterator<StoredPoint> {
+    private final class ScrollIterator implements Iterator<StoredPoint> {
         private final int pageSize;
         private final boolean withVectors;
         private final Consistency consistency;
         private @Nullable ScrollPage page;
-        private int at;
+        private int nextIndex;
 
-        Pages(int pageSize, boolean withVectors, Consistency consistency) {
+        ScrollIterator(int pageSize, boolean withVectors, Consistency consistency) {
             this.pageSize = pageSize;
             this.withVectors = withVectors;
             this.consistency = consistency;
@@ -122,14 +122,14 @@ public final class CollectionClient {
         @Override
         public boolean hasNext() {
             ScrollPage current = page;
-            while (current == null || at == current.points().size()) {
+            while (current == null || nextIndex == current.points().size()) {
                 if (current != null && current.isLast()) {
                     return false;
                 }
                 ScrollCursor cursor = current == null ? ScrollCursor.START : current.next();
                 current = scrollPage(cursor, pageSize, withVectors, consistency);
                 page = current;
-                at = 0;
+                nextIndex = 0;
             }
             return true;
         }
@@ -140,7 +140,7 @@ public final class CollectionClient {
             if (current == null) {
                 throw new NoSuchElementException("the scroll has no more points");
             }
-            return current.points().get(at++);
+            return current.points().get(nextIndex++);
         }
     }
 
@@ -155,7 +155,7 @@ public final class CollectionClient {
      * @see #searchBatch(float[][], int, SearchOptions, Consistency)
      */
     public List<SearchResult> searchBatch(float[][] queries, int k, boolean exact, Consistency consistency) {
-        client.checkNotPolling();
+        client.checkNotPollingThread();
         return GrapeClient.await(searchBatchAsync(queries, k, exact, consistency));
     }
 
@@ -186,7 +186,7 @@ public final class CollectionClient {
      *     there are too many queries or the response could exceed that length
      */
     public List<SearchResult> searchBatch(float[][] queries, int k, SearchOptions options, Consistency consistency) {
-        client.checkNotPolling();
+        client.checkNotPollingThread();
         return GrapeClient.await(searchBatchAsync(queries, k, options, consistency));
     }
 
@@ -216,7 +216,7 @@ public final class CollectionClient {
     public CompletableFuture<List<SearchResult>> searchBatchAsync(
             float[][] queries, int k, SearchOptions options, Consistency consistency) {
         ClientRequest request = router.request().searchBatch(collection, queries, k, options);
-        return router.call(request.at(consistency), ReplyDecoder::searchBatch);
+        return router.call(request.withConsistency(consistency), ReplyDecoder::searchBatch);
     }
 
     /**
@@ -228,7 +228,7 @@ public final class CollectionClient {
      * @return one entry per id, in request order, including entries for points that do not exist
      */
     public GetResult get(PointIds ids, boolean withVectors, Consistency consistency) {
-        client.checkNotPolling();
+        client.checkNotPollingThread();
         return GrapeClient.await(getAsync(ids, withVectors, consistency));
     }
 
@@ -241,8 +241,8 @@ public final class CollectionClient {
      * @return a future for the points, in request order
      */
     public CompletableFuture<GetResult> getAsync(PointIds ids, boolean withVectors, Consistency consistency) {
-        ClientRequest request = router.request().get(collection, ids.most(), ids.least(), withVectors);
-        return router.call(request.at(consistency), ReplyDecoder::get);
+        ClientRequest request = router.request().get(collection, ids.high(), ids.low(), withVectors);
+        return router.call(request.withConsistency(consistency), ReplyDecoder::get);
     }
 
     /**
@@ -253,7 +253,7 @@ public final class CollectionClient {
      * @return the result of the committed write
      */
     public WriteResult delete(PointIds ids) {
-        client.checkNotPolling();
+        client.checkNotPollingThread();
         return GrapeClient.await(deleteAsync(ids));
     }
 
@@ -264,7 +264,7 @@ public final class CollectionClient {
      * @return a future that completes when the write is committed
      */
     public CompletableFuture<WriteResult> deleteAsync(PointIds ids) {
-        return router.call(router.request().delete(collection, ids.most(), ids.least(), null), ReplyDecoder::write);
+        return router.call(router.request().delete(collection, ids.high(), ids.low(), null), ReplyDecoder::write);
     }
 
     /**
@@ -277,7 +277,7 @@ public final class CollectionClient {
      *     is invalid, or {@code UNKNOWN_COLLECTION} if the collection has been dropped
      */
     public CollectionInfo rename(String name) {
-        client.checkNotPolling();
+        client.checkNotPollingThread();
         GrapeClient.await(router.call(router.request().renameCollection(collection, name), ReplyDecoder::write));
         return client.collection(name);
     }

@@ -9,9 +9,9 @@ import io.grape.transport.SourceAddress;
 import io.grape.transport.StreamId;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
-import io.grape.transport.driver.DriverThreads;
+import io.grape.transport.driver.DriverThreadingMode;
 import io.grape.transport.driver.IdleMode;
-import io.grape.transport.driver.WakeableIdle;
+import io.grape.transport.driver.WakeableIdleStrategy;
 import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -24,7 +24,7 @@ final class Connector {
     private static final int FIRST_IPC_STREAM_ID = 1_000;
 
     /** Time between the duty cycles of an idle client. Must be shorter than the driver's 100 ms timers. */
-    private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long IDLE_PARK_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private Connector() {}
 
@@ -40,9 +40,9 @@ final class Connector {
                 ? DriverConfig.embedded().withRequiredSpace(CLIENT_SPACE_BYTES)
                 : DriverConfig.external(config.aeronDirectory());
         IdleMode idle = IdleMode.of(config.idleStrategy());
-        DriverThreads threads = DriverThreads.of("auto", Runtime.getRuntime().availableProcessors());
-        DriverHandle handle = DriverHandle.forClient(driver.withIdleMode(idle).withThreads(threads), random.nextLong());
-        AeronNetwork network = listen(config, handle, random);
+        DriverThreadingMode threads = DriverThreadingMode.of("auto", Runtime.getRuntime().availableProcessors());
+        DriverHandle handle = DriverHandle.forClient(driver.withIdleMode(idle).withThreadingMode(threads), random.nextLong());
+        AeronNetwork network = openNetwork(config, handle, random);
         SessionConfig session = new SessionConfig(
                 config.endpoints(),
                 clientId,
@@ -51,31 +51,31 @@ final class Connector {
                 config.maxInFlight(),
                 config.pinned(),
                 config.credentials());
-        WakeableIdle poller = handle.pollerIdle(idle);
+        WakeableIdleStrategy poller = handle.pollerIdle(idle);
         ClientCore core = new ClientCore(session, network, System::nanoTime, poller, random.nextLong());
-        poller.restsFor(REST_NS, core::isQuiet);
-        handle.idle().restsFor(REST_NS, core::isQuiet);
+        poller.enableDeepIdle(IDLE_PARK_NS, core::isIdle);
+        handle.idle().enableDeepIdle(IDLE_PARK_NS, core::isIdle);
         core.start();
         try {
             core.awaitSession(config.connectTimeout().toNanos());
-        } catch (GrapeException failed) {
+        } catch (GrapeException failure) {
             core.close();
-            throw failed;
+            throw failure;
         }
         return core;
     }
 
     private static String responseHost(ClientConfig config) {
-        String named = config.responseHost();
-        return named != null
-                ? named
-                : SourceAddress.towards(config.endpoints().stream()
+        String configuredHost = config.responseHost();
+        return configuredHost != null
+                ? configuredHost
+                : SourceAddress.selectFor(config.endpoints().stream()
                         .filter(endpoint -> !endpoint.equals(ClientNetwork.IPC_ENDPOINT))
                         .toList());
     }
 
     /** Opens the network, closing the driver on failure so that it does not leak. */
-    private static AeronNetwork listen(ClientConfig config, DriverHandle handle, SecureRandom random) {
+    private static AeronNetwork openNetwork(ClientConfig config, DriverHandle handle, SecureRandom random) {
         try {
             return AeronNetwork.open(
                     handle,
@@ -83,9 +83,9 @@ final class Connector {
                     config.usesIpc(),
                     config.usesIpc() ? random.nextInt(FIRST_IPC_STREAM_ID, Integer.MAX_VALUE) : StreamId.EGRESS,
                     System::nanoTime);
-        } catch (RuntimeException failed) {
+        } catch (RuntimeException failure) {
             handle.close();
-            throw failed;
+            throw failure;
         }
     }
 }

@@ -50,8 +50,8 @@ public record Consistency(Kind kind, long minPosition, List<Position> positions)
     public Consistency {
         positions = List.copyOf(positions);
         boolean isNegative = minPosition < 0 || positions.stream().anyMatch(position -> position.index() < 0);
-        boolean hasOne = minPosition != 0 || !positions.isEmpty();
-        if (isNegative || (kind != Kind.AT_LEAST_POSITION && hasOne)) {
+        boolean hasPosition = minPosition != 0 || !positions.isEmpty();
+        if (isNegative || (kind != Kind.AT_LEAST_POSITION && hasPosition)) {
             throw new IllegalArgumentException("positions must be non-negative and require AT_LEAST_POSITION: kind=" + kind + " minPosition=" + minPosition + " positions=" + positions);
         }
     }

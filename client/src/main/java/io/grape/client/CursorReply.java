@@ -12,37 +12,37 @@ import org.jspecify.annotations.Nullable;
 final class CursorReply<C> implements ReplyHandler {
     /** Positions a cursor at the start of a reply. */
     @FunctionalInterface
-    interface Wrapping<C> {
+    interface CursorWrapper<C> {
         void wrap(C cursor, DirectBuffer buffer, int offset);
     }
 
-    private final ManyToManyConcurrentArrayQueue<CursorReply<C>> spare;
-    private final int template;
+    private final ManyToManyConcurrentArrayQueue<CursorReply<C>> freeList;
+    private final int expectedTemplateId;
     private final C cursor;
-    private final Wrapping<C> wrapping;
+    private final CursorWrapper<C> wrapper;
     private @Nullable ReplyCallback<C> callback;
 
-    CursorReply(ManyToManyConcurrentArrayQueue<CursorReply<C>> spare, int template, C cursor, Wrapping<C> wrapping) {
-        this.spare = spare;
-        this.template = template;
+    CursorReply(ManyToManyConcurrentArrayQueue<CursorReply<C>> freeList, int expectedTemplateId, C cursor, CursorWrapper<C> wrapper) {
+        this.freeList = freeList;
+        this.expectedTemplateId = expectedTemplateId;
         this.cursor = cursor;
-        this.wrapping = wrapping;
+        this.wrapper = wrapper;
     }
 
     @HotPath
-    CursorReply<C> forCallback(ReplyCallback<C> next) {
-        callback = next;
+    CursorReply<C> forCallback(ReplyCallback<C> newCallback) {
+        callback = newCallback;
         return this;
     }
 
     /** Clears the callback and returns this handler to the pool. */
     @HotPath
-    void giveBack() {
+    void release() {
         callback = null;
-        spare.offer(this);
+        freeList.offer(this);
     }
 
-    private ReplyCallback<C> require() {
+    private ReplyCallback<C> requireCallback() {
         ReplyCallback<C> current = callback;
         if (current == null) {
             throw new GrapeException(ErrorCode.INTERNAL, "reply handler has no pending request");
@@ -53,37 +53,37 @@ final class CursorReply<C> implements ReplyHandler {
     @Override
     @HotPath
     public void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
-        ReplyCallback<C> current = require();
-        if (templateId != template) {
-            onError(ErrorCode.INTERNAL, unexpected(templateId));
+        ReplyCallback<C> current = requireCallback();
+        if (templateId != expectedTemplateId) {
+            onError(ErrorCode.INTERNAL, unexpectedTemplateMessage(templateId));
             return;
         }
         try {
-            wrapping.wrap(cursor, buffer, offset);
+            wrapper.wrap(cursor, buffer, offset);
             current.onReply(cursor);
         } finally {
-            giveBack();
+            release();
         }
     }
 
-    private static String unexpected(int templateId) {
+    private static String unexpectedTemplateMessage(int templateId) {
         return "unexpected reply template " + templateId;
     }
 
     @Override
-    public void onError(ErrorCode code, String text) {
-        ReplyCallback<C> current = require();
-        giveBack();
-        current.onError(code, text);
+    public void onError(ErrorCode code, String message) {
+        ReplyCallback<C> current = requireCallback();
+        release();
+        current.onError(code, message);
     }
 
     @Override
     public boolean isCancelled() {
-        return require().isCancelled();
+        return requireCallback().isCancelled();
     }
 
     @Override
     public void onCancelled() {
-        giveBack();
+        release();
     }
 }

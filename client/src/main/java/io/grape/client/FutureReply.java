@@ -39,9 +39,9 @@ final class FutureReply<T> extends CompletableFuture<T> implements ReplyHandler 
     @Override
     public void onPart(int groupId, long index) {
         // A part that was split again after a migration reports its last group twice.
-        Position said = new Position(groupId, index);
-        if (!positions.contains(said)) {
-            positions.add(said);
+        Position position = new Position(groupId, index);
+        if (!positions.contains(position)) {
+            positions.add(position);
         }
     }
 
@@ -55,14 +55,14 @@ final class FutureReply<T> extends CompletableFuture<T> implements ReplyHandler 
         }
         try {
             complete(decoder.decode(buffer, offset, positions));
-        } catch (RuntimeException undecodable) {
+        } catch (RuntimeException cause) {
             completeExceptionally(new GrapeException(
-                    ErrorCode.MALFORMED_MESSAGE, "cannot decode reply: " + undecodable, undecodable));
+                    ErrorCode.MALFORMED_MESSAGE, "cannot decode reply: " + cause, cause));
         }
     }
 
     @Override
-    public void onError(ErrorCode code, String text) {
-        completeExceptionally(new GrapeException(code, text));
+    public void onError(ErrorCode code, String message) {
+        completeExceptionally(new GrapeException(code, message));
     }
 }

@@ -71,7 +71,7 @@ public final class GrapeClient implements AutoCloseable {
         this.clientId = clientId;
         this.requestTimeoutNs = config.requestTimeout().toNanos();
         this.router = new RequestRouter(core, true, requestTimeoutNs);
-        core.redivider(router::resplit);
+        core.resplitter(router::resplit);
     }
 
     /**
@@ -84,12 +84,12 @@ public final class GrapeClient implements AutoCloseable {
      */
     public static GrapeClient connect(ClientConfig config) {
         SecureRandom random = new SecureRandom();
-        long clientId = config.clientId() != 0 ? config.clientId() : nonZero(random);
+        long clientId = config.clientId() != 0 ? config.clientId() : randomClientId(random);
         ClientCore core = Connector.open(config, clientId, random);
         return new GrapeClient(core, clientId, config);
     }
 
-    private static long nonZero(SecureRandom random) {
+    private static long randomClientId(SecureRandom random) {
         long value = random.nextLong();
         return value == 0 ? 1 : value;
     }
@@ -106,7 +106,7 @@ public final class GrapeClient implements AutoCloseable {
      *     {@code INVALID_COLLECTION} if an argument is invalid
      */
     public CollectionInfo createCollection(String name, int dimension, Metric metric) {
-        checkNotPolling();
+        checkNotPollingThread();
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(metric, "metric");
         long deadlineNs = System.nanoTime() + requestTimeoutNs;
@@ -128,7 +128,7 @@ public final class GrapeClient implements AutoCloseable {
 
     private boolean hasCollection(int group, int id) {
         ClientRequest request = router.request().listCollections().toGroup(group);
-        return await(router.call(request, ReplyDecoder::collections)).stream().anyMatch(each -> each.id() == id);
+        return await(router.call(request, ReplyDecoder::collections)).stream().anyMatch(info -> info.id() == id);
     }
 
     /**
@@ -143,7 +143,7 @@ public final class GrapeClient implements AutoCloseable {
 
     /** Returns all collections with their point counts, using a linearizable read. */
     public List<CollectionInfo> listCollections() {
-        checkNotPolling();
+        checkNotPollingThread();
         return await(router.call(router.request().listCollections(), ReplyDecoder::collections));
     }
 
@@ -155,9 +155,9 @@ public final class GrapeClient implements AutoCloseable {
      * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the collection does not exist
      */
     public CollectionInfo collection(String name) {
-        for (CollectionInfo each : listCollections()) {
-            if (each.name().equals(name)) {
-                return each;
+        for (CollectionInfo info : listCollections()) {
+            if (info.name().equals(name)) {
+                return info;
             }
         }
         throw new GrapeException(
@@ -179,7 +179,7 @@ public final class GrapeClient implements AutoCloseable {
      *     another code if the cluster rejects the write
      */
     public WriteResult upsert(CollectionInfo collection, PointBatch batch) {
-        checkNotPolling();
+        checkNotPollingThread();
         return await(upsertAsync(collection, batch));
     }
 
@@ -213,7 +213,7 @@ public final class GrapeClient implements AutoCloseable {
      * @see CollectionClient#delete
      */
     public WriteResult delete(CollectionInfo collection, long... ids) {
-        checkNotPolling();
+        checkNotPollingThread();
         return await(deleteAsync(collection, ids));
     }
 
@@ -238,7 +238,7 @@ public final class GrapeClient implements AutoCloseable {
      */
     public CompletableFuture<WriteResult> deleteIfAsync(
             CollectionInfo collection, long[] ids, long[] expectedVersions) {
-        RequestChecks.expectedVersions(ids, expectedVersions);
+        RequestValidator.checkExpectedVersions(ids, expectedVersions);
         return router.call(router.request().delete(collection, null, ids, expectedVersions), ReplyDecoder::write);
     }
 
@@ -255,7 +255,7 @@ public final class GrapeClient implements AutoCloseable {
      * @throws GrapeException with {@code VERSION_MISMATCH} if a point has a different version
      */
     public WriteResult deleteIf(CollectionInfo collection, long[] ids, long[] expectedVersions) {
-        checkNotPolling();
+        checkNotPollingThread();
         return await(deleteIfAsync(collection, ids, expectedVersions));
     }
 
@@ -291,7 +291,7 @@ public final class GrapeClient implements AutoCloseable {
      */
     public SearchResult search(
             CollectionInfo collection, float[] query, int k, Consistency consistency, SearchOptions options) {
-        checkNotPolling();
+        checkNotPollingThread();
         return await(searchAsync(collection, query, k, consistency, options));
     }
 
@@ -322,7 +322,7 @@ public final class GrapeClient implements AutoCloseable {
     public CompletableFuture<SearchResult> searchAsync(
             CollectionInfo collection, float[] query, int k, Consistency consistency, SearchOptions options) {
         ClientRequest request = router.request().search(collection, query, k, options);
-        return router.call(request.at(consistency), ReplyDecoder::search);
+        return router.call(request.withConsistency(consistency), ReplyDecoder::search);
     }
 
     /**
@@ -336,7 +336,7 @@ public final class GrapeClient implements AutoCloseable {
      * @see CollectionClient#get
      */
     public GetResult get(CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency) {
-        checkNotPolling();
+        checkNotPollingThread();
         return await(getAsync(collection, ids, withVectors, consistency));
     }
 
@@ -352,7 +352,7 @@ public final class GrapeClient implements AutoCloseable {
     public CompletableFuture<GetResult> getAsync(
             CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency) {
         ClientRequest request = router.request().get(collection, null, ids, withVectors);
-        return router.call(request.at(consistency), ReplyDecoder::get);
+        return router.call(request.withConsistency(consistency), ReplyDecoder::get);
     }
 
     /**
@@ -380,7 +380,7 @@ public final class GrapeClient implements AutoCloseable {
 
     /** Returns the status of a connected node and its metadata group replica. Use {@link #node} to choose the node. */
     public NodeStatus status() {
-        checkNotPolling();
+        checkNotPollingThread();
         ClientRequest request = router.request().status(RequestRouter.METADATA_GROUP);
         return await(router.call(request.toNode(RequestSlot.ANY_NODE), ReplyDecoder::status));
     }
@@ -503,7 +503,7 @@ public final class GrapeClient implements AutoCloseable {
         return core.resends();
     }
 
-    void checkNotPolling() {
+    void checkNotPollingThread() {
         if (core.isPollingThread()) {
             throw new IllegalStateException("a blocking call on the client's polling thread would deadlock; " + "use the asynchronous method instead");
         }
@@ -527,11 +527,11 @@ public final class GrapeClient implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new GrapeException(
                     ErrorCode.TIMED_OUT, "interrupted while waiting for a response; the outcome is unknown", interrupted);
-        } catch (ExecutionException | CompletionException failed) {
-            if (failed.getCause() instanceof GrapeException refused) {
-                throw new GrapeException(refused.code(), String.valueOf(refused.getMessage()), refused);
+        } catch (ExecutionException | CompletionException failure) {
+            if (failure.getCause() instanceof GrapeException cause) {
+                throw new GrapeException(cause.code(), String.valueOf(cause.getMessage()), cause);
             }
-            throw new GrapeException(ErrorCode.INTERNAL, "request failed: " + failed.getCause(), failed);
+            throw new GrapeException(ErrorCode.INTERNAL, "request failed: " + failure.getCause(), failure);
         }
     }
 }

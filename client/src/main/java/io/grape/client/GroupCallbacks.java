@@ -24,45 +24,45 @@ public final class GroupCallbacks {
     private final RequestRouter router;
     private final CollectionInfo collection;
     private final int groupId;
-    private final Pool<CountCursor> counts;
-    private final Pool<PointCursor> pages;
-    private final Pool<BatchHitCursor> batches;
-    private final Pool<ChangeCursor> feeds;
+    private final ReplyPool<CountCursor> countPool;
+    private final ReplyPool<PointCursor> scrollPool;
+    private final ReplyPool<BatchHitCursor> searchBatchPool;
+    private final ReplyPool<ChangeCursor> changesPool;
 
     GroupCallbacks(RequestRouter router, CollectionInfo collection, int groupId, int maxInFlight) {
         this.router = router;
         this.collection = Objects.requireNonNull(collection, "collection");
         this.groupId = groupId;
-        this.counts = new Pool<>(maxInFlight, CountReplyDecoder.TEMPLATE_ID, CountCursor::new, CountCursor::wrap);
-        this.pages = new Pool<>(maxInFlight, GetReplyDecoder.TEMPLATE_ID, PointCursor::new, PointCursor::wrap);
-        this.batches = new Pool<>(
+        this.countPool = new ReplyPool<>(maxInFlight, CountReplyDecoder.TEMPLATE_ID, CountCursor::new, CountCursor::wrap);
+        this.scrollPool = new ReplyPool<>(maxInFlight, GetReplyDecoder.TEMPLATE_ID, PointCursor::new, PointCursor::wrap);
+        this.searchBatchPool = new ReplyPool<>(
                 maxInFlight, SearchBatchReplyDecoder.TEMPLATE_ID, BatchHitCursor::new, BatchHitCursor::wrap);
-        this.feeds =
-                new Pool<>(maxInFlight, ChangesReplyDecoder.TEMPLATE_ID, ChangeCursor::new, ChangeCursor::wrap);
+        this.changesPool =
+                new ReplyPool<>(maxInFlight, ChangesReplyDecoder.TEMPLATE_ID, ChangeCursor::new, ChangeCursor::wrap);
     }
 
     /** A pool of reply handlers for one reply type, filled on demand. */
-    private static final class Pool<C> {
-        private final ManyToManyConcurrentArrayQueue<CursorReply<C>> spare;
+    private static final class ReplyPool<C> {
+        private final ManyToManyConcurrentArrayQueue<CursorReply<C>> freeList;
         private final int templateId;
-        private final Supplier<C> cursors;
-        private final CursorReply.Wrapping<C> wrapping;
+        private final Supplier<C> cursorFactory;
+        private final CursorReply.CursorWrapper<C> wrapper;
 
-        Pool(int inFlight, int templateId, Supplier<C> cursors, CursorReply.Wrapping<C> wrapping) {
-            this.spare = new ManyToManyConcurrentArrayQueue<>(Math.max(2, inFlight));
+        ReplyPool(int capacity, int templateId, Supplier<C> cursorFactory, CursorReply.CursorWrapper<C> wrapper) {
+            this.freeList = new ManyToManyConcurrentArrayQueue<>(Math.max(2, capacity));
             this.templateId = templateId;
-            this.cursors = cursors;
-            this.wrapping = wrapping;
+            this.cursorFactory = cursorFactory;
+            this.wrapper = wrapper;
         }
 
         @HotPath
-        CursorReply<C> take(ReplyCallback<C> callback) {
-            @Nullable CursorReply<C> reply = spare.poll();
-            return (reply == null ? another() : reply).forCallback(callback);
+        CursorReply<C> acquire(ReplyCallback<C> callback) {
+            @Nullable CursorReply<C> reply = freeList.poll();
+            return (reply == null ? newReply() : reply).forCallback(callback);
         }
 
-        private CursorReply<C> another() {
-            return new CursorReply<>(spare, templateId, cursors.get(), wrapping);
+        private CursorReply<C> newReply() {
+            return new CursorReply<>(freeList, templateId, cursorFactory.get(), wrapper);
         }
     }
 
@@ -75,14 +75,14 @@ public final class GroupCallbacks {
      */
     @HotPath
     public boolean count(Consistency consistency, ReplyCallback<CountCursor> callback) {
-        return send(router.request().count(collection).at(consistency), counts, callback);
+        return send(router.request().count(collection).withConsistency(consistency), countPool, callback);
     }
 
     /**
      * Reads this group's next page of points, in ascending unsigned id order. All pages of a scroll come from the
      * same snapshot. Concurrent scrolls each need their own offset and callback.
      *
-     * @param place the scroll's position, which is advanced before the callback is invoked
+     * @param offset the scroll's position, which is advanced before the callback is invoked
      * @param limit maximum number of points, 1 to {@link GrapeClient#maxBatchPoints()}
      * @param withVectors whether to include vectors and payloads
      * @param consistency consistency level of the snapshot; applies only to the first page
@@ -91,21 +91,21 @@ public final class GroupCallbacks {
      */
     @HotPath
     public boolean scroll(
-            ScrollPlace place, int limit, boolean withVectors, Consistency consistency, ScrollCallback callback) {
+            ScrollOffset offset, int limit, boolean withVectors, Consistency consistency, ScrollCallback callback) {
         ClientRequest request = router.request()
-                .scroll(collection, limit, withVectors, place.moment(), place.afterMost(), place.afterLeast())
-                .at(consistency);
-        callback.place = place;
+                .scroll(collection, limit, withVectors, offset.snapshotSequence(), offset.afterIdHigh(), offset.afterIdLow())
+                .withConsistency(consistency);
+        callback.offset = offset;
         // Later pages read the first page's snapshot, which any replica has once it has applied that page's index.
-        return send(place.isStart() ? request : request.atLeast(place.index()), pages, callback);
+        return send(offset.isStart() ? request : request.atLeast(offset.index()), scrollPool, callback);
     }
 
     /**
-     * Receives the pages of a scroll and advances its {@link ScrollPlace}. Methods are called on the client's polling
+     * Receives the pages of a scroll and advances its {@link ScrollOffset}. Methods are called on the client's polling
      * thread and must not block.
      */
     public abstract static class ScrollCallback implements ReplyCallback<PointCursor> {
-        private @Nullable ScrollPlace place;
+        private @Nullable ScrollOffset offset;
 
         /** Constructor for subclasses. */
         protected ScrollCallback() {}
@@ -120,9 +120,9 @@ public final class GroupCallbacks {
         @Override
         @HotPath
         public final void onReply(PointCursor page) {
-            ScrollPlace current = place;
+            ScrollOffset current = offset;
             if (current != null) {
-                current.pass(page);
+                current.advancePast(page);
             }
             onPage(page);
         }
@@ -146,7 +146,7 @@ public final class GroupCallbacks {
             Consistency consistency,
             ReplyCallback<BatchHitCursor> callback) {
         ClientRequest request = router.request().searchBatch(collection, queries, k, options);
-        return send(request.at(consistency), batches, callback);
+        return send(request.withConsistency(consistency), searchBatchPool, callback);
     }
 
     /**
@@ -158,7 +158,7 @@ public final class GroupCallbacks {
      */
     @HotPath
     public boolean changes(long fromIndex, ReplyCallback<ChangeCursor> callback) {
-        return send(router.request().readChanges(groupId, fromIndex), feeds, callback);
+        return send(router.request().readChanges(groupId, fromIndex), changesPool, callback);
     }
 
     /**
@@ -175,11 +175,11 @@ public final class GroupCallbacks {
     }
 
     @HotPath
-    private <C> boolean send(ClientRequest request, Pool<C> pool, ReplyCallback<C> callback) {
-        CursorReply<C> reply = pool.take(Objects.requireNonNull(callback, "callback"));
+    private <C> boolean send(ClientRequest request, ReplyPool<C> pool, ReplyCallback<C> callback) {
+        CursorReply<C> reply = pool.acquire(Objects.requireNonNull(callback, "callback"));
         boolean isSent = router.send(request.toGroup(groupId), reply);
         if (!isSent) {
-            reply.giveBack();
+            reply.release();
         }
         return isSent;
     }

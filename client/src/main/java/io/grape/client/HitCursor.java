@@ -26,10 +26,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class HitCursor {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
-    private static final int ID_MOST = HitsDecoder.idEncodingOffset() + PointIdDecoder.mostEncodingOffset();
-    private static final int ID_LEAST = HitsDecoder.idEncodingOffset() + PointIdDecoder.leastEncodingOffset();
-    private static final int SCORE = HitsDecoder.scoreEncodingOffset();
-    private static final int VERSION = HitsDecoder.versionEncodingOffset();
+    private static final int ID_HIGH_OFFSET = HitsDecoder.idEncodingOffset() + PointIdDecoder.highEncodingOffset();
+    private static final int ID_LOW_OFFSET = HitsDecoder.idEncodingOffset() + PointIdDecoder.lowEncodingOffset();
+    private static final int SCORE_OFFSET = HitsDecoder.scoreEncodingOffset();
+    private static final int VERSION_OFFSET = HitsDecoder.versionEncodingOffset();
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SearchReplyDecoder reply = new SearchReplyDecoder();
@@ -53,10 +53,10 @@ public final class HitCursor {
     public HitCursor wrap(DirectBuffer source, int offset) {
         reply.wrapAndApplyHeader(source, offset, header);
         buffer = source;
-        int group = reply.limit();
-        hitLength = source.getShort(group + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), ORDER) & 0xFFFF;
-        count = source.getShort(group + GroupSizeEncodingDecoder.numInGroupEncodingOffset(), ORDER) & 0xFFFF;
-        hitOffset = group + GroupSizeEncodingDecoder.ENCODED_LENGTH - hitLength;
+        int groupOffset = reply.limit();
+        hitLength = source.getShort(groupOffset + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), ORDER) & 0xFFFF;
+        count = source.getShort(groupOffset + GroupSizeEncodingDecoder.numInGroupEncodingOffset(), ORDER) & 0xFFFF;
+        hitOffset = groupOffset + GroupSizeEncodingDecoder.ENCODED_LENGTH - hitLength;
         ordinal = 0;
         return this;
     }
@@ -84,25 +84,25 @@ public final class HitCursor {
     /** Returns the current hit's unsigned numeric id, or the low 64 bits of its UUID. */
     @HotPath
     public long id() {
-        return buffer.getLong(hitOffset + ID_LEAST, ORDER);
+        return buffer.getLong(hitOffset + ID_LOW_OFFSET, ORDER);
     }
 
     /** Returns the high 64 bits of the current hit's id, which are zero for a numeric id. */
     @HotPath
-    public long idMost() {
-        return buffer.getLong(hitOffset + ID_MOST, ORDER);
+    public long idHigh() {
+        return buffer.getLong(hitOffset + ID_HIGH_OFFSET, ORDER);
     }
 
     /** Returns the current hit's {@linkplain SearchHit#score() score}. */
     @HotPath
     public float score() {
-        return buffer.getFloat(hitOffset + SCORE, ORDER);
+        return buffer.getFloat(hitOffset + SCORE_OFFSET, ORDER);
     }
 
     /** Returns the current hit's {@linkplain StoredPoint#version() point version}. */
     @HotPath
     public long version() {
-        return buffer.getLong(hitOffset + VERSION, ORDER);
+        return buffer.getLong(hitOffset + VERSION_OFFSET, ORDER);
     }
 
     /** Returns the id of the Raft group that served the search, or of the last to respond if there were several. */

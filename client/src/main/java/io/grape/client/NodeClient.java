@@ -30,7 +30,7 @@ public final class NodeClient {
 
     /** Returns the status of the node and its metadata group replica. */
     public NodeStatus status() {
-        client.checkNotPolling();
+        client.checkNotPollingThread();
         return GrapeClient.await(statusAsync());
     }
 
@@ -55,8 +55,8 @@ public final class NodeClient {
 
     /** Returns the collections in the node's local state, which may be stale. */
     public List<CollectionInfo> listCollections() {
-        client.checkNotPolling();
-        ClientRequest request = router.request().listCollections().at(Consistency.LOCAL);
+        client.checkNotPollingThread();
+        ClientRequest request = router.request().listCollections().withConsistency(Consistency.LOCAL);
         return GrapeClient.await(router.call(request.toNode(nodeId), ReplyDecoder::collections));
     }
 
@@ -69,7 +69,7 @@ public final class NodeClient {
      * @return up to {@code k} hits, best first
      */
     public SearchResult search(CollectionInfo collection, float[] query, int k) {
-        client.checkNotPolling();
+        client.checkNotPollingThread();
         return GrapeClient.await(searchAsync(collection, query, k, Consistency.LOCAL));
     }
 
@@ -85,7 +85,7 @@ public final class NodeClient {
     public CompletableFuture<SearchResult> searchAsync(
             CollectionInfo collection, float[] query, int k, Consistency consistency) {
         ClientRequest request = router.request().search(collection, query, k, SearchOptions.DEFAULT);
-        return router.call(request.at(consistency).toNode(nodeId), ReplyDecoder::search);
+        return router.call(request.withConsistency(consistency).toNode(nodeId), ReplyDecoder::search);
     }
 
     /**
@@ -97,7 +97,7 @@ public final class NodeClient {
      * @return one entry per id, in request order, including entries for points that do not exist
      */
     public GetResult get(CollectionInfo collection, long[] ids, boolean withVectors) {
-        client.checkNotPolling();
+        client.checkNotPollingThread();
         return GrapeClient.await(getAsync(collection, ids, withVectors, Consistency.LOCAL));
     }
 
@@ -113,6 +113,6 @@ public final class NodeClient {
     public CompletableFuture<GetResult> getAsync(
             CollectionInfo collection, long[] ids, boolean withVectors, Consistency consistency) {
         ClientRequest request = router.request().get(collection, null, ids, withVectors);
-        return router.call(request.at(consistency).toNode(nodeId), ReplyDecoder::get);
+        return router.call(request.withConsistency(consistency).toNode(nodeId), ReplyDecoder::get);
     }
 }

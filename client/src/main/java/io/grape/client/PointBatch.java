@@ -49,8 +49,8 @@ public final class PointBatch {
 
     private final int dimension;
     private int size;
-    private long[] idsMost = new long[INITIAL_POINTS];
-    private long[] idsLeast = new long[INITIAL_POINTS];
+    private long[] idsHigh = new long[INITIAL_POINTS];
+    private long[] idsLow = new long[INITIAL_POINTS];
     private int[] payloadLengths = new int[INITIAL_POINTS];
     private long[] expectedVersions = new long[INITIAL_POINTS];
     private final UnsafeBuffer vectors = new UnsafeBuffer(new byte[0]);
@@ -116,19 +116,19 @@ public final class PointBatch {
     /**
      * Adds a point with a 128-bit id. On failure, the batch is unchanged.
      *
-     * @param idMost high 64 bits of the id; zero for a numeric id
-     * @param idLeast low 64 bits of the id
+     * @param idHigh high 64 bits of the id; zero for a numeric id
+     * @param idLow low 64 bits of the id
      * @param vector vector with the batch's dimension
      * @param payload opaque bytes to store with the point; {@code null} or empty for none
      * @return this batch
      * @throws GrapeException with {@code DIMENSION_MISMATCH} if the vector has the wrong length, or
      *     {@code BATCH_TOO_LARGE} if the batch already has {@link #MAX_POINTS} points
      */
-    public PointBatch add(long idMost, long idLeast, float[] vector, byte @Nullable [] payload) {
+    public PointBatch add(long idHigh, long idLow, float[] vector, byte @Nullable [] payload) {
         if (vector.length != dimension) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
-                    "point " + Long.toUnsignedString(idLeast) + " has " + vector.length + " dimensions, but the batch expects " + dimension);
+                    "point " + Long.toUnsignedString(idLow) + " has " + vector.length + " dimensions, but the batch expects " + dimension);
         }
         if (size == MAX_POINTS) {
             throw new GrapeException(
@@ -141,8 +141,8 @@ public final class PointBatch {
         for (int i = 0; i < dimension; i++) {
             FLOATS.set(bytes, offset + i * Float.BYTES, vector[i]);
         }
-        idsMost[size] = idMost;
-        idsLeast[size] = idLeast;
+        idsHigh[size] = idHigh;
+        idsLow[size] = idLow;
         payloadLengths[size] = 0;
         expectedVersions[size] = ANY_VERSION;
         if (payload != null && payload.length > 0) {
@@ -168,7 +168,7 @@ public final class PointBatch {
      * @throws IndexOutOfBoundsException if the batch is empty
      */
     public PointBatch ifVersion(long version) {
-        RequestChecks.expectedVersion(version);
+        RequestValidator.checkExpectedVersion(version);
         expectedVersions[checkOrdinal(size - 1)] = version;
         return this;
     }
@@ -185,30 +185,30 @@ public final class PointBatch {
     }
 
     private void ensureCapacity() {
-        if (size == idsLeast.length) {
+        if (size == idsLow.length) {
             int capacity = Math.min(MAX_POINTS, size * 2);
-            idsMost = Arrays.copyOf(idsMost, capacity);
-            idsLeast = Arrays.copyOf(idsLeast, capacity);
+            idsHigh = Arrays.copyOf(idsHigh, capacity);
+            idsLow = Arrays.copyOf(idsLow, capacity);
             payloadLengths = Arrays.copyOf(payloadLengths, capacity);
             expectedVersions = Arrays.copyOf(expectedVersions, capacity);
         }
-        int needed = Math.multiplyExact(size + 1, dimension * Float.BYTES);
-        if (needed > vectors.capacity()) {
-            grow(vectors, size * dimension * Float.BYTES, needed);
+        int requiredBytes = Math.multiplyExact(size + 1, dimension * Float.BYTES);
+        if (requiredBytes > vectors.capacity()) {
+            grow(vectors, size * dimension * Float.BYTES, requiredBytes);
         }
     }
 
-    private void growPayloads(int needed) {
-        if (needed > payloads.capacity()) {
-            grow(payloads, payloadBytes, needed);
+    private void growPayloads(int requiredBytes) {
+        if (requiredBytes > payloads.capacity()) {
+            grow(payloads, payloadBytes, requiredBytes);
         }
     }
 
-    private static void grow(UnsafeBuffer buffer, int usedBytes, int needed) {
-        int capacity = (int) Math.min(Integer.MAX_VALUE - 8, Math.max(needed, buffer.capacity() * 2L));
-        byte[] larger = new byte[capacity];
-        buffer.getBytes(0, larger, 0, usedBytes);
-        buffer.wrap(larger);
+    private static void grow(UnsafeBuffer buffer, int usedBytes, int requiredBytes) {
+        int capacity = (int) Math.min(Integer.MAX_VALUE - 8, Math.max(requiredBytes, buffer.capacity() * 2L));
+        byte[] newArray = new byte[capacity];
+        buffer.getBytes(0, newArray, 0, usedBytes);
+        buffer.wrap(newArray);
     }
 
     /**
@@ -244,7 +244,7 @@ public final class PointBatch {
      * @return the unsigned numeric id, or the low half of a UUID
      */
     public long id(int ordinal) {
-        return idsLeast[checkOrdinal(ordinal)];
+        return idsLow[checkOrdinal(ordinal)];
     }
 
     /**
@@ -253,8 +253,8 @@ public final class PointBatch {
      * @param ordinal the point's index in the batch, 0 to {@code size() - 1}
      * @return the high half of a UUID, or zero for a numeric id
      */
-    public long idMost(int ordinal) {
-        return idsMost[checkOrdinal(ordinal)];
+    public long idHigh(int ordinal) {
+        return idsHigh[checkOrdinal(ordinal)];
     }
 
     private int checkOrdinal(int ordinal) {
@@ -292,7 +292,7 @@ public final class PointBatch {
     void encodeInto(UpsertEncoder encoder) {
         UpsertEncoder.PointsEncoder points = encoder.pointsCount(size);
         for (int i = 0; i < size; i++) {
-            points.next().id().most(idsMost[i]).least(idsLeast[i]);
+            points.next().id().high(idsHigh[i]).low(idsLow[i]);
             points.payloadLength(payloadLengths[i]).expectedVersion(expectedVersions[i]);
         }
         encoder.putVectors(vectors, 0, size * dimension * Float.BYTES);

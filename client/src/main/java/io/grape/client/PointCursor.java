@@ -28,10 +28,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class PointCursor {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
-    private static final int ID_MOST = PointsDecoder.idEncodingOffset() + PointIdDecoder.mostEncodingOffset();
-    private static final int ID_LEAST = PointsDecoder.idEncodingOffset() + PointIdDecoder.leastEncodingOffset();
-    private static final int VERSION = PointsDecoder.versionEncodingOffset();
-    private static final int PAYLOAD_LENGTH = PointsDecoder.payloadLengthEncodingOffset();
+    private static final int ID_HIGH_OFFSET = PointsDecoder.idEncodingOffset() + PointIdDecoder.highEncodingOffset();
+    private static final int ID_LOW_OFFSET = PointsDecoder.idEncodingOffset() + PointIdDecoder.lowEncodingOffset();
+    private static final int VERSION_OFFSET = PointsDecoder.versionEncodingOffset();
+    private static final int PAYLOAD_LENGTH_OFFSET = PointsDecoder.payloadLengthEncodingOffset();
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final GetReplyDecoder reply = new GetReplyDecoder();
@@ -61,17 +61,17 @@ public final class PointCursor {
     public PointCursor wrap(DirectBuffer source, int offset) {
         reply.wrapAndApplyHeader(source, offset, header);
         buffer = source;
-        int group = reply.limit();
-        pointLength = source.getShort(group + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), ORDER) & 0xFFFF;
-        count = source.getShort(group + GroupSizeEncodingDecoder.numInGroupEncodingOffset(), ORDER) & 0xFFFF;
-        int first = group + GroupSizeEncodingDecoder.ENCODED_LENGTH;
-        pointOffset = first - pointLength;
+        int groupOffset = reply.limit();
+        pointLength = source.getShort(groupOffset + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), ORDER) & 0xFFFF;
+        count = source.getShort(groupOffset + GroupSizeEncodingDecoder.numInGroupEncodingOffset(), ORDER) & 0xFFFF;
+        int firstPointOffset = groupOffset + GroupSizeEncodingDecoder.ENCODED_LENGTH;
+        pointOffset = firstPointOffset - pointLength;
         ordinal = 0;
         vectorBytes = 0;
         payloadLength = 0;
-        int vectors = first + count * pointLength;
-        vectorOffset = vectors + GetReplyDecoder.vectorsHeaderLength();
-        vectorsEnd = vectorOffset + source.getInt(vectors, ORDER);
+        int vectorsHeaderOffset = firstPointOffset + count * pointLength;
+        vectorOffset = vectorsHeaderOffset + GetReplyDecoder.vectorsHeaderLength();
+        vectorsEnd = vectorOffset + source.getInt(vectorsHeaderOffset, ORDER);
         payloadOffset = vectorsEnd + GetReplyDecoder.payloadsHeaderLength();
         payloadsEnd = payloadOffset + source.getInt(vectorsEnd, ORDER);
         return this;
@@ -92,18 +92,18 @@ public final class PointCursor {
         pointOffset += pointLength;
         vectorOffset += vectorBytes;
         payloadOffset += payloadLength;
-        boolean carries = isPresent() && reply.dimension() > 0;
-        vectorBytes = carries ? reply.dimension() * Float.BYTES : 0;
-        payloadLength = carries ? buffer.getInt(pointOffset + PAYLOAD_LENGTH, ORDER) : 0;
+        boolean hasVector = isPresent() && reply.dimension() > 0;
+        vectorBytes = hasVector ? reply.dimension() * Float.BYTES : 0;
+        payloadLength = hasVector ? buffer.getInt(pointOffset + PAYLOAD_LENGTH_OFFSET, ORDER) : 0;
         if (vectorBytes > vectorsEnd - vectorOffset
                 || payloadLength < 0
                 || payloadLength > payloadsEnd - payloadOffset) {
-            throw contradiction();
+            throw truncatedReply();
         }
         return true;
     }
 
-    private static GrapeException contradiction() {
+    private static GrapeException truncatedReply() {
         return new GrapeException(
                 ErrorCode.MALFORMED_MESSAGE, "reply contains fewer vector or payload bytes than its points declare");
     }
@@ -116,13 +116,13 @@ public final class PointCursor {
     /** Returns the current point's unsigned numeric id, or the low 64 bits of its UUID. */
     @HotPath
     public long id() {
-        return buffer.getLong(pointOffset + ID_LEAST, ORDER);
+        return buffer.getLong(pointOffset + ID_LOW_OFFSET, ORDER);
     }
 
     /** Returns the high 64 bits of the current point's id, which are zero for a numeric id. */
     @HotPath
-    public long idMost() {
-        return buffer.getLong(pointOffset + ID_MOST, ORDER);
+    public long idHigh() {
+        return buffer.getLong(pointOffset + ID_HIGH_OFFSET, ORDER);
     }
 
     /**
@@ -131,7 +131,7 @@ public final class PointCursor {
      */
     @HotPath
     public long version() {
-        return buffer.getLong(pointOffset + VERSION, ORDER);
+        return buffer.getLong(pointOffset + VERSION_OFFSET, ORDER);
     }
 
     /** Returns whether the current point exists. */
@@ -153,11 +153,11 @@ public final class PointCursor {
      */
     @HotPath
     public int copyVector(float[] target) {
-        int components = vectorBytes / Float.BYTES;
-        for (int i = 0; i < components; i++) {
+        int dimensions = vectorBytes / Float.BYTES;
+        for (int i = 0; i < dimensions; i++) {
             target[i] = buffer.getFloat(vectorOffset + i * Float.BYTES, ORDER);
         }
-        return components;
+        return dimensions;
     }
 
     /**
@@ -192,14 +192,14 @@ public final class PointCursor {
 
     /** Returns whether the scroll has more pages after this one. */
     @HotPath
-    public boolean moreFollow() {
+    public boolean hasMorePages() {
         return reply.more() == 1;
     }
 
     /** Returns the sequence number of the snapshot that the scroll reads. */
     @HotPath
-    long moment() {
-        return reply.moment();
+    long snapshotSequence() {
+        return reply.readSnapshot();
     }
 
     /**
@@ -208,13 +208,13 @@ public final class PointCursor {
      */
     @HotPath
     long lastId() {
-        return buffer.getLong(lastOffset() + ID_LEAST, ORDER);
+        return buffer.getLong(lastOffset() + ID_LOW_OFFSET, ORDER);
     }
 
     /** Returns the high 64 bits of the last point's id. The page must not be empty. */
     @HotPath
-    long lastIdMost() {
-        return buffer.getLong(lastOffset() + ID_MOST, ORDER);
+    long lastIdHigh() {
+        return buffer.getLong(lastOffset() + ID_HIGH_OFFSET, ORDER);
     }
 
     @HotPath

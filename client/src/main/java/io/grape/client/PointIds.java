@@ -11,12 +11,12 @@ import java.util.UUID;
  * {@code new UUID(0, n)} identify the same point.
  */
 public final class PointIds {
-    private final long[] most;
-    private final long[] least;
+    private final long[] high;
+    private final long[] low;
 
-    private PointIds(long[] most, long[] least) {
-        this.most = most;
-        this.least = least;
+    private PointIds(long[] high, long[] low) {
+        this.high = high;
+        this.low = low;
     }
 
     /**
@@ -36,13 +36,13 @@ public final class PointIds {
      * @return the ids in the given order
      */
     public static PointIds of(UUID... ids) {
-        long[] most = new long[ids.length];
-        long[] least = new long[ids.length];
+        long[] high = new long[ids.length];
+        long[] low = new long[ids.length];
         for (int i = 0; i < ids.length; i++) {
-            most[i] = ids[i].getMostSignificantBits();
-            least[i] = ids[i].getLeastSignificantBits();
+            high[i] = ids[i].getMostSignificantBits();
+            low[i] = ids[i].getLeastSignificantBits();
         }
-        return new PointIds(most, least);
+        return new PointIds(high, low);
     }
 
     /**
@@ -55,35 +55,35 @@ public final class PointIds {
     public static UUID parse(String text) {
         try {
             return text.indexOf('-') > 0 ? UUID.fromString(text) : new UUID(0, Long.parseUnsignedLong(text));
-        } catch (IllegalArgumentException neither) {
+        } catch (IllegalArgumentException cause) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     "'" + text + "' is not a valid point id: expected a number from 0 to 2^64-1 or a UUID",
-                    neither);
+                    cause);
         }
     }
 
     /**
      * Formats a point id in the form that {@link #parse} accepts.
      *
-     * @param idMost high 64 bits of the id; zero for a numeric id
-     * @param idLeast low 64 bits of the id
+     * @param idHigh high 64 bits of the id; zero for a numeric id
+     * @param idLow low 64 bits of the id
      * @return an unsigned decimal number if the high bits are zero, otherwise a UUID string
      */
-    public static String text(long idMost, long idLeast) {
-        return idMost == 0 ? Long.toUnsignedString(idLeast) : new UUID(idMost, idLeast).toString();
+    public static String format(long idHigh, long idLow) {
+        return idHigh == 0 ? Long.toUnsignedString(idLow) : new UUID(idHigh, idLow).toString();
     }
 
     /** Returns the number of ids. */
     public int size() {
-        return least.length;
+        return low.length;
     }
 
-    long[] most() {
-        return most;
+    long[] high() {
+        return high;
     }
 
-    long[] least() {
-        return least;
+    long[] low() {
+        return low;
     }
 }

@@ -12,10 +12,10 @@ import java.util.List;
  * @param isPaused whether starting new migrations is suspended
  * @param isAutomatic whether the leader starts rebalancing automatically
  * @param underReplicated number of under-replicated groups; no migration starts unless this is 0
- * @param atATime maximum number of concurrent migrations
+ * @param maxConcurrent maximum number of concurrent migrations
  * @param etaMs estimated time to completion in milliseconds, based on the rate so far; -1 if unknown
  * @param moves the migrations in execution order; at most 1024
- * @param text human-readable summary of the plan, with the imbalance before and after it and the bound
+ * @param summary human-readable summary of the plan, with the imbalance before and after it and the bound
  * @see ShardAdmin
  */
 public record Rebalance(
@@ -24,10 +24,10 @@ public record Rebalance(
         boolean isPaused,
         boolean isAutomatic,
         int underReplicated,
-        int atATime,
+        int maxConcurrent,
         long etaMs,
         List<Move> moves,
-        String text) {
+        String summary) {
     /** Creates a plan with an unmodifiable copy of {@code moves}. */
     public Rebalance {
         moves = List.copyOf(moves);

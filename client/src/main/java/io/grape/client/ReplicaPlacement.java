@@ -45,7 +45,7 @@ public record ReplicaPlacement(List<Node> nodes, List<Replica> metadata, List<Gr
      * The placement of one data group.
      *
      * @param groupId the group's id
-     * @param home the node for which the group was created
+     * @param homeNodeId the node for which the group was created
      * @param phase the group's lifecycle phase
      * @param isPinned whether an operator chose the group's nodes
      * @param shards number of shards that the group owns
@@ -54,7 +54,7 @@ public record ReplicaPlacement(List<Node> nodes, List<Replica> metadata, List<Gr
      */
     public record Group(
             int groupId,
-            int home,
+            int homeNodeId,
             Phase phase,
             boolean isPinned,
             int shards,
@@ -75,7 +75,7 @@ public record ReplicaPlacement(List<Node> nodes, List<Replica> metadata, List<Gr
          * @param nodeId the node's id
          * @return whether the node has a current or planned replica of this group
          */
-        public boolean names(int nodeId) {
+        public boolean includesNode(int nodeId) {
             return replicas.stream().anyMatch(replica -> replica.nodeId() == nodeId);
         }
     }
@@ -95,7 +95,7 @@ public record ReplicaPlacement(List<Node> nodes, List<Replica> metadata, List<Gr
      * @return the groups with a current or planned replica on the node
      */
     public List<Group> groupsOf(int nodeId) {
-        return groups.stream().filter(group -> group.names(nodeId)).toList();
+        return groups.stream().filter(group -> group.includesNode(nodeId)).toList();
     }
 
     /**

@@ -37,7 +37,7 @@ final class ReplyDecoder {
         HitCursor hits = new HitCursor().wrap(buffer, offset);
         List<SearchHit> list = new ArrayList<>(hits.count());
         while (hits.next()) {
-            list.add(new SearchHit(hits.idMost(), hits.id(), hits.score(), hits.version()));
+            list.add(new SearchHit(hits.idHigh(), hits.id(), hits.score(), hits.version()));
         }
         Position position = new Position(hits.groupId(), hits.index());
         return new SearchResult(
@@ -53,10 +53,10 @@ final class ReplyDecoder {
         PointCursor points = new PointCursor().wrap(buffer, offset);
         List<StoredPoint> list = new ArrayList<>(points.count());
         while (points.next()) {
-            boolean carries = points.isPresent() && points.dimension() > 0;
+            boolean hasVector = points.isPresent() && points.dimension() > 0;
             float[] vector = null;
             byte[] payload = null;
-            if (carries) {
+            if (hasVector) {
                 vector = new float[points.dimension()];
                 points.copyVector(vector);
             }
@@ -64,7 +64,7 @@ final class ReplyDecoder {
                 payload = new byte[points.payloadLength()];
                 points.copyPayload(payload);
             }
-            list.add(new StoredPoint(points.idMost(), points.id(), points.version(), vector, payload));
+            list.add(new StoredPoint(points.idHigh(), points.id(), points.version(), vector, payload));
         }
         Position position = new Position(points.groupId(), points.index());
         return new GetResult(list, position, positions.isEmpty() ? List.of(position) : positions);
@@ -74,16 +74,16 @@ final class ReplyDecoder {
         CollectionsReplyDecoder reply =
                 new CollectionsReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         List<CollectionInfo> list = new ArrayList<>();
-        CollectionsReplyDecoder.CollectionsDecoder each = reply.collections();
-        while (each.hasNext()) {
-            each.next();
+        CollectionsReplyDecoder.CollectionsDecoder entry = reply.collections();
+        while (entry.hasNext()) {
+            entry.next();
             list.add(new CollectionInfo(
-                    each.collectionId(),
-                    each.name(),
-                    each.dimension(),
-                    each.metric(),
-                    each.elementType(),
-                    each.points()));
+                    entry.collectionId(),
+                    entry.name(),
+                    entry.dimension(),
+                    entry.metric(),
+                    entry.elementType(),
+                    entry.points()));
         }
         return List.copyOf(list);
     }
@@ -96,7 +96,7 @@ final class ReplyDecoder {
         boolean isPaused = reply.paused() == 1;
         boolean isAutomatic = reply.automatic() == 1;
         int underReplicated = reply.underReplicated();
-        int atATime = reply.atATime();
+        int maxConcurrent = reply.maxConcurrent();
         long etaMs = reply.etaMs();
         List<Rebalance.Move> moves = new ArrayList<>();
         for (RebalanceReplyDecoder.MovesDecoder move : reply.moves()) {
@@ -110,7 +110,7 @@ final class ReplyDecoder {
                     move.bytesDone()));
         }
         return new Rebalance(
-                runId, isRunning, isPaused, isAutomatic, underReplicated, atATime, etaMs, moves, reply.text());
+                runId, isRunning, isPaused, isAutomatic, underReplicated, maxConcurrent, etaMs, moves, reply.text());
     }
 
     static NodeStatus status(DirectBuffer buffer, int offset, List<Position> positions) {
@@ -136,13 +136,13 @@ final class ReplyDecoder {
     static CountResult count(DirectBuffer buffer, int offset, List<Position> positions) {
         CountReplyDecoder reply =
                 new CountReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-        return new CountResult(reply.points(), byGroup(positions));
+        return new CountResult(reply.points(), sortByGroup(positions));
     }
 
     static List<SearchResult> searchBatch(DirectBuffer buffer, int offset, List<Position> positions) {
         SearchBatchReplyDecoder reply =
                 new SearchBatchReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-        List<Position> sorted = byGroup(positions);
+        List<Position> sorted = sortByGroup(positions);
         SearchBatchReplyDecoder.QueriesDecoder queries = reply.queries();
         int[] counts = new int[queries.count()];
         long[] scanned = new long[counts.length];
@@ -161,14 +161,14 @@ final class ReplyDecoder {
             List<SearchHit> list = new ArrayList<>(Math.clamp(counts[i], 0, hits.count()));
             for (int hit = 0; hit < counts[i]; hit++) {
                 hits.next();
-                list.add(new SearchHit(hits.id().most(), hits.id().least(), hits.score(), hits.version()));
+                list.add(new SearchHit(hits.id().high(), hits.id().low(), hits.score(), hits.version()));
             }
             results.add(new SearchResult(list, sorted.getLast(), scanned[i], sorted, exact[i], ef[i]));
         }
         return results;
     }
 
-    private static List<Position> byGroup(List<Position> positions) {
+    private static List<Position> sortByGroup(List<Position> positions) {
         return positions.stream().sorted(Comparator.comparingInt(Position::groupId)).toList();
     }
 
@@ -180,10 +180,10 @@ final class ReplyDecoder {
             nodes.add(new ReplicaPlacement.Node(node.nodeId(), node.isDraining() == BooleanType.TRUE));
         }
         Map<Integer, List<ReplicaPlacement.Replica>> replicas = new HashMap<>();
-        List<ReplicaPlacement.Group> bare = new ArrayList<>();
+        List<ReplicaPlacement.Group> groupsWithoutReplicas = new ArrayList<>();
         for (PlacementReplyDecoder.GroupsDecoder group : reply.groups()) {
             replicas.put(group.groupId(), new ArrayList<>());
-            bare.add(new ReplicaPlacement.Group(
+            groupsWithoutReplicas.add(new ReplicaPlacement.Group(
                     group.groupId(),
                     group.home(),
                     phase(group.phase()),
@@ -193,21 +193,21 @@ final class ReplyDecoder {
                     List.of()));
         }
         for (PlacementReplyDecoder.ReplicasDecoder replica : reply.replicas()) {
-            replicas.computeIfAbsent(replica.groupId(), unnamed -> new ArrayList<>())
+            replicas.computeIfAbsent(replica.groupId(), ignored -> new ArrayList<>())
                     .add(new ReplicaPlacement.Replica(replica.nodeId(), replica.role()));
         }
         return new ReplicaPlacement(
                 nodes,
                 replicas.getOrDefault(RequestRouter.METADATA_GROUP, List.of()),
-                bare.stream()
-                        .map(group -> with(group, replicas.getOrDefault(group.groupId(), List.of())))
+                groupsWithoutReplicas.stream()
+                        .map(group -> withReplicas(group, replicas.getOrDefault(group.groupId(), List.of())))
                         .toList());
     }
 
-    private static ReplicaPlacement.Group with(ReplicaPlacement.Group group, List<ReplicaPlacement.Replica> replicas) {
+    private static ReplicaPlacement.Group withReplicas(ReplicaPlacement.Group group, List<ReplicaPlacement.Replica> replicas) {
         return new ReplicaPlacement.Group(
                 group.groupId(),
-                group.home(),
+                group.homeNodeId(),
                 group.phase(),
                 group.isPinned(),
                 group.shards(),

@@ -3,7 +3,7 @@ package io.grape.client;
 import io.grape.client.session.ClientCore;
 import io.grape.client.session.ReplyHandler;
 import io.grape.client.session.RequestSlot;
-import io.grape.client.session.SlotRoute;
+import io.grape.client.session.SlotRouter;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
@@ -91,8 +91,8 @@ final class RequestRouter {
     /** Sends a write with a caller-assigned sequence number. Such a write is never split. */
     CompletableFuture<WriteResult> callSequenced(ClientRequest request, long sequence) {
         ShardTable table = table();
-        int group = SlotRoute.ownerOfAll(request.view(), table);
-        if (group == SlotRoute.SEVERAL) {
+        int group = SlotRouter.ownerOfAll(request.view(), table);
+        if (group == SlotRouter.MULTIPLE_GROUPS) {
             throw new GrapeException(
                     ErrorCode.NOT_OWNER,
                     "a sequenced write must target one group, but its points span several; split them by group");
@@ -112,7 +112,7 @@ final class RequestRouter {
         Operation.Routing routing = request.operation().routing();
         boolean isRouted = request.groupId() == ClientRequest.NO_GROUP;
         int group = isRouted ? singleGroup(request, table) : request.groupId();
-        if (isRouted && group == SlotRoute.SEVERAL) {
+        if (isRouted && group == SlotRouter.MULTIPLE_GROUPS) {
             return scatter(request, handler);
         }
         RequestSlot slot = acquireSlot(timeoutNs);
@@ -129,16 +129,16 @@ final class RequestRouter {
         return slot != null;
     }
 
-    /** Returns the group that the request can be sent to directly, or {@link SlotRoute#SEVERAL} if it needs scatter-gather. */
+    /** Returns the group that the request can be sent to directly, or {@link SlotRouter#MULTIPLE_GROUPS} if it needs scatter-gather. */
     private static int singleGroup(ClientRequest request, ShardTable table) {
         // A rerouted at-least read needs the new group's position, which only ScatterGather retains.
         boolean canReroute = request.consistency().kind() != Consistency.Kind.AT_LEAST_POSITION;
         // The session verifies shard coverage only for top-k replies.
         boolean isTopK = request.operation().merge() == Operation.Merge.TOP_K;
         return switch (request.operation().routing()) {
-            case BY_POINT -> canReroute ? SlotRoute.ownerOfAll(request.view(), table) : SlotRoute.SEVERAL;
-            case ALL_SHARDS -> canReroute && isTopK ? table.soleOwner() : SlotRoute.SEVERAL;
-            case ALL_GROUPS -> SlotRoute.SEVERAL;
+            case BY_POINT -> canReroute ? SlotRouter.ownerOfAll(request.view(), table) : SlotRouter.MULTIPLE_GROUPS;
+            case ALL_SHARDS -> canReroute && isTopK ? table.soleOwner() : SlotRouter.MULTIPLE_GROUPS;
+            case ALL_GROUPS -> SlotRouter.MULTIPLE_GROUPS;
             case METADATA, ANY_GROUP -> METADATA_GROUP;
             case DATA_GROUP -> throw new IllegalArgumentException(request.operation() + " requires a group");
         };
@@ -176,7 +176,7 @@ final class RequestRouter {
                     "request spans " + count + " groups, but maxInFlight is " + core.maxInFlight() + "; increase maxInFlight");
         }
         if (mayWait) {
-            core.letRepeatedGoFirst();
+            core.yieldToRetries();
         }
         // The lock and the slots share one deadline, so that the waits of queued callers do not add up.
         long deadlineNs = core.nanoTime() + timeoutNs;

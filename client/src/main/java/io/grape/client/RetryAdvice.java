@@ -30,15 +30,15 @@ public enum RetryAdvice {
     /** Retrying cannot help, because an internal error occurred or the client is closed. */
     NEVER("do not retry");
 
-    private final String text;
+    private final String description;
 
-    RetryAdvice(String text) {
-        this.text = text;
+    RetryAdvice(String description) {
+        this.description = description;
     }
 
     /** Returns a human-readable description of the advice. */
-    public String text() {
-        return text;
+    public String description() {
+        return description;
     }
 
     /** Returns whether resending the unchanged request can succeed. */

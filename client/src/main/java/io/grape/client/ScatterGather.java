@@ -10,7 +10,7 @@ import io.grape.client.gather.WriteGather;
 import io.grape.client.session.ClientCore;
 import io.grape.client.session.ReplyHandler;
 import io.grape.client.session.RequestSlot;
-import io.grape.client.session.SlotRoute;
+import io.grape.client.session.SlotRouter;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
@@ -98,9 +98,9 @@ final class ScatterGather implements ReplyHandler {
     void scheduleAttempt() {
         if (!isWrite) {
             positions.clear();
-            core.askRoutes();
+            core.requestRoutes();
         }
-        core.later(isWrite ? 0 : RETRY_DELAY_NS, () -> resume(null, 0));
+        core.schedule(isWrite ? 0 : RETRY_DELAY_NS, () -> resume(null, 0));
     }
 
     private Attempt plan() {
@@ -111,7 +111,7 @@ final class ScatterGather implements ReplyHandler {
         RequestView view = request.view();
         boolean isByPoint = request.operation().routing() == Operation.Routing.BY_POINT;
         int[] owners = new int[isByPoint ? view.pointCount() : 0];
-        Arrays.setAll(owners, point -> SlotRoute.ownerOf(view, point, table));
+        Arrays.setAll(owners, point -> SlotRouter.ownerOf(view, point, table));
         int[] groups = groups(table, owners).distinct().sorted().toArray();
         if (isWrite && groups.length == 1) {
             return new Attempt(table.epoch(), groups, null, part -> handler);
@@ -185,7 +185,7 @@ final class ScatterGather implements ReplyHandler {
             core.submit(slots[i], lengths[i], isWrite, target, groups[first + i], part, timeoutNs);
         }
         if (first + count < groups.length) {
-            core.later(RETRY_DELAY_NS, () -> resume(attempt, first + count));
+            core.schedule(RETRY_DELAY_NS, () -> resume(attempt, first + count));
         }
         return true;
     }
@@ -206,26 +206,26 @@ final class ScatterGather implements ReplyHandler {
             }
         }
         setWaitingForSlots(true);
-        core.later(RETRY_DELAY_NS, () -> resume(partial, first));
+        core.schedule(RETRY_DELAY_NS, () -> resume(partial, first));
     }
 
     private GrapeException deadlineExceeded(boolean isPartlySent) {
         if (isPartlySent) {
             return new GrapeException(ErrorCode.TIMED_OUT, "the deadline passed before all groups could be queried");
         }
-        String text = "the request could not be resent before its deadline after a shard migration; retry it";
-        return new GrapeException(ErrorCode.NOT_OWNER, lastRejection == null ? text : lastRejection);
+        String message = "the request could not be resent before its deadline after a shard migration; retry it";
+        return new GrapeException(ErrorCode.NOT_OWNER, lastRejection == null ? message : lastRejection);
     }
 
-    private void abort(@Nullable Attempt partial, int first, ErrorCode code, String text) {
+    private void abort(@Nullable Attempt partial, int first, ErrorCode code, String message) {
         setWaitingForSlots(false);
         if (partial == null) {
-            fail(code, text);
+            fail(code, message);
             return;
         }
         // Other parts may be in flight. The gather reports the failure once they have completed.
         for (int part = first; part < partial.groups().length; part++) {
-            partial.parts().apply(part).onError(code, text);
+            partial.parts().apply(part).onError(code, message);
         }
     }
 
@@ -233,7 +233,7 @@ final class ScatterGather implements ReplyHandler {
     private void setWaitingForSlots(boolean isWaiting) {
         if (isWaiting != isWaitingForSlots) {
             isWaitingForSlots = isWaiting;
-            core.repeating(isWaiting ? 1 : -1);
+            core.addWaitingRetries(isWaiting ? 1 : -1);
         }
     }
 
@@ -261,25 +261,25 @@ final class ScatterGather implements ReplyHandler {
     }
 
     @Override
-    public void onError(ErrorCode code, String text) {
+    public void onError(ErrorCode code, String message) {
         boolean isMigration = code == ErrorCode.NOT_OWNER || code == ErrorCode.MIGRATING;
         if (isMigration && remainingNs() > RETRY_DELAY_NS && !isCancelled()) {
-            lastRejection = text;
+            lastRejection = message;
             scheduleAttempt();
         } else if (code == ErrorCode.TIMED_OUT && lastRejection != null) {
-            fail(code, text + "; an earlier attempt was rejected: " + lastRejection);
+            fail(code, message + "; an earlier attempt was rejected: " + lastRejection);
         } else {
-            fail(code, text);
+            fail(code, message);
         }
     }
 
-    private void fail(ErrorCode code, String text) {
+    private void fail(ErrorCode code, String message) {
         router.recycle(request);
-        handler.onError(code, text);
+        handler.onError(code, message);
     }
 
     @Override
-    public boolean asksAgain() {
+    public boolean handlesRerouting() {
         return true;
     }
 

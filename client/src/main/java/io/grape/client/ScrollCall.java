@@ -5,7 +5,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.shards.ShardCover;
+import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,14 +34,14 @@ final class ScrollCall implements ScatterGather.GroupSelector {
         this.router = router;
         this.collection = collection;
         this.cursor = cursor;
-        this.completedShards = toBitSet(cursor.read());
+        this.completedShards = toBitSet(cursor.completedShards());
         this.table = router.table();
     }
 
     CompletableFuture<ScrollPage> send(int limit, boolean withVectors, Consistency consistency) {
         ClientRequest request = router.request()
-                .scroll(collection, limit, withVectors, cursor.moment(), cursor.afterMost(), cursor.afterLeast())
-                .at(cursor.isStart() ? consistency : Consistency.atLeast(cursor.position()));
+                .scroll(collection, limit, withVectors, cursor.snapshotSequence(), cursor.afterIdHigh(), cursor.afterIdLow())
+                .withConsistency(cursor.isStart() ? consistency : Consistency.atLeast(cursor.position()));
         return router.call(request, this, this::decodePage);
     }
 
@@ -66,33 +66,33 @@ final class ScrollCall implements ScatterGather.GroupSelector {
     @Override
     public @Nullable String verify(DirectBuffer buffer, int offset) {
         GetReplyDecoder reply = new GetReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-        ShardCover cover = new ShardCover(reply.shardCount(), reply.shardsHash());
-        return cursor.isStart() ? CoveringGather.mismatch(cover, table, groupId) : null;
+        ShardCoverage coverage = new ShardCoverage(reply.shardCount(), reply.shardsHash());
+        return cursor.isStart() ? CoveringGather.mismatch(coverage, table, groupId) : null;
     }
 
     private ScrollPage decodePage(DirectBuffer buffer, int offset, List<Position> positions) {
         PointCursor reply = new PointCursor().wrap(buffer, offset);
         GetResult result = ReplyDecoder.get(buffer, offset, positions);
-        BitSet passShards = cursor.isStart() ? new BitSet() : toBitSet(cursor.reading());
+        BitSet passShards = cursor.isStart() ? new BitSet() : toBitSet(cursor.currentShards());
         if (cursor.isStart()) {
             unreadShards().filter(shard -> table.groupOf(shard) == groupId).forEach(passShards::set);
         }
         List<StoredPoint> points = new ArrayList<>(result.points());
-        points.removeIf(point -> !passShards.get(table.shardOf(collection.id(), point.idMost(), point.idLeast())));
-        if (!reply.moreFollow()) {
+        points.removeIf(point -> !passShards.get(table.shardOf(collection.id(), point.idHigh(), point.idLow())));
+        if (!reply.hasMorePages()) {
             completedShards.or(passShards);
             if (completedShards.cardinality() < table.shardCount()) {
-                return new ScrollPage(points, ScrollCursor.after(toWords(completedShards)), false);
+                return new ScrollPage(points, ScrollCursor.startOfPass(toWords(completedShards)), false);
             }
         }
         ScrollCursor next = new ScrollCursor(
-                reply.moment(),
+                reply.snapshotSequence(),
                 cursor.isStart() ? result.position() : cursor.position(),
-                reply.count() == 0 ? cursor.afterMost() : reply.lastIdMost(),
-                reply.count() == 0 ? cursor.afterLeast() : reply.lastId(),
-                cursor.read(),
+                reply.count() == 0 ? cursor.afterIdHigh() : reply.lastIdHigh(),
+                reply.count() == 0 ? cursor.afterIdLow() : reply.lastId(),
+                cursor.completedShards(),
                 toWords(passShards));
-        return new ScrollPage(points, next, !reply.moreFollow());
+        return new ScrollPage(points, next, !reply.hasMorePages());
     }
 
     private static BitSet toBitSet(List<Long> words) {

@@ -9,34 +9,34 @@ import java.util.List;
  * its snapshot is available. A scroll consists of passes, each over one snapshot of one Raft group. Applications need
  * not interpret the fields.
  *
- * @param moment sequence number of the current pass's snapshot; -1 before its first page
+ * @param snapshotSequence sequence number of the current pass's snapshot; -1 before its first page
  * @param position log position that a replica must have applied to serve the snapshot; its group id is -1 before the
  *     first page of a pass
- * @param afterMost high 64 bits of the last id returned
- * @param afterLeast low 64 bits of the last id returned
- * @param read the shards that have been fully read, in the format of {@link java.util.BitSet#toLongArray()}
- * @param reading the shards covered by the current pass, in the same format
+ * @param afterIdHigh high 64 bits of the last id returned
+ * @param afterIdLow low 64 bits of the last id returned
+ * @param completedShards the shards that have been fully read, in the format of {@link java.util.BitSet#toLongArray()}
+ * @param currentShards the shards covered by the current pass, in the same format
  */
 public record ScrollCursor(
-        long moment, Position position, long afterMost, long afterLeast, List<Long> read, List<Long> reading) {
-    private static final long NO_MOMENT = -1;
+        long snapshotSequence, Position position, long afterIdHigh, long afterIdLow, List<Long> completedShards, List<Long> currentShards) {
+    private static final long NO_SNAPSHOT = -1;
 
     /** The cursor that starts a new scroll. */
-    public static final ScrollCursor START = after(List.of());
+    public static final ScrollCursor START = startOfPass(List.of());
 
     /** Creates a cursor with unmodifiable copies of the lists. */
     public ScrollCursor {
-        read = List.copyOf(read);
-        reading = List.copyOf(reading);
+        completedShards = List.copyOf(completedShards);
+        currentShards = List.copyOf(currentShards);
     }
 
     /** Returns a cursor that starts a new pass and skips the given shards. */
-    static ScrollCursor after(List<Long> read) {
-        return new ScrollCursor(NO_MOMENT, new Position(-1, 0), 0, 0, read, List.of());
+    static ScrollCursor startOfPass(List<Long> completedShards) {
+        return new ScrollCursor(NO_SNAPSHOT, new Position(-1, 0), 0, 0, completedShards, List.of());
     }
 
     /** Returns whether the next page is the first of a pass. */
     public boolean isStart() {
-        return moment == NO_MOMENT;
+        return snapshotSequence == NO_SNAPSHOT;
     }
 }

@@ -18,7 +18,7 @@ public interface SearchCallback extends Cancellable {
      * Called when the search fails or times out.
      *
      * @param code the error code; see {@link RetryAdvice#of}
-     * @param text human-readable description of the error
+     * @param message human-readable description of the error
      */
-    void onError(ErrorCode code, String text);
+    void onError(ErrorCode code, String message);
 }

@@ -62,11 +62,11 @@ public final class SearchOptions {
     /**
      * Excludes hits that score worse than a threshold.
      *
-     * @param worst the minimum dot product or cosine similarity, or the maximum Euclidean distance; NaN for no limit
+     * @param threshold the minimum dot product or cosine similarity, or the maximum Euclidean distance; NaN for no limit
      * @return a modified copy of these options
      */
-    public SearchOptions withScoreLimit(float worst) {
-        return new SearchOptions(exact, ef, worst, filter, ids);
+    public SearchOptions withScoreLimit(float threshold) {
+        return new SearchOptions(exact, ef, threshold, filter, ids);
     }
 
     /**
@@ -139,12 +139,12 @@ public final class SearchOptions {
     int encodeIds(MutableDirectBuffer buffer, int offset) {
         int count = ids.size();
         buffer.putInt(offset, count * PointIdEncoder.ENCODED_LENGTH, ByteOrder.LITTLE_ENDIAN);
-        int at = offset + SearchEncoder.filterIdsHeaderLength();
+        int position = offset + SearchEncoder.filterIdsHeaderLength();
         for (int i = 0; i < count; i++) {
-            buffer.putLong(at, ids.most()[i], ByteOrder.LITTLE_ENDIAN);
-            buffer.putLong(at + Long.BYTES, ids.least()[i], ByteOrder.LITTLE_ENDIAN);
-            at += PointIdEncoder.ENCODED_LENGTH;
+            buffer.putLong(position, ids.high()[i], ByteOrder.LITTLE_ENDIAN);
+            buffer.putLong(position + Long.BYTES, ids.low()[i], ByteOrder.LITTLE_ENDIAN);
+            position += PointIdEncoder.ENCODED_LENGTH;
         }
-        return at;
+        return position;
     }
 }

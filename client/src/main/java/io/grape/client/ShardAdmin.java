@@ -1,6 +1,6 @@
 package io.grape.client;
 
-import io.grape.codecs.sbe.RebalanceWish;
+import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.shards.ShardTable;
 
 /**
@@ -34,7 +34,7 @@ public final class ShardAdmin {
      *     exist
      */
     public void move(int shard, int groupId) {
-        client.checkNotPolling();
+        client.checkNotPollingThread();
         GrapeClient.await(router.call(router.request().moveShard(shard, groupId), ReplyDecoder::write));
     }
 
@@ -43,8 +43,8 @@ public final class ShardAdmin {
      *
      * @param shard the shard number
      */
-    public void giveUp(int shard) {
-        client.checkNotPolling();
+    public void abortMigration(int shard) {
+        client.checkNotPollingThread();
         GrapeClient.await(router.call(router.request().moveShard(shard, NO_GROUP), ReplyDecoder::write));
     }
 
@@ -54,7 +54,7 @@ public final class ShardAdmin {
      * @return the moves that would be made now, and their reasons
      */
     public Rebalance plan() {
-        return ask(RebalanceWish.PLAN);
+        return execute(RebalanceOperation.PLAN);
     }
 
     /**
@@ -64,7 +64,7 @@ public final class ShardAdmin {
      * @return the new plan, or the one that is already running
      */
     public Rebalance run() {
-        return ask(RebalanceWish.RUN);
+        return execute(RebalanceOperation.RUN);
     }
 
     /**
@@ -73,7 +73,7 @@ public final class ShardAdmin {
      * @return the plan and its progress
      */
     public Rebalance pause() {
-        return ask(RebalanceWish.PAUSE);
+        return execute(RebalanceOperation.PAUSE);
     }
 
     /**
@@ -82,16 +82,16 @@ public final class ShardAdmin {
      * @return the plan and its progress
      */
     public Rebalance resume() {
-        return ask(RebalanceWish.RESUME);
+        return execute(RebalanceOperation.RESUME);
     }
 
     /** Returns the current or most recent rebalancing plan and its progress. */
     public Rebalance rebalance() {
-        return ask(RebalanceWish.STATUS);
+        return execute(RebalanceOperation.STATUS);
     }
 
-    private Rebalance ask(RebalanceWish wish) {
-        client.checkNotPolling();
-        return GrapeClient.await(router.call(router.request().rebalance(wish), ReplyDecoder::rebalance));
+    private Rebalance execute(RebalanceOperation operation) {
+        client.checkNotPollingThread();
+        return GrapeClient.await(router.call(router.request().rebalance(operation), ReplyDecoder::rebalance));
     }
 }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The caller owns the arrays. As in any record, {@code equals} compares them by identity.
  *
- * @param idMost high 64 bits of the id; zero for a numeric id
- * @param idLeast low 64 bits of the id
+ * @param idHigh high 64 bits of the id; zero for a numeric id
+ * @param idLow low 64 bits of the id
  * @param version a number that increases with every write to the point, for use with {@link PointBatch#ifVersion}, or
  *     {@link #ABSENT}; equal to the write's log index if the shard has never migrated
  * @param vector the vector; {@code null} if the point does not exist or vectors were not requested
@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record StoredPoint(
-        long idMost, long idLeast, long version, float @Nullable [] vector, byte @Nullable [] payload) {
+        long idHigh, long idLow, long version, float @Nullable [] vector, byte @Nullable [] payload) {
     /** The version reported for a point that does not exist. */
     public static final long ABSENT = -1;
 
     /** Returns the unsigned numeric id. For a UUID, this is only the low 64 bits. */
     public long id() {
-        return idLeast;
+        return idLow;
     }
 
     /** Returns whether the point exists. */

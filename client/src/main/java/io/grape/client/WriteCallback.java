@@ -32,7 +32,7 @@ public interface WriteCallback extends Cancellable {
      * write may have committed in some groups; see {@link #onPart}.
      *
      * @param code the error code; see {@link RetryAdvice#of}
-     * @param text human-readable description of the error
+     * @param message human-readable description of the error
      */
-    void onError(ErrorCode code, String text);
+    void onError(ErrorCode code, String message);
 }

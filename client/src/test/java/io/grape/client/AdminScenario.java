@@ -17,26 +17,26 @@ import org.junit.jupiter.api.Test;
 /** Tests the admin APIs against a scripted node. */
 class AdminScenario extends ClientFixture {
     @Test
-    void shardsAreMovedAndMovesGivenUpByTheLeaderOfGroupZero() {
+    void sendsShardMoveAndAbortRequests() {
         cluster.groups = 2;
         startNodes(1);
         cluster.script = FakeNode::acknowledge;
-        try (GrapeClient client = GrapeClient.connect(patient().build())) {
+        try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
             ShardAdmin shards = client.shards();
             assertThat(shards.table().shardCount()).isEqualTo(16);
             assertThat(shards.table().groupOf(3)).isEqualTo(2);
             shards.move(3, 1);
-            shards.giveUp(4);
-            cluster.script = (node, request) -> node.refuse(request, ErrorCode.INVALID_CONFIGURATION, -1, -1);
+            shards.abortMigration(4);
+            cluster.script = (node, request) -> node.reject(request, ErrorCode.INVALID_CONFIGURATION, -1, -1);
             assertThatThrownBy(() -> shards.move(99, 1))
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION));
         }
         List<String> sent = new ArrayList<>();
-        for (Request each : cluster.requests) {
-            if (each.templateId() == MoveShardDecoder.TEMPLATE_ID) {
+        for (Request received : cluster.requests) {
+            if (received.templateId() == MoveShardDecoder.TEMPLATE_ID) {
                 MoveShardDecoder move =
-                        new MoveShardDecoder().wrapAndApplyHeader(each.buffer(), 0, new MessageHeaderDecoder());
+                        new MoveShardDecoder().wrapAndApplyHeader(received.buffer(), 0, new MessageHeaderDecoder());
                 sent.add(move.shard() + " to " + move.destination());
             }
         }
@@ -44,10 +44,10 @@ class AdminScenario extends ClientFixture {
     }
 
     @Test
-    void nodesJoinWithAnEndpointAndLeaveWithout() {
+    void addNodeRequiresEndpointAndRemoveNodeOmitsIt() {
         startNodes(1);
         cluster.script = FakeNode::acknowledge;
-        try (GrapeClient client = GrapeClient.connect(patient().build())) {
+        try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
             ClusterAdmin admin = client.admin();
             admin.addNode(4, "host:9004");
             admin.removeNode(2);
@@ -55,10 +55,10 @@ class AdminScenario extends ClientFixture {
             assertThatThrownBy(() -> admin.addNode(5, " ")).hasMessageContaining("requires an endpoint");
         }
         List<String> sent = new ArrayList<>();
-        for (Request each : cluster.requests) {
-            if (each.templateId() == ChangeNodeDecoder.TEMPLATE_ID) {
+        for (Request received : cluster.requests) {
+            if (received.templateId() == ChangeNodeDecoder.TEMPLATE_ID) {
                 ChangeNodeDecoder change =
-                        new ChangeNodeDecoder().wrapAndApplyHeader(each.buffer(), 0, new MessageHeaderDecoder());
+                        new ChangeNodeDecoder().wrapAndApplyHeader(received.buffer(), 0, new MessageHeaderDecoder());
                 sent.add(change.sequence() + ": " + change.nodeId() + " '" + change.endpoint() + "'"
                         + (change.isForced() == BooleanType.TRUE ? " forced" : ""));
             }
@@ -67,10 +67,10 @@ class AdminScenario extends ClientFixture {
     }
 
     @Test
-    void whatIsWantedOfReplicasIsAskedOfTheLeaderOfGroupZero() {
+    void sendsReplicaPlacementRequests() {
         startNodes(1);
         cluster.script = FakeNode::acknowledge;
-        try (GrapeClient client = GrapeClient.connect(patient().build())) {
+        try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
             ClusterAdmin admin = client.admin();
             admin.moveReplica(3, 1, 4);
             admin.drain(2);
@@ -78,11 +78,11 @@ class AdminScenario extends ClientFixture {
             admin.replace(5, 6);
         }
         List<String> sent = new ArrayList<>();
-        for (Request each : cluster.requests) {
-            if (each.templateId() == ChangePlacementDecoder.TEMPLATE_ID) {
+        for (Request received : cluster.requests) {
+            if (received.templateId() == ChangePlacementDecoder.TEMPLATE_ID) {
                 ChangePlacementDecoder change =
-                        new ChangePlacementDecoder().wrapAndApplyHeader(each.buffer(), 0, new MessageHeaderDecoder());
-                sent.add(change.wish() + " " + change.groupId() + " " + change.fromNodeId() + " " + change.toNodeId());
+                        new ChangePlacementDecoder().wrapAndApplyHeader(received.buffer(), 0, new MessageHeaderDecoder());
+                sent.add(change.operation() + " " + change.groupId() + " " + change.fromNodeId() + " " + change.toNodeId());
             }
         }
         assertThat(sent)

@@ -3,7 +3,7 @@ package io.grape.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.client.ClientFixture.Heard;
+import io.grape.client.ClientFixture.RecordingCallback;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetReplyDecoder;
@@ -17,50 +17,50 @@ import org.junit.jupiter.api.Test;
 
 /** Verifies that each callback receives one outcome and that the handler always returns to its pool. */
 class CallbackReplyTest {
-    private static final UnsafeBuffer WRITTEN = new UnsafeBuffer(ReplyFrames.write(1, 2, 33, 4, true));
-    private static final UnsafeBuffer FOUND =
+    private static final UnsafeBuffer WRITE_REPLY = new UnsafeBuffer(ReplyFrames.write(1, 2, 33, 4, true));
+    private static final UnsafeBuffer SEARCH_REPLY =
             new UnsafeBuffer(ReplyFrames.search(1, 2, new long[] {4}, new float[] {0.5f}));
-    private static final UnsafeBuffer GOT = new UnsafeBuffer(ReplyFrames.get(1, 2, new long[] {2}, 1));
+    private static final UnsafeBuffer GET_REPLY = new UnsafeBuffer(ReplyFrames.get(1, 2, new long[] {2}, 1));
 
-    private final ManyToManyConcurrentArrayQueue<CallbackReply> spare = new ManyToManyConcurrentArrayQueue<>(2);
-    private final CallbackReply reply = new CallbackReply(spare);
-    private final Heard heard = new Heard();
+    private final ManyToManyConcurrentArrayQueue<CallbackReply> freeList = new ManyToManyConcurrentArrayQueue<>(2);
+    private final CallbackReply reply = new CallbackReply(freeList);
+    private final RecordingCallback recorder = new RecordingCallback();
 
-    private void answer(int templateId, UnsafeBuffer frame) {
+    private void deliver(int templateId, UnsafeBuffer frame) {
         reply.onReply(templateId, frame, 0, frame.capacity());
     }
 
-    private void assertIsFree() {
-        assertThat(spare.poll()).isSameAs(reply);
-        assertThat(spare.poll()).isNull();
+    private void assertReleased() {
+        assertThat(freeList.poll()).isSameAs(reply);
+        assertThat(freeList.poll()).isNull();
     }
 
     @Test
-    void eachKindOfCallbackHearsItsKindOfReply() {
-        reply.forWrite(heard);
-        answer(WriteReplyDecoder.TEMPLATE_ID, WRITTEN);
-        assertIsFree();
-        reply.forSearch(heard);
-        answer(SearchReplyDecoder.TEMPLATE_ID, FOUND);
-        assertIsFree();
-        reply.forGet(heard);
-        answer(GetReplyDecoder.TEMPLATE_ID, GOT);
-        assertIsFree();
-        assertThat(heard.lines).containsExactly("written 33", "hits 41 of 1000: 4@0.5v1", "points 42: 2=20[2.0]");
+    void deliversEachReplyTypeToMatchingCallback() {
+        reply.forWrite(recorder);
+        deliver(WriteReplyDecoder.TEMPLATE_ID, WRITE_REPLY);
+        assertReleased();
+        reply.forSearch(recorder);
+        deliver(SearchReplyDecoder.TEMPLATE_ID, SEARCH_REPLY);
+        assertReleased();
+        reply.forGet(recorder);
+        deliver(GetReplyDecoder.TEMPLATE_ID, GET_REPLY);
+        assertReleased();
+        assertThat(recorder.lines).containsExactly("written 33", "hits 41 of 1000: 4@0.5v1", "points 42: 2=20[2.0]");
     }
 
     @Test
-    void aReplyOfAnotherKindIsAnErrorOfTheRequest() {
-        reply.forWrite(heard);
-        answer(GetReplyDecoder.TEMPLATE_ID, GOT);
-        assertIsFree();
-        reply.forSearch(heard);
-        answer(WriteReplyDecoder.TEMPLATE_ID, WRITTEN);
-        assertIsFree();
-        reply.forGet(heard);
-        answer(SearchReplyDecoder.TEMPLATE_ID, FOUND);
-        assertIsFree();
-        assertThat(heard.lines)
+    void unexpectedReplyTypeFailsRequest() {
+        reply.forWrite(recorder);
+        deliver(GetReplyDecoder.TEMPLATE_ID, GET_REPLY);
+        assertReleased();
+        reply.forSearch(recorder);
+        deliver(WriteReplyDecoder.TEMPLATE_ID, WRITE_REPLY);
+        assertReleased();
+        reply.forGet(recorder);
+        deliver(SearchReplyDecoder.TEMPLATE_ID, SEARCH_REPLY);
+        assertReleased();
+        assertThat(recorder.lines)
                 .containsExactly(
                         "INTERNAL unexpected reply template 42",
                         "INTERNAL unexpected reply template " + WriteReplyDecoder.TEMPLATE_ID,
@@ -68,7 +68,7 @@ class CallbackReplyTest {
     }
 
     @Test
-    void aReplyWhoseCallbackFailsIsFreeAllTheSame() {
+    void handlerIsReleasedWhenCallbackThrows() {
         GetCallback failing = new GetCallback() {
             @Override
             public void onPoints(PointCursor points) {
@@ -76,17 +76,17 @@ class CallbackReplyTest {
             }
 
             @Override
-            public void onError(ErrorCode code, String text) {}
+            public void onError(ErrorCode code, String message) {}
         };
         reply.forGet(failing);
-        assertThatThrownBy(() -> answer(GetReplyDecoder.TEMPLATE_ID, GOT)).hasMessage("callback failure");
-        assertIsFree();
+        assertThatThrownBy(() -> deliver(GetReplyDecoder.TEMPLATE_ID, GET_REPLY)).hasMessage("callback failure");
+        assertReleased();
     }
 
     @Test
-    void partsAreHeardByWritesAlone() {
+    void onlyWriteCallbacksReceiveParts() {
         List<String> parts = new ArrayList<>();
-        WriteCallback listening = new WriteCallback() {
+        WriteCallback callback = new WriteCallback() {
             @Override
             public void onWritten(int groupId, long index, int changed, boolean duplicate) {
                 parts.add("written " + groupId + " " + index + " " + changed + " " + duplicate);
@@ -98,18 +98,18 @@ class CallbackReplyTest {
             }
 
             @Override
-            public void onError(ErrorCode code, String text) {}
+            public void onError(ErrorCode code, String message) {}
         };
-        reply.forSearch(heard).onPart(1, 5);
-        reply.giveBack();
-        reply.forWrite(listening).onPart(2, 6);
-        answer(WriteReplyDecoder.TEMPLATE_ID, WRITTEN);
+        reply.forSearch(recorder).onPart(1, 5);
+        reply.release();
+        reply.forWrite(callback).onPart(2, 6);
+        deliver(WriteReplyDecoder.TEMPLATE_ID, WRITE_REPLY);
         assertThat(parts).containsExactly("part 2 6", "written 0 33 4 true");
-        assertThat(heard.lines).isEmpty();
+        assertThat(recorder.lines).isEmpty();
     }
 
     @Test
-    void anOutcomeOfNoRequestIsABug() {
+    void outcomeWithoutPendingRequestIsInternalError() {
         assertThatThrownBy(() -> reply.onError(ErrorCode.TIMED_OUT, "late"))
                 .hasMessageContaining("reply handler has no pending request: late")
                 .isInstanceOfSatisfying(

@@ -41,16 +41,16 @@ class ChangeFeedScenario extends ClientFixture {
         return frame;
     }
 
-    private static ReadChangesDecoder read(Request request) {
+    private static ReadChangesDecoder decodeRequest(Request request) {
         return new ReadChangesDecoder().wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder());
     }
 
     @Test
-    void everyKindOfWriteComesOnceInTheOrderOfTheLog() {
+    void returnsEveryWriteTypeOnceInLogOrder() {
         startNodes(1);
         cluster.script = (node, request) -> node.reply(
-                request, GroupFrames.changes(request, 20, 21, read(request).fromIndex(), writes()));
-        try (GrapeClient client = GrapeClient.connect(patient().build())) {
+                request, GroupFrames.changes(request, 20, 21, decodeRequest(request).fromIndex(), writes()));
+        try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
             ChangeFeed feed = client.changes(new Position(1, 10));
             assertThat(feed.next()).isEqualTo(new Position(1, 10));
             List<Change> changes = feed.poll(Duration.ZERO);
@@ -63,12 +63,12 @@ class ChangeFeedScenario extends ClientFixture {
                             Change.Kind.DELETED,
                             Change.Kind.RENAMED,
                             Change.Kind.DROPPED);
-            assertThat(changes).extracting(each -> each.position().index()).containsExactly(10L, 12L, 14L, 16L, 18L);
+            assertThat(changes).extracting(item -> item.position().index()).containsExactly(10L, 12L, 14L, 16L, 18L);
             assertThat(changes).extracting(Change::collectionId).containsExactly(-1, 7, 7, 7, 7);
             assertThat(changes).extracting(Change::name).containsExactly("words", "", "", "names", "");
             List<StoredPoint> stored = changes.get(1).points();
-            assertThat(stored).extracting(StoredPoint::idMost).containsExactly(0L, 3L, 0L);
-            assertThat(stored).extracting(StoredPoint::idLeast).containsExactly(1L, 4L, 5L);
+            assertThat(stored).extracting(StoredPoint::idHigh).containsExactly(0L, 3L, 0L);
+            assertThat(stored).extracting(StoredPoint::idLow).containsExactly(1L, 4L, 5L);
             assertThat(stored).extracting(StoredPoint::version).containsOnly(12L);
             assertThat(stored.get(0).vector()).containsExactly(1, 2);
             assertThat(stored.get(1).vector()).containsExactly(5, 6);
@@ -77,20 +77,20 @@ class ChangeFeedScenario extends ClientFixture {
             assertThat(stored.get(1).payload()).isNull();
             assertThat(stored.get(2).payload()).containsExactly(9);
             List<StoredPoint> removed = changes.get(2).points();
-            assertThat(removed).extracting(StoredPoint::idLeast).containsExactly(1L, 9L);
+            assertThat(removed).extracting(StoredPoint::idLow).containsExactly(1L, 9L);
             assertThat(removed).noneMatch(StoredPoint::isPresent);
         }
-        ReadChangesDecoder asked = read(cluster.requests.get(0));
-        assertThat(asked.groupId()).isEqualTo(1);
-        assertThat(asked.fromIndex()).isEqualTo(10);
-        assertThat(asked.maxBytes()).isEqualTo(ChangeFeed.PAGE_BYTES);
+        ReadChangesDecoder firstRequest = decodeRequest(cluster.requests.get(0));
+        assertThat(firstRequest.groupId()).isEqualTo(1);
+        assertThat(firstRequest.fromIndex()).isEqualTo(10);
+        assertThat(firstRequest.maxBytes()).isEqualTo(ChangeFeed.PAGE_BYTES);
     }
 
     @Test
-    void pagesWithoutAChangeAreReadOnUntilThereIsOneOrTheLogEnds() {
+    void pollSkipsEmptyPagesUntilChangeOrEndOfLog() {
         startNodes(1);
         cluster.script = (node, request) -> {
-            long from = read(request).fromIndex();
+            long from = decodeRequest(request).fromIndex();
             // Entry 9 is the only change, and the log ends at index 10.
             if (from < 9) {
                 node.reply(request, GroupFrames.changes(request, 10, from + 4, from, List.of()));
@@ -100,11 +100,11 @@ class ChangeFeedScenario extends ClientFixture {
                 node.reply(request, GroupFrames.changes(request, 10, 11, 11, List.of()));
             }
         };
-        try (GrapeClient client = GrapeClient.connect(patient().build())) {
+        try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
             ChangeFeed feed = client.changes(new Position(1, 1));
             assertThat(feed.poll(Duration.ZERO)).extracting(Change::name).containsExactly("words");
             assertThat(cluster.requests)
-                    .extracting(each -> read(each).fromIndex())
+                    .extracting(item -> decodeRequest(item).fromIndex())
                     .containsExactly(1L, 5L, 9L);
             assertThat(feed.poll(Duration.ZERO)).isEmpty();
             assertThat(feed.next()).isEqualTo(new Position(1, 11));
@@ -115,29 +115,29 @@ class ChangeFeedScenario extends ClientFixture {
     }
 
     @Test
-    void aFeedThatWaitsHearsTheFirstChange() {
+    void pollWaitsForFirstChange() {
         startNodes(1);
         cluster.script = (node, request) -> {
-            boolean isThere = cluster.requests.size() == 4;
+            boolean hasChange = cluster.requests.size() == 4;
             node.reply(
                     request,
-                    isThere
+                    hasChange
                             ? GroupFrames.changes(request, 1, 2, 1, writes().subList(0, 1))
                             : GroupFrames.changes(request, 0, 1, 1, List.of()));
         };
-        try (GrapeClient client = GrapeClient.connect(patient().build())) {
+        try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
             assertThat(client.changes(new Position(1, 1)).poll(Duration.ofSeconds(30)))
                     .extracting(Change::kind)
                     .containsExactly(Change.Kind.CREATED);
         }
-        assertThat(cluster.requests.subList(0, 4)).allMatch(each -> read(each).fromIndex() == 1);
+        assertThat(cluster.requests.subList(0, 4)).allMatch(item -> decodeRequest(item).fromIndex() == 1);
     }
 
     @Test
-    void aFeedThatCannotGoOnSaysWhyAndStaysWhereItIs() {
+    void failedPollReportsErrorAndKeepsPosition() {
         startNodes(1);
-        cluster.script = (node, request) -> node.refuse(request, ErrorCode.COMPACTED, -1, -1);
-        try (GrapeClient client = GrapeClient.connect(patient().build())) {
+        cluster.script = (node, request) -> node.reject(request, ErrorCode.COMPACTED, -1, -1);
+        try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
             ChangeFeed feed = client.changes(new Position(1, 3));
             assertThatThrownBy(() -> feed.poll(Duration.ZERO))
                     .isInstanceOfSatisfying(

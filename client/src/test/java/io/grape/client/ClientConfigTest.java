@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class ClientConfigTest {
-    private static void assertRefused(String key, UnaryOperator<ClientConfig.Builder> change) {
+    private static void assertRejected(String key, UnaryOperator<ClientConfig.Builder> change) {
         assertThatThrownBy(() -> change.apply(ClientConfig.builder().endpoint("localhost:1"))
                         .build())
                 .isInstanceOfSatisfying(
@@ -21,25 +21,25 @@ class ClientConfigTest {
     }
 
     @Test
-    void valuesThatCannotWorkAreRefusedByKey() {
+    void invalidValuesAreRejectedWithSettingName() {
         assertThatThrownBy(() -> ClientConfig.builder().build()).hasMessageContaining("at least one node");
-        assertRefused("endpoints", b -> b.endpoint("localhost"));
-        assertRefused("endpoints", b -> b.endpoint("localhost:x"));
-        assertRefused("endpoints", b -> b.endpoint("localhost:0"));
-        assertRefused("endpoints", b -> b.endpoint("localhost:70000"));
-        assertRefused("endpoints", b -> b.endpoint("localhost|mtu=8:1"));
-        assertRefused("endpoints", b -> b.endpoint("ipc"));
-        assertRefused("firstSequence", b -> b.firstSequence(0));
-        assertRefused("responseHost", b -> b.responseHost(" "));
-        assertRefused("requestTimeout", b -> b.requestTimeout(Duration.ZERO));
-        assertRefused("connectTimeout", b -> b.connectTimeout(Duration.ofMillis(-1)));
-        assertRefused("attemptTimeout", b -> b.attemptTimeout(Duration.ZERO));
-        assertRefused("maxInFlight", b -> b.maxInFlight(0));
-        assertRefused("maxInFlight", b -> b.maxInFlight(1_025));
+        assertRejected("endpoints", b -> b.endpoint("localhost"));
+        assertRejected("endpoints", b -> b.endpoint("localhost:x"));
+        assertRejected("endpoints", b -> b.endpoint("localhost:0"));
+        assertRejected("endpoints", b -> b.endpoint("localhost:70000"));
+        assertRejected("endpoints", b -> b.endpoint("localhost|mtu=8:1"));
+        assertRejected("endpoints", b -> b.endpoint("ipc"));
+        assertRejected("firstSequence", b -> b.firstSequence(0));
+        assertRejected("responseHost", b -> b.responseHost(" "));
+        assertRejected("requestTimeout", b -> b.requestTimeout(Duration.ZERO));
+        assertRejected("connectTimeout", b -> b.connectTimeout(Duration.ofMillis(-1)));
+        assertRejected("attemptTimeout", b -> b.attemptTimeout(Duration.ZERO));
+        assertRejected("maxInFlight", b -> b.maxInFlight(0));
+        assertRejected("maxInFlight", b -> b.maxInFlight(1_025));
     }
 
     @Test
-    void builderSetsWhatItIsTold() {
+    void builderAppliesAllSettings() {
         ClientConfig config = ClientConfig.builder()
                 .endpoints(List.of("a:1", "b:2"))
                 .clientId(7)
@@ -72,7 +72,7 @@ class ClientConfigTest {
     }
 
     @Test
-    void consistencyTakesAPositionOnlyWhereItHasAMeaning() {
+    void consistencyRejectsInvalidPositions() {
         assertThat(Consistency.atLeast(new Position(1, 9)).minPosition(1)).isEqualTo(9);
         assertThatThrownBy(() -> new Consistency(Consistency.Kind.LOCAL, 1))
                 .isInstanceOf(IllegalArgumentException.class);

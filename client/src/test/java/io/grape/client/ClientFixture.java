@@ -19,11 +19,11 @@ abstract class ClientFixture {
     static final CollectionInfo WORDS = new CollectionInfo(7, "words", 2, Metric.COSINE, ElementType.FLOAT32, 0);
     static DriverHandle driver;
 
-    final FakeNode.Shared cluster = new FakeNode.Shared();
+    final FakeNode.ClusterState cluster = new FakeNode.ClusterState();
     final List<FakeNode> nodes = new ArrayList<>();
 
     /** Records each outcome as a line of text. */
-    static final class Heard implements WriteCallback, SearchCallback, GetCallback {
+    static final class RecordingCallback implements WriteCallback, SearchCallback, GetCallback {
         final List<String> lines = new CopyOnWriteArrayList<>();
 
         @Override
@@ -55,8 +55,8 @@ abstract class ClientFixture {
         }
 
         @Override
-        public void onError(ErrorCode code, String text) {
-            lines.add(code + " " + text);
+        public void onError(ErrorCode code, String message) {
+            lines.add(code + " " + message);
         }
     }
 
@@ -93,7 +93,7 @@ abstract class ClientFixture {
     }
 
     /** Like {@link #config}, but with a long attempt timeout so that a slow machine does not cause resends. */
-    ClientConfig.Builder patient() {
+    ClientConfig.Builder configWithoutResends() {
         return config().attemptTimeout(Duration.ofSeconds(10));
     }
 

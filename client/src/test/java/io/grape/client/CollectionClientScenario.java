@@ -3,7 +3,7 @@ package io.grape.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.client.GroupFrames.Found;
+import io.grape.client.GroupFrames.QueryResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CountDecoder;
@@ -31,23 +31,23 @@ class CollectionClientScenario extends ClientFixture {
     private GrapeClient connect() {
         cluster.groups = 2;
         startNodes(1);
-        return GrapeClient.connect(patient().build());
+        return GrapeClient.connect(configWithoutResends().build());
     }
 
-    private static void assertCode(ErrorCode code, ThrowingCallable call) {
+    private static void assertFailsWith(ErrorCode code, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 
-    private List<Request> asked(int templateId) {
+    private List<Request> requestsOfType(int templateId) {
         return cluster.requests.stream()
                 .filter(request -> request.templateId() == templateId)
                 .toList();
     }
 
     @Test
-    void countIsTheSumOfTheGroupsAndWaitsInEachForItsOwnPosition() {
+    void countSumsGroupsAndSendsPerGroupPositions() {
         cluster.script = (node, request) -> {
             int group = GroupFrames.groupOf(request);
             node.reply(request, GroupFrames.count(request, group, 70 + group, group * 100L));
@@ -55,14 +55,14 @@ class CollectionClientScenario extends ClientFixture {
         try (GrapeClient client = connect()) {
             CollectionClient words = client.on(WORDS);
             assertThat(words.collection()).isEqualTo(WORDS);
-            List<Position> seen = List.of(new Position(1, 11), new Position(2, 22));
-            assertThat(words.count(Consistency.atLeast(seen)))
+            List<Position> minPositions = List.of(new Position(1, 11), new Position(2, 22));
+            assertThat(words.count(Consistency.atLeast(minPositions)))
                     .isEqualTo(new CountResult(300, List.of(new Position(1, 71), new Position(2, 72))));
             assertThat(words.count(Consistency.LINEARIZABLE).points()).isEqualTo(300);
         }
         List<String> sent = new ArrayList<>();
-        for (Request each : asked(CountDecoder.TEMPLATE_ID)) {
-            CountDecoder count = new CountDecoder().wrapAndApplyHeader(each.buffer(), 0, new MessageHeaderDecoder());
+        for (Request received : requestsOfType(CountDecoder.TEMPLATE_ID)) {
+            CountDecoder count = new CountDecoder().wrapAndApplyHeader(received.buffer(), 0, new MessageHeaderDecoder());
             sent.add(count.collectionId() + " " + count.groupId() + " " + count.consistency() + " "
                     + count.minPosition());
         }
@@ -72,17 +72,17 @@ class CollectionClientScenario extends ClientFixture {
     }
 
     @Test
-    void oneGroupThatRefusesOrAnswersSomethingElseFailsTheCount() {
+    void countFailsOnRejectionOrUnexpectedReply() {
         cluster.script = (node, request) -> {
             if (GroupFrames.groupOf(request) == 1) {
                 node.reply(request, GroupFrames.count(request, 1, 5, 5));
             } else {
-                node.refuse(request, ErrorCode.UNKNOWN_COLLECTION, -1, -1);
+                node.reject(request, ErrorCode.UNKNOWN_COLLECTION, -1, -1);
             }
         };
         try (GrapeClient client = connect()) {
             CollectionClient words = client.on(WORDS);
-            assertCode(ErrorCode.UNKNOWN_COLLECTION, () -> words.count(Consistency.LOCAL));
+            assertFailsWith(ErrorCode.UNKNOWN_COLLECTION, () -> words.count(Consistency.LOCAL));
             cluster.script = FakeNode::acknowledge;
             assertThatThrownBy(() -> words.count(Consistency.LOCAL))
                     .hasMessageContaining("expected reply template " + 131)
@@ -91,11 +91,11 @@ class CollectionClientScenario extends ClientFixture {
         }
     }
 
-    private static final long[] ONE = GroupFrames.idsOf(WORDS.id(), 1, 3);
-    private static final long TWO = GroupFrames.idsOf(WORDS.id(), 2, 1)[0];
+    private static final long[] GROUP_1_IDS = GroupFrames.idsOf(WORDS.id(), 1, 3);
+    private static final long GROUP_2_ID = GroupFrames.idsOf(WORDS.id(), 2, 1)[0];
 
     /** Serves pages of two ids and one id for group 1, and of one id and no ids for group 2. */
-    private static void scroll(FakeNode node, Request request) {
+    private static void serveScroll(FakeNode node, Request request) {
         ScrollDecoder scroll = new ScrollDecoder().wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder());
         int group = scroll.groupId();
         boolean isFirst = scroll.fromStart() == BooleanType.TRUE;
@@ -103,32 +103,32 @@ class CollectionClientScenario extends ClientFixture {
             node.reply(
                     request,
                     isFirst
-                            ? GroupFrames.page(request, 1, 901, true, ONE[0], ONE[1])
-                            : GroupFrames.page(request, 1, 901, false, ONE[2]));
+                            ? GroupFrames.page(request, 1, 901, true, GROUP_1_IDS[0], GROUP_1_IDS[1])
+                            : GroupFrames.page(request, 1, 901, false, GROUP_1_IDS[2]));
         } else {
             node.reply(
                     request,
-                    isFirst ? GroupFrames.page(request, 2, 902, true, TWO) : GroupFrames.page(request, 2, 902, false));
+                    isFirst ? GroupFrames.page(request, 2, 902, true, GROUP_2_ID) : GroupFrames.page(request, 2, 902, false));
         }
     }
 
     @Test
-    void scrollGoesThroughOneGroupAfterTheOtherEachAtItsOwnMoment() {
-        cluster.script = CollectionClientScenario::scroll;
+    void scrollReadsGroupsSequentiallyWithSeparateSnapshots() {
+        cluster.script = CollectionClientScenario::serveScroll;
         try (GrapeClient client = connect()) {
             Iterable<StoredPoint> points = client.on(WORDS).scroll(2, false, Consistency.LINEARIZABLE);
-            assertThat(points).extracting(StoredPoint::idLeast).containsExactly(ONE[0], ONE[1], ONE[2], TWO);
-            Iterator<StoredPoint> again = points.iterator();
+            assertThat(points).extracting(StoredPoint::idLow).containsExactly(GROUP_1_IDS[0], GROUP_1_IDS[1], GROUP_1_IDS[2], GROUP_2_ID);
+            Iterator<StoredPoint> iterator = points.iterator();
             for (int i = 0; i < 4; i++) {
-                assertThat(again.next().version()).isEqualTo(10 * new long[] {ONE[0], ONE[1], ONE[2], TWO}[i]);
+                assertThat(iterator.next().version()).isEqualTo(10 * new long[] {GROUP_1_IDS[0], GROUP_1_IDS[1], GROUP_1_IDS[2], GROUP_2_ID}[i]);
             }
-            assertThatThrownBy(again::next).isInstanceOf(NoSuchElementException.class);
+            assertThatThrownBy(iterator::next).isInstanceOf(NoSuchElementException.class);
         }
         List<String> sent = new ArrayList<>();
-        for (Request each : asked(ScrollDecoder.TEMPLATE_ID)) {
-            ScrollDecoder scroll = new ScrollDecoder().wrapAndApplyHeader(each.buffer(), 0, new MessageHeaderDecoder());
-            sent.add(scroll.groupId() + " " + scroll.fromStart() + " " + scroll.moment() + " after "
-                    + scroll.after().least() + " " + scroll.consistency() + " " + scroll.minPosition() + " of "
+        for (Request received : requestsOfType(ScrollDecoder.TEMPLATE_ID)) {
+            ScrollDecoder scroll = new ScrollDecoder().wrapAndApplyHeader(received.buffer(), 0, new MessageHeaderDecoder());
+            sent.add(scroll.groupId() + " " + scroll.fromStart() + " " + scroll.readSnapshot() + " after "
+                    + scroll.after().low() + " " + scroll.consistency() + " " + scroll.minPosition() + " of "
                     + scroll.pageSize() + " " + scroll.withVectors());
         }
         assertThat(sent).hasSize(8);
@@ -136,38 +136,38 @@ class CollectionClientScenario extends ClientFixture {
                 .isEqualTo(sent.subList(4, 8))
                 .containsExactly(
                         "1 TRUE -1 after 0 LINEARIZABLE 0 of 2 FALSE",
-                        "1 FALSE 901 after " + ONE[1] + " AT_LEAST_POSITION 51 of 2 FALSE",
+                        "1 FALSE 901 after " + GROUP_1_IDS[1] + " AT_LEAST_POSITION 51 of 2 FALSE",
                         "2 TRUE -1 after 0 LINEARIZABLE 0 of 2 FALSE",
-                        "2 FALSE 902 after " + TWO + " AT_LEAST_POSITION 52 of 2 FALSE");
+                        "2 FALSE 902 after " + GROUP_2_ID + " AT_LEAST_POSITION 52 of 2 FALSE");
     }
 
     @Test
-    void aPageNamesWhereTheNextBeginsAndTheLastOfAGroupNamesTheNextGroup() {
-        cluster.script = CollectionClientScenario::scroll;
+    void scrollCursorAdvancesWithinGroupThenToNextGroup() {
+        cluster.script = CollectionClientScenario::serveScroll;
         try (GrapeClient client = connect()) {
             CollectionClient words = client.on(WORDS);
             ScrollPage first = words.scrollPage(ScrollCursor.START, 2, true, Consistency.LOCAL);
             assertThat(first.next())
-                    .isEqualTo(new ScrollCursor(901, new Position(1, 51), 0, ONE[1], List.of(), List.of(0x5555L)));
+                    .isEqualTo(new ScrollCursor(901, new Position(1, 51), 0, GROUP_1_IDS[1], List.of(), List.of(0x5555L)));
             assertThat(first.isLast()).isFalse();
             ScrollPage second = words.scrollPage(first.next(), 2, true, Consistency.LOCAL);
-            assertThat(second.next()).isEqualTo(ScrollCursor.after(List.of(0x5555L)));
+            assertThat(second.next()).isEqualTo(ScrollCursor.startOfPass(List.of(0x5555L)));
             assertThat(second.isLast()).isFalse();
             ScrollPage third = words.scrollPage(second.next(), 2, true, Consistency.LOCAL);
             ScrollPage fourth = words.scrollPage(third.next(), 2, true, Consistency.LOCAL);
             assertThat(fourth.points()).isEmpty();
             assertThat(fourth.next()).isEqualTo(third.next());
             assertThat(fourth.isLast()).isTrue();
-            assertCode(
+            assertFailsWith(
                     ErrorCode.BATCH_TOO_LARGE,
                     () -> words.scrollPage(ScrollCursor.START, 101, true, Consistency.LOCAL));
-            cluster.script = (node, request) -> node.refuse(request, ErrorCode.COMPACTED, -1, -1);
-            assertCode(ErrorCode.COMPACTED, () -> words.scrollPage(first.next(), 2, false, Consistency.LOCAL));
+            cluster.script = (node, request) -> node.reject(request, ErrorCode.COMPACTED, -1, -1);
+            assertFailsWith(ErrorCode.COMPACTED, () -> words.scrollPage(first.next(), 2, false, Consistency.LOCAL));
         }
     }
 
     @Test
-    void severalSearchesAreMergedQueryByQueryWithTheLargerScoreFirst() {
+    void batchSearchMergesHitsPerQueryBestFirst() {
         cluster.script = (node, request) -> {
             int group = GroupFrames.groupOf(request);
             node.reply(
@@ -176,13 +176,13 @@ class CollectionClientScenario extends ClientFixture {
                             ? GroupFrames.searchBatch(
                                     request,
                                     1,
-                                    new Found(10, true, 16, new long[] {1, 2}, new float[] {0.9f, 0.1f}),
-                                    new Found(20, true, 0, new long[0], new float[0]))
+                                    new QueryResult(10, true, 16, new long[] {1, 2}, new float[] {0.9f, 0.1f}),
+                                    new QueryResult(20, true, 0, new long[0], new float[0]))
                             : GroupFrames.searchBatch(
                                     request,
                                     2,
-                                    new Found(30, false, 64, new long[] {3, 4}, new float[] {0.5f, 0.4f}),
-                                    new Found(40, true, 0, new long[] {5}, new float[] {0.7f})));
+                                    new QueryResult(30, false, 64, new long[] {3, 4}, new float[] {0.5f, 0.4f}),
+                                    new QueryResult(40, true, 0, new long[] {5}, new float[] {0.7f})));
         };
         try (GrapeClient client = connect()) {
             List<SearchResult> results =
@@ -204,15 +204,15 @@ class CollectionClientScenario extends ClientFixture {
                                     positions,
                                     true,
                                     0));
-            CollectionInfo far = new CollectionInfo(8, "far", 2, Metric.EUCLIDEAN, ElementType.FLOAT32, 0);
+            CollectionInfo euclidean = new CollectionInfo(8, "far", 2, Metric.EUCLIDEAN, ElementType.FLOAT32, 0);
             List<SearchResult> nearest =
-                    client.on(far).searchBatch(new float[][] {{1, 2}, {3, 4}}, 3, true, Consistency.LOCAL);
-            assertThat(nearest.get(0).hits()).extracting(SearchHit::idLeast).containsExactly(2L, 4L, 3L);
+                    client.on(euclidean).searchBatch(new float[][] {{1, 2}, {3, 4}}, 3, true, Consistency.LOCAL);
+            assertThat(nearest.get(0).hits()).extracting(SearchHit::idLow).containsExactly(2L, 4L, 3L);
         }
-        List<Request> sent = asked(SearchBatchDecoder.TEMPLATE_ID);
+        List<Request> sent = requestsOfType(SearchBatchDecoder.TEMPLATE_ID);
         assertThat(sent).hasSize(4);
-        assertThat(sent.subList(0, 2)).allSatisfy(each -> assertQueries(each, 7, 2, BooleanType.FALSE));
-        assertThat(sent.subList(2, 4)).allSatisfy(each -> assertQueries(each, 8, 3, BooleanType.TRUE));
+        assertThat(sent.subList(0, 2)).allSatisfy(received -> assertQueries(received, 7, 2, BooleanType.FALSE));
+        assertThat(sent.subList(2, 4)).allSatisfy(received -> assertQueries(received, 8, 3, BooleanType.TRUE));
     }
 
     private static void assertQueries(Request request, int collectionId, int k, BooleanType exact) {
@@ -232,31 +232,31 @@ class CollectionClientScenario extends ClientFixture {
     }
 
     @Test
-    void searchesThatNoNodeWouldAcceptAreNotSentAndTakeNoPlace() {
+    void invalidBatchSearchIsNotSentAndUsesNoSlot() {
         cluster.script = FakeNode::acknowledge;
         CollectionInfo wide = new CollectionInfo(9, "wide", 1000, Metric.COSINE, ElementType.FLOAT32, 0);
         try (GrapeClient client = connect()) {
-            assertCode(
+            assertFailsWith(
                     ErrorCode.DIMENSION_MISMATCH,
                     () -> client.on(WORDS).searchBatch(new float[][] {{1, 2}, {3}}, 1, Consistency.LOCAL));
-            assertCode(
+            assertFailsWith(
                     ErrorCode.BATCH_TOO_LARGE,
                     () -> client.on(WORDS).searchBatch(new float[101][2], 1, Consistency.LOCAL));
-            assertCode(
+            assertFailsWith(
                     ErrorCode.MESSAGE_TOO_LARGE,
                     () -> client.on(wide).searchBatch(new float[20][1000], 1, Consistency.LOCAL));
             assertThat(client.inFlight()).isZero();
         }
-        assertThat(asked(SearchBatchDecoder.TEMPLATE_ID)).isEmpty();
+        assertThat(requestsOfType(SearchBatchDecoder.TEMPLATE_ID)).isEmpty();
     }
 
     @Test
-    void whatIsMissingIsSaidBeforeAPlaceIsTaken() {
+    void nullArgumentIsRejectedBeforeAcquiringSlot() {
         try (GrapeClient client = connect()) {
             GroupCallbacks group = client.callbacks(Duration.ofSeconds(20)).group(WORDS, 1);
             List<ThrowingCallable> calls = List.of(
                     () -> client.on(WORDS).rename(null),
-                    () -> group.rename(null, new Heard()),
+                    () -> group.rename(null, new RecordingCallback()),
                     () -> group.count(Consistency.LOCAL, null),
                     () -> group.changes(1, null));
             calls.forEach(call -> assertThatThrownBy(call).isInstanceOf(NullPointerException.class));
@@ -265,7 +265,7 @@ class CollectionClientScenario extends ClientFixture {
     }
 
     @Test
-    void renameIsAWriteOfGroupZeroAndTheNewNameIsFoundAfterIt() {
+    void renameSendsWriteAndReturnsUpdatedCollection() {
         cluster.script = (node, request) -> {
             if (request.templateId() == ListCollectionsDecoder.TEMPLATE_ID) {
                 node.reply(
@@ -279,10 +279,10 @@ class CollectionClientScenario extends ClientFixture {
             CollectionInfo renamed = client.on(WORDS).rename("wörter");
             // Each of the two groups reports 5 points.
             assertThat(renamed).isEqualTo(new CollectionInfo(7, "wörter", 2, Metric.COSINE, ElementType.FLOAT32, 10));
-            cluster.script = (node, request) -> node.refuse(request, ErrorCode.COLLECTION_EXISTS, -1, -1);
-            assertCode(ErrorCode.COLLECTION_EXISTS, () -> client.on(WORDS).rename("other"));
+            cluster.script = (node, request) -> node.reject(request, ErrorCode.COLLECTION_EXISTS, -1, -1);
+            assertFailsWith(ErrorCode.COLLECTION_EXISTS, () -> client.on(WORDS).rename("other"));
         }
-        Request sent = asked(RenameCollectionDecoder.TEMPLATE_ID).get(0);
+        Request sent = requestsOfType(RenameCollectionDecoder.TEMPLATE_ID).get(0);
         assertThat(sent.sequence()).isEqualTo(1);
         RenameCollectionDecoder rename =
                 new RenameCollectionDecoder().wrapAndApplyHeader(sent.buffer(), 0, new MessageHeaderDecoder());

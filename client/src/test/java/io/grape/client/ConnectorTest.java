@@ -14,22 +14,22 @@ import org.junit.jupiter.api.Test;
 class ConnectorTest {
     /** Returns the media driver directories that belong to this process. */
     private static List<Path> driverDirectories() throws IOException {
-        List<Path> found = new ArrayList<>();
+        List<Path> directories = new ArrayList<>();
         for (Path parent : List.of(Path.of("/dev/shm"), Path.of(System.getProperty("java.io.tmpdir")))) {
             if (Files.isDirectory(parent)) {
-                try (Stream<Path> all = Files.list(parent)) {
-                    all.filter(each -> each.toString()
+                try (Stream<Path> paths = Files.list(parent)) {
+                    paths.filter(path -> path.toString()
                                     .endsWith("-" + ProcessHandle.current().pid()))
-                            .forEach(found::add);
+                            .forEach(directories::add);
                 }
             }
         }
-        return found;
+        return directories;
     }
 
     /** Otherwise, a caller that retries until a host name resolves would fill shared memory with leaked drivers. */
     @Test
-    void aClientThatCannotListenAsItIsToldLeavesNoDriverBehind() throws IOException {
+    void failedConnectDoesNotLeakMediaDriver() throws IOException {
         List<Path> before = driverDirectories();
         ClientConfig config = ClientConfig.builder()
                 .endpoint("localhost:1")

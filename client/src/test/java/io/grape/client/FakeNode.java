@@ -9,7 +9,7 @@ import io.grape.codecs.sbe.SessionKeepAliveDecoder;
 import io.grape.codecs.sbe.SessionStatus;
 import io.grape.codecs.sbe.StatusDecoder;
 import io.grape.shards.ShardTable;
-import io.grape.shards.table.FirstTable;
+import io.grape.shards.table.InitialShardTable;
 import io.grape.transport.EgressPublisher;
 import io.grape.transport.NodeTransport;
 import io.grape.transport.SendOutcome;
@@ -39,7 +39,7 @@ final class FakeNode implements AutoCloseable {
     }
 
     /** State shared by all nodes of a scripted cluster. */
-    static final class Shared {
+    static final class ClusterState {
         final Map<Integer, String> endpoints = new ConcurrentHashMap<>();
         volatile int leader = 1;
         volatile long term = 1;
@@ -51,7 +51,7 @@ final class FakeNode implements AutoCloseable {
         volatile Script script = (node, request) -> {};
         final List<Request> requests = new CopyOnWriteArrayList<>();
         /** The response channel of each connect request received. */
-        final List<String> connects = new CopyOnWriteArrayList<>();
+        final List<String> responseChannels = new CopyOnWriteArrayList<>();
 
         List<Request> writes() {
             return requests.stream().filter(Request::isWrite).toList();
@@ -63,20 +63,20 @@ final class FakeNode implements AutoCloseable {
     private static final long PING_CORRELATION_ID = -2;
 
     private final int nodeId;
-    private final Shared shared;
+    private final ClusterState cluster;
     private final NodeTransport transport;
     private final Map<Long, EgressPublisher> sessions = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
     private final Thread thread;
     private volatile boolean isRunning = true;
-    private volatile boolean isDeaf;
-    private volatile ErrorCode refusal = ErrorCode.OK;
+    private volatile boolean isUnresponsive;
+    private volatile ErrorCode sessionRejection = ErrorCode.OK;
     private long nextSession = 1;
 
-    FakeNode(int nodeId, Shared shared, DriverHandle driver) {
+    FakeNode(int nodeId, ClusterState cluster, DriverHandle driver) {
         this.nodeId = nodeId;
-        this.shared = shared;
-        String endpoint = shared.endpoints.get(nodeId);
+        this.cluster = cluster;
+        String endpoint = cluster.endpoints.get(nodeId);
         transport = NodeTransport.open(TransportConfig.of(nodeId, endpoint, List.of())
                 .withDriver(DriverConfig.external(driver.directory()))
                 .withIpcIngress(true));
@@ -89,28 +89,28 @@ final class FakeNode implements AutoCloseable {
     }
 
     boolean isLeader() {
-        return shared.leader == nodeId;
+        return cluster.leader == nodeId;
     }
 
     /** Suspends or resumes all messaging, to simulate a paused or partitioned process. */
-    void deaf(boolean value) {
-        isDeaf = value;
+    void setUnresponsive(boolean value) {
+        isUnresponsive = value;
     }
 
     /** Rejects all further connect requests with the given code. */
-    void refuse(ErrorCode code) {
-        refusal = code;
+    void reject(ErrorCode code) {
+        sessionRejection = code;
     }
 
     /** Drops all sessions to simulate a restart. */
-    void forgetSessions() {
+    void dropSessions() {
         sessions.clear();
     }
 
     private void run() {
         while (isRunning) {
-            int work = isDeaf ? 0 : transport.pollIngress(this::onMessage, 10);
-            for (Outgoing next = outgoing.peek(); next != null && !isDeaf; next = outgoing.peek()) {
+            int work = isUnresponsive ? 0 : transport.pollIngress(this::onMessage, 10);
+            for (Outgoing next = outgoing.peek(); next != null && !isUnresponsive; next = outgoing.peek()) {
                 SendOutcome outcome = next.egress().offer(new UnsafeBuffer(next.frame()), 0, next.frame().length);
                 if (outcome != SendOutcome.SENT && outcome != SendOutcome.CLOSED) {
                     break;
@@ -130,10 +130,10 @@ final class FakeNode implements AutoCloseable {
             case SessionConnectDecoder.TEMPLATE_ID -> onConnect(request);
             case SessionKeepAliveDecoder.TEMPLATE_ID -> {}
             case SessionCloseDecoder.TEMPLATE_ID -> {
-                shared.requests.add(request);
-                EgressPublisher gone = sessions.remove(request.sessionId());
+                cluster.requests.add(request);
+                EgressPublisher closedEgress = sessions.remove(request.sessionId());
                 // Undeliverable replies to the closed session must not block other sessions.
-                outgoing.removeIf(next -> next.egress().equals(gone));
+                outgoing.removeIf(next -> next.egress().equals(closedEgress));
             }
             default -> {
                 if (sessions.containsKey(request.sessionId())) {
@@ -148,22 +148,22 @@ final class FakeNode implements AutoCloseable {
         SessionConnectDecoder connect =
                 new SessionConnectDecoder().wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder());
         String channel = connect.responseChannel();
-        shared.connects.add(channel);
+        cluster.responseChannels.add(channel);
         EgressPublisher egress = transport.openEgress(channel, connect.responseStreamId());
         // Keep session ids unique across nodes, because the client may receive late errors from any of them.
         long sessionId = nodeId * 1000L + nextSession++;
-        boolean isRefused = refusal != ErrorCode.OK;
-        if (!isRefused) {
+        boolean isRejected = sessionRejection != ErrorCode.OK;
+        if (!isRejected) {
             sessions.put(sessionId, egress);
         }
         send(
                 egress,
                 ReplyFrames.sessionEvent(
-                        new ReplyFrames.Event(connect.correlationId(), sessionId, nodeId, shared.leader, shared.term),
-                        isRefused ? SessionStatus.REFUSED : SessionStatus.OPEN,
-                        refusal,
-                        shared.endpoints,
-                        isRefused ? "session rejected" : ""));
+                        new ReplyFrames.Event(connect.correlationId(), sessionId, nodeId, cluster.leader, cluster.term),
+                        isRejected ? SessionStatus.REJECTED : SessionStatus.OPEN,
+                        sessionRejection,
+                        cluster.endpoints,
+                        isRejected ? "session rejected" : ""));
     }
 
     private void onRequest(Request request) {
@@ -171,36 +171,36 @@ final class FakeNode implements AutoCloseable {
             reply(
                     request,
                     ReplyFrames.status(
-                            request.sessionId(), request.correlationId(), nodeId, shared.leader, shared.term));
+                            request.sessionId(), request.correlationId(), nodeId, cluster.leader, cluster.term));
             return;
         }
         if (request.templateId() == RouteQueryDecoder.TEMPLATE_ID) {
-            long held = new RouteQueryDecoder()
+            long knownEpoch = new RouteQueryDecoder()
                     .wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder())
-                    .heldEpoch();
-            routes(request, request.correlationId(), held);
+                    .knownEpoch();
+            sendRoutes(request, request.correlationId(), knownEpoch);
             return;
         }
-        shared.requests.add(request);
-        shared.script.onRequest(this, request);
+        cluster.requests.add(request);
+        cluster.script.onRequest(this, request);
     }
 
     /** Sends the shard table to the request's session, as if in response to a ping. */
-    void tellTable(Request request) {
-        routes(request, PING_CORRELATION_ID, -1);
+    void sendTable(Request request) {
+        sendRoutes(request, PING_CORRELATION_ID, -1);
     }
 
-    private void routes(Request request, long correlationId, long heldEpoch) {
-        ShardTable table = shared.table;
+    private void sendRoutes(Request request, long correlationId, long knownEpoch) {
+        ShardTable table = cluster.table;
         reply(
                 request,
                 ReplyFrames.routes(
                         request.sessionId(),
                         correlationId,
-                        heldEpoch,
-                        shared.leader,
-                        shared.term,
-                        table == null ? FirstTable.of(16, shared.groups, List.of(1, 2, 3)) : table));
+                        knownEpoch,
+                        cluster.leader,
+                        cluster.term,
+                        table == null ? InitialShardTable.of(16, cluster.groups, List.of(1, 2, 3)) : table));
     }
 
     void reply(Request request, byte[] frame) {
@@ -214,7 +214,7 @@ final class FakeNode implements AutoCloseable {
         reply(request, ReplyFrames.write(request.sessionId(), request.correlationId(), request.sequence(), 1, false));
     }
 
-    void refuse(Request request, ErrorCode code, int retryAfterMs, int leaderNodeId) {
+    void reject(Request request, ErrorCode code, int retryAfterMs, int leaderNodeId) {
         reply(
                 request,
                 ReplyFrames.error(

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Tests {@link GrapeClient} against scripted nodes, including leader changes and lost replies. */
 class GrapeClientScenario extends ClientFixture {
     @Test
-    void writesAndReadsAreAnsweredByTheLeader() {
+    void leaderServesWritesAndReads() {
         startNodes(1);
         cluster.script = (node, request) -> {
             switch (request.templateId()) {
@@ -61,16 +61,16 @@ class GrapeClientScenario extends ClientFixture {
             assertThatThrownBy(() -> client.collection("absent")).hasMessageContaining("collection 'absent' does not exist");
             assertThat(client.upsert(WORDS, batch(1, 2))).isEqualTo(new WriteResult(new Position(0, 2), 1, false));
             assertThat(client.delete(WORDS, 1, 2).position().index()).isEqualTo(3);
-            SearchResult found = client.search(WORDS, new float[] {1, 0}, 2, Consistency.LINEARIZABLE);
-            assertThat(found.hits()).containsExactly(new SearchHit(0, 4, 0.9f, 1), new SearchHit(0, 9, 0.5f, 2));
-            assertThat(found.position()).isEqualTo(new Position(0, 41));
-            GetResult got = client.get(WORDS, new long[] {3, 4, 6}, true, Consistency.LOCAL);
-            assertThat(got.presentCount()).isEqualTo(2);
-            assertThat(got.points().get(0).isPresent()).isFalse();
-            assertThat(got.points().get(1).vector()).containsExactly(4, 4);
-            assertThat(got.points().get(1).payload()).containsExactly(4);
-            assertThat(got.points().get(2).vector()).containsExactly(6, 6);
-            assertThat(got.points().get(2).payload()).isNull();
+            SearchResult searchResult = client.search(WORDS, new float[] {1, 0}, 2, Consistency.LINEARIZABLE);
+            assertThat(searchResult.hits()).containsExactly(new SearchHit(0, 4, 0.9f, 1), new SearchHit(0, 9, 0.5f, 2));
+            assertThat(searchResult.position()).isEqualTo(new Position(0, 41));
+            GetResult fetched = client.get(WORDS, new long[] {3, 4, 6}, true, Consistency.LOCAL);
+            assertThat(fetched.presentCount()).isEqualTo(2);
+            assertThat(fetched.points().get(0).isPresent()).isFalse();
+            assertThat(fetched.points().get(1).vector()).containsExactly(4, 4);
+            assertThat(fetched.points().get(1).payload()).containsExactly(4);
+            assertThat(fetched.points().get(2).vector()).containsExactly(6, 6);
+            assertThat(fetched.points().get(2).payload()).isNull();
             assertThat(client.status().processId()).isEqualTo(4711);
             client.dropCollection("words");
             assertThat(client.leaderNodeId()).isEqualTo(1);
@@ -89,7 +89,7 @@ class GrapeClientScenario extends ClientFixture {
     }
 
     @Test
-    void clientConnectedToAFollowerWritesToTheLeader() {
+    void clientConnectedToFollowerWritesToLeader() {
         startNodes(3);
         cluster.leader = 3;
         cluster.script = FakeNode::acknowledge;
@@ -103,12 +103,12 @@ class GrapeClientScenario extends ClientFixture {
     }
 
     @Test
-    void aWriteThatANodeDoesNotOwnIsSentAgainByTheTableUnderItsSequence() {
+    void notOwnerRejectionIsRetriedWithSameSequence() {
         startNodes(1);
-        Set<Long> refused = ConcurrentHashMap.newKeySet();
+        Set<Long> rejectedSequences = ConcurrentHashMap.newKeySet();
         cluster.script = (node, request) -> {
-            if (refused.add(request.sequence())) {
-                node.refuse(request, ErrorCode.NOT_OWNER, 0, -1);
+            if (rejectedSequences.add(request.sequence())) {
+                node.reject(request, ErrorCode.NOT_OWNER, 0, -1);
             } else {
                 node.acknowledge(request);
             }
@@ -122,11 +122,11 @@ class GrapeClientScenario extends ClientFixture {
     }
 
     @Test
-    void lostReplyMakesTheSameSequenceComeAgainAndSuccessIsReportedOnce() {
+    void lostReplyIsRetriedWithSameSequence() {
         startNodes(1);
-        Set<Long> seen = ConcurrentHashMap.newKeySet();
+        Set<Long> seenSequences = ConcurrentHashMap.newKeySet();
         cluster.script = (node, request) -> {
-            if (!seen.add(request.sequence())) {
+            if (!seenSequences.add(request.sequence())) {
                 node.reply(
                         request,
                         ReplyFrames.write(request.sessionId(), request.correlationId(), request.sequence(), 1, true));
@@ -146,7 +146,7 @@ class GrapeClientScenario extends ClientFixture {
     }
 
     @Test
-    void leaderThatFallsSilentIsLeftAndEveryUnansweredWriteIsSentToTheNextInOrder() {
+    void pendingWritesAreResentInOrderAfterLeaderFailure() {
         startNodes(3);
         cluster.script = (node, request) -> {
             if (node.nodeId() == 2) {
@@ -159,28 +159,28 @@ class GrapeClientScenario extends ClientFixture {
                 writes.add(client.upsertAsync(WORDS, batch(i)));
             }
             Polling.until("node 1 has received 20 writes", () -> cluster.writes().size() >= 20);
-            nodes.get(0).deaf(true);
+            nodes.get(0).setUnresponsive(true);
             cluster.leader = 2;
             cluster.term = 2;
             CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)).join();
             assertThat(client.leaderNodeId()).isEqualTo(2);
         }
-        List<Request> atSecond =
+        List<Request> node2Writes =
                 cluster.writes().stream().filter(w -> w.nodeId() == 2).toList();
-        assertThat(atSecond.stream().map(Request::sequence).distinct().toList())
+        assertThat(node2Writes.stream().map(Request::sequence).distinct().toList())
                 .isEqualTo(LongStream.rangeClosed(1, 20).boxed().toList());
     }
 
     @Test
-    void refusalByAFollowerIsFollowedAndNotReported() {
+    void followsLeaderRedirectTransparently() {
         startNodes(2);
-        AtomicInteger refusals = new AtomicInteger();
+        AtomicInteger rejections = new AtomicInteger();
         cluster.script = (node, request) -> {
             if (node.nodeId() == 1) {
-                refusals.incrementAndGet();
+                rejections.incrementAndGet();
                 cluster.term = 5;
                 cluster.leader = 2;
-                node.refuse(request, ErrorCode.NOT_LEADER, 0, 2);
+                node.reject(request, ErrorCode.NOT_LEADER, 0, 2);
             } else {
                 node.acknowledge(request);
             }
@@ -188,17 +188,17 @@ class GrapeClientScenario extends ClientFixture {
         try (GrapeClient client = GrapeClient.connect(config().build())) {
             assertThat(client.upsert(WORDS, batch(1)).duplicate()).isFalse();
         }
-        assertThat(refusals).hasValue(1);
+        assertThat(rejections).hasValue(1);
         assertThat(cluster.writes()).extracting(Request::sequence).containsExactly(1L, 1L);
     }
 
     @Test
-    void restartedNodeThatForgotTheSessionGetsANewOneAndTheSameSequence() {
+    void reconnectsAndResendsSameSequenceAfterNodeRestart() {
         startNodes(1);
-        AtomicInteger arrivals = new AtomicInteger();
+        AtomicInteger attempts = new AtomicInteger();
         cluster.script = (node, request) -> {
-            if (arrivals.incrementAndGet() == 1) {
-                node.forgetSessions();
+            if (attempts.incrementAndGet() == 1) {
+                node.dropSessions();
             } else {
                 node.acknowledge(request);
             }
@@ -213,15 +213,15 @@ class GrapeClientScenario extends ClientFixture {
     }
 
     @Test
-    void duplicateAndDisorderedRepliesReachTheirOwnRequestsOnce() {
+    void duplicateAndReorderedRepliesCompleteMatchingRequests() {
         startNodes(1);
-        List<Request> held = new ArrayList<>();
+        List<Request> pending = new ArrayList<>();
         cluster.script = (node, request) -> {
-            held.add(request);
-            if (held.size() == 10) {
+            pending.add(request);
+            if (pending.size() == 10) {
                 for (int i = 9; i >= 0; i--) {
-                    node.acknowledge(held.get(i));
-                    node.acknowledge(held.get(i));
+                    node.acknowledge(pending.get(i));
+                    node.acknowledge(pending.get(i));
                 }
             }
         };
@@ -237,7 +237,7 @@ class GrapeClientScenario extends ClientFixture {
     }
 
     @Test
-    void writeWithoutAnswerFailsAsUnknownAndNeverAsSuccess() {
+    void writeWithoutResponseTimesOutWithUnknownOutcome() {
         startNodes(1);
         try (GrapeClient client = GrapeClient.connect(
                 config().requestTimeout(Duration.ofSeconds(2)).build())) {
@@ -253,7 +253,7 @@ class GrapeClientScenario extends ClientFixture {
     }
 
     @Test
-    void oneNodeIsAskedByItself() {
+    void nodeClientQueriesOnlyItsNode() {
         startNodes(3);
         cluster.script = (node, request) -> {
             if (request.templateId() == GetDecoder.TEMPLATE_ID) {
@@ -301,10 +301,10 @@ class GrapeClientScenario extends ClientFixture {
     }
 
     @Test
-    void pinnedClientStaysWithItsNodeAndHearsItsRefusals() {
+    void pinnedClientDoesNotFollowLeaderRedirect() {
         startNodes(2);
         cluster.leader = 2;
-        cluster.script = (node, request) -> node.refuse(request, ErrorCode.NOT_LEADER, 0, 2);
+        cluster.script = (node, request) -> node.reject(request, ErrorCode.NOT_LEADER, 0, 2);
         ClientConfig pinned = config().pinnedEndpoint(cluster.endpoints.get(1)).build();
         try (GrapeClient client = GrapeClient.connect(pinned)) {
             assertThat(client.status().nodeId()).isEqualTo(1);

@@ -26,11 +26,11 @@ import org.junit.jupiter.api.Test;
 /** Tests bulk ingestion, callbacks, shared memory, validation and shutdown against scripted nodes. */
 class GrapeClientStylesScenario extends ClientFixture {
     @Test
-    void ingestorCountsEachIdOnceAndKeepsItsBound() {
+    void ingestorReportsEachIdOnceAndRespectsInFlightLimit() {
         startNodes(1);
         cluster.script = (node, request) -> {
             if (request.sequence() % 7 == 3) {
-                node.refuse(request, ErrorCode.NOT_FINITE, -1, -1);
+                node.reject(request, ErrorCode.NOT_FINITE, -1, -1);
             } else {
                 node.acknowledge(request);
             }
@@ -53,9 +53,9 @@ class GrapeClientStylesScenario extends ClientFixture {
         };
         try (GrapeClient client = GrapeClient.connect(config().maxInFlight(8).build());
                 BatchIngestor ingestor = new BatchIngestor(client, WORDS, 10, 4, listener)) {
-            byte[] large = new byte[40 * 1024];
+            byte[] largePayload = new byte[40 * 1024];
             for (long id = 0; id < 205; id++) {
-                ingestor.add(id, new float[] {id, 1}, id % 50 == 0 ? large : null);
+                ingestor.add(id, new float[] {id, 1}, id % 50 == 0 ? largePayload : null);
             }
             assertThatThrownBy(() -> ingestor.add(1000, new float[2], new byte[64 * 1024]))
                     .hasMessageContaining("exceeds the maximum message length");
@@ -70,12 +70,12 @@ class GrapeClientStylesScenario extends ClientFixture {
     }
 
     @Test
-    void ingestorThatFoundNoPlaceGoesOnWithThePointsThatItHolds() {
+    void ingestorRetainsBufferedPointsAfterBackpressure() {
         startNodes(1);
-        List<Request> held = new CopyOnWriteArrayList<>();
+        List<Request> pending = new CopyOnWriteArrayList<>();
         cluster.script = (node, request) -> {
-            if (held.isEmpty()) {
-                held.add(request);
+            if (pending.isEmpty()) {
+                pending.add(request);
             } else {
                 node.acknowledge(request);
             }
@@ -90,11 +90,11 @@ class GrapeClientStylesScenario extends ClientFixture {
             @Override
             public void onFailed(long[] ids, int count, GrapeException error) {}
         };
-        ClientConfig oneAtATime =
-                patient().maxInFlight(1).requestTimeout(Duration.ofMillis(100)).build();
-        try (GrapeClient client = GrapeClient.connect(oneAtATime)) {
-            Heard heard = new Heard();
-            assertThat(client.callbacks(Duration.ofSeconds(20)).upsert(WORDS, batch(99), heard))
+        ClientConfig singleSlotConfig =
+                configWithoutResends().maxInFlight(1).requestTimeout(Duration.ofMillis(100)).build();
+        try (GrapeClient client = GrapeClient.connect(singleSlotConfig)) {
+            RecordingCallback recorder = new RecordingCallback();
+            assertThat(client.callbacks(Duration.ofSeconds(20)).upsert(WORDS, batch(99), recorder))
                     .isTrue();
             BatchIngestor ingestor = new BatchIngestor(client, WORDS, 2, 1, listener);
             ingestor.add(1, new float[] {1, 1}, null);
@@ -104,9 +104,9 @@ class GrapeClientStylesScenario extends ClientFixture {
                         .isInstanceOfSatisfying(
                                 GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BACK_PRESSURE));
             }
-            Polling.until("the request holding the slot has arrived", () -> !held.isEmpty());
-            nodes.getFirst().acknowledge(held.getFirst());
-            Polling.until("the request has completed", () -> !heard.lines.isEmpty());
+            Polling.until("the request holding the slot has arrived", () -> !pending.isEmpty());
+            nodes.getFirst().acknowledge(pending.getFirst());
+            Polling.until("the request has completed", () -> !recorder.lines.isEmpty());
             ingestor.add(5, new float[] {5, 1}, null);
             ingestor.flush();
             assertThat(acknowledged).containsExactlyInAnyOrder(1L, 2L, 5L);
@@ -114,7 +114,7 @@ class GrapeClientStylesScenario extends ClientFixture {
     }
 
     @Test
-    void nodeOfTheSameDriverIsReachedOverSharedMemoryAndTheOthersOverUdp() {
+    void ipcClientsConnectOverSharedMemory() {
         startNodes(1);
         cluster.script = FakeNode::acknowledge;
         ClientConfig ipc = ClientConfig.builder().ipc(driver.directory()).build();
@@ -123,13 +123,13 @@ class GrapeClientStylesScenario extends ClientFixture {
             assertThat(client.upsert(WORDS, batch(1)).position().index()).isEqualTo(1);
             assertThat(other.upsert(WORDS, batch(2)).position().index()).isEqualTo(1);
         }
-        assertThat(cluster.connects).allSatisfy(channel -> assertThat(channel).isEqualTo("aeron:ipc"));
+        assertThat(cluster.responseChannels).allSatisfy(channel -> assertThat(channel).isEqualTo("aeron:ipc"));
     }
 
     @Test
-    void callbacksHearEachOutcomeOnceAndAFullClientSaysSo() {
+    void callbacksCompleteOnceAndReturnFalseWhenSlotsAreExhausted() {
         startNodes(1);
-        List<Request> held = new CopyOnWriteArrayList<>();
+        List<Request> pending = new CopyOnWriteArrayList<>();
         cluster.script = (node, request) -> {
             switch (request.templateId()) {
                 case SearchDecoder.TEMPLATE_ID ->
@@ -143,34 +143,34 @@ class GrapeClientStylesScenario extends ClientFixture {
                     node.reply(
                             request,
                             ReplyFrames.get(request.sessionId(), request.correlationId(), new long[] {3, 4}, 2));
-                case DeleteDecoder.TEMPLATE_ID -> node.refuse(request, ErrorCode.UNKNOWN_COLLECTION, -1, -1);
-                default -> held.add(request);
+                case DeleteDecoder.TEMPLATE_ID -> node.reject(request, ErrorCode.UNKNOWN_COLLECTION, -1, -1);
+                default -> pending.add(request);
             }
         };
         try (GrapeClient client = GrapeClient.connect(config().maxInFlight(2).build())) {
             CallbackClient callbacks = client.callbacks(Duration.ofSeconds(20));
-            Heard heard = new Heard();
-            assertThat(callbacks.search(WORDS, new float[] {1, 0}, 2, Consistency.LOCAL, heard))
+            RecordingCallback recorder = new RecordingCallback();
+            assertThat(callbacks.search(WORDS, new float[] {1, 0}, 2, Consistency.LOCAL, recorder))
                     .isTrue();
-            Polling.until("hits", () -> heard.lines.size() == 1);
-            assertThat(callbacks.get(WORDS, new long[] {3, 4}, true, Consistency.LINEARIZABLE, heard))
+            Polling.until("hits", () -> recorder.lines.size() == 1);
+            assertThat(callbacks.get(WORDS, new long[] {3, 4}, true, Consistency.LINEARIZABLE, recorder))
                     .isTrue();
-            Polling.until("points", () -> heard.lines.size() == 2);
-            assertThat(callbacks.delete(WORDS, new long[] {1}, heard)).isTrue();
-            Polling.until("rejection", () -> heard.lines.size() == 3);
-            assertThat(callbacks.upsert(WORDS, batch(1), heard)).isTrue();
-            assertThat(callbacks.upsert(WORDS, batch(2), heard)).isTrue();
-            assertThat(callbacks.upsert(WORDS, batch(3), heard)).isFalse();
-            assertThat(callbacks.search(WORDS, new float[2], 1, Consistency.LOCAL, heard))
+            Polling.until("points", () -> recorder.lines.size() == 2);
+            assertThat(callbacks.delete(WORDS, new long[] {1}, recorder)).isTrue();
+            Polling.until("rejection", () -> recorder.lines.size() == 3);
+            assertThat(callbacks.upsert(WORDS, batch(1), recorder)).isTrue();
+            assertThat(callbacks.upsert(WORDS, batch(2), recorder)).isTrue();
+            assertThat(callbacks.upsert(WORDS, batch(3), recorder)).isFalse();
+            assertThat(callbacks.search(WORDS, new float[2], 1, Consistency.LOCAL, recorder))
                     .isFalse();
-            assertThat(callbacks.get(WORDS, new long[1], false, Consistency.LOCAL, heard))
+            assertThat(callbacks.get(WORDS, new long[1], false, Consistency.LOCAL, recorder))
                     .isFalse();
-            assertThat(callbacks.delete(WORDS, new long[1], heard)).isFalse();
-            Polling.until("both writes have arrived", () -> held.size() == 2);
-            held.forEach(nodes.get(0)::acknowledge);
-            Polling.until("both outcomes", () -> heard.lines.size() == 5);
+            assertThat(callbacks.delete(WORDS, new long[1], recorder)).isFalse();
+            Polling.until("both writes have arrived", () -> pending.size() == 2);
+            pending.forEach(nodes.get(0)::acknowledge);
+            Polling.until("both outcomes", () -> recorder.lines.size() == 5);
             // The rejected delete used sequence 1.
-            assertThat(heard.lines)
+            assertThat(recorder.lines)
                     .containsExactly(
                             "hits 41 of 1000: 4@0.9v1 9@0.5v2",
                             "points 42: 3=absent 4=40[4.0, 4.0]+1",
@@ -181,9 +181,9 @@ class GrapeClientStylesScenario extends ClientFixture {
     }
 
     @Test
-    void conditionalWritesAreSentAndRefusedAlikeInAllThreeStyles() {
+    void conditionalWritesBehaveIdenticallyInAllThreeApis() {
         startNodes(1);
-        cluster.script = (node, request) -> node.refuse(request, ErrorCode.VERSION_MISMATCH, -1, -1);
+        cluster.script = (node, request) -> node.reject(request, ErrorCode.VERSION_MISMATCH, -1, -1);
         PointBatch batch =
                 batch(1).ifVersion(17).add(2, new float[2]).ifAbsent().add(3, new float[2]);
         long[] ids = {4, 5};
@@ -194,11 +194,11 @@ class GrapeClientStylesScenario extends ClientFixture {
             assertMismatch(() -> GrapeClient.await(client.upsertAsync(WORDS, batch)));
             assertMismatch(() -> GrapeClient.await(client.deleteIfAsync(WORDS, ids, versions)));
             CallbackClient callbacks = client.callbacks(Duration.ofSeconds(20));
-            Heard heard = new Heard();
-            assertThat(callbacks.upsert(WORDS, batch, heard)).isTrue();
-            assertThat(callbacks.deleteIf(WORDS, ids, versions, heard)).isTrue();
-            Polling.until("both outcomes", () -> heard.lines.size() == 2);
-            assertThat(heard.lines).containsOnly("VERSION_MISMATCH rejected: VERSION_MISMATCH");
+            RecordingCallback recorder = new RecordingCallback();
+            assertThat(callbacks.upsert(WORDS, batch, recorder)).isTrue();
+            assertThat(callbacks.deleteIf(WORDS, ids, versions, recorder)).isTrue();
+            Polling.until("both outcomes", () -> recorder.lines.size() == 2);
+            assertThat(recorder.lines).containsOnly("VERSION_MISMATCH rejected: VERSION_MISMATCH");
             assertThatThrownBy(() -> client.deleteIf(WORDS, ids, new long[1])).hasMessageContaining("1 versions");
             assertThatThrownBy(() -> batch(1).ifVersion(-2)).hasMessageContaining("invalid expected version -2");
         }
@@ -236,7 +236,7 @@ class GrapeClientStylesScenario extends ClientFixture {
     }
 
     @Test
-    void closeFailsWhatIsInFlightAndTellsTheNode() {
+    void closeFailsInFlightRequestsAndClosesSession() {
         startNodes(1);
         GrapeClient client = GrapeClient.connect(config().build());
         CompletableFuture<WriteResult> write = client.upsertAsync(WORDS, batch(1));
@@ -253,7 +253,7 @@ class GrapeClientStylesScenario extends ClientFixture {
     }
 
     @Test
-    void blockingCallFromTheClientsOwnThreadIsRefused() {
+    void blockingCallOnPollingThreadIsRejected() {
         startNodes(1);
         // Withhold the reply until the stage is attached. Otherwise the stage would run on the test thread.
         AtomicBoolean isChained = new AtomicBoolean();
@@ -274,25 +274,25 @@ class GrapeClientStylesScenario extends ClientFixture {
     }
 
     @Test
-    void refusedSessionAndSilenceAreToldByTheirCodes() {
+    void connectReportsAuthenticationFailureAndTimeout() {
         startNodes(1);
-        nodes.get(0).refuse(ErrorCode.AUTHENTICATION_FAILED);
+        nodes.get(0).reject(ErrorCode.AUTHENTICATION_FAILED);
         assertThatThrownBy(() -> GrapeClient.connect(config().build()))
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.AUTHENTICATION_FAILED));
-        ClientConfig nobody = ClientConfig.builder()
+        ClientConfig unreachableConfig = ClientConfig.builder()
                 .endpoint(Polling.freeEndpoint())
                 .aeronDirectory(driver.directory())
                 .connectTimeout(Duration.ofMillis(200))
                 .build();
-        assertThatThrownBy(() -> GrapeClient.connect(nobody))
+        assertThatThrownBy(() -> GrapeClient.connect(unreachableConfig))
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TIMED_OUT))
-                .hasMessageContaining(nobody.endpoints().get(0));
+                .hasMessageContaining(unreachableConfig.endpoints().get(0));
     }
 
     @Test
-    void whatNoNodeWouldAcceptIsRefusedBeforeItIsSent() {
+    void invalidRequestsAreRejectedBeforeSending() {
         startNodes(1);
         try (GrapeClient client = GrapeClient.connect(config().build())) {
             assertThatThrownBy(() -> client.upsert(WORDS, new PointBatch(2))).hasMessageContaining("no point");

@@ -16,9 +16,9 @@ import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.SearchReplyEncoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.codecs.sbe.WriteReplyEncoder;
-import io.grape.shards.ShardCover;
+import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;
-import io.grape.shards.table.FirstTable;
+import io.grape.shards.table.InitialShardTable;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.agrona.ExpandableArrayBuffer;
@@ -26,17 +26,17 @@ import org.agrona.ExpandableArrayBuffer;
 /** Encodes replies and inspects requests for tests with several data groups. */
 final class GroupFrames {
     /** The shard table of a scripted cluster with two data groups. */
-    static final ShardTable TWO = FirstTable.of(16, 2, List.of(1, 2, 3));
+    static final ShardTable TWO_GROUP_TABLE = InitialShardTable.of(16, 2, List.of(1, 2, 3));
 
     private GroupFrames() {}
 
     /** The result of one query. */
-    record Found(long scanned, boolean exact, int ef, long[] ids, float[] scores) {}
+    record QueryResult(long scanned, boolean exact, int ef, long[] ids, float[] scores) {}
 
-    /** Returns the lowest {@code count} ids that the group owns in {@link #TWO}. */
+    /** Returns the lowest {@code count} ids that the group owns in {@link #TWO_GROUP_TABLE}. */
     static long[] idsOf(int collectionId, int group, int count) {
         return LongStream.range(1, 10_000)
-                .filter(id -> TWO.groupOf(TWO.shardOf(collectionId, 0, id)) == group)
+                .filter(id -> TWO_GROUP_TABLE.groupOf(TWO_GROUP_TABLE.shardOf(collectionId, 0, id)) == group)
                 .limit(count)
                 .toArray();
     }
@@ -74,7 +74,7 @@ final class GroupFrames {
         };
     }
 
-    private static byte[] cut(ExpandableArrayBuffer buffer, int length) {
+    private static byte[] toFrame(ExpandableArrayBuffer buffer, int length) {
         byte[] frame = new byte[length];
         buffer.getBytes(0, frame);
         return frame;
@@ -90,14 +90,14 @@ final class GroupFrames {
                 .index(index)
                 .changed(changed)
                 .duplicate(duplicate ? BooleanType.TRUE : BooleanType.FALSE);
-        return cut(buffer, reply.limit());
+        return toFrame(buffer, reply.limit());
     }
 
     /** The table from which replies derive their shard coverage. */
-    static volatile ShardTable covered = TWO;
+    static volatile ShardTable coverageTable = TWO_GROUP_TABLE;
 
-    private static ShardCover cover(int group) {
-        return ShardCover.of(covered, group);
+    private static ShardCoverage coverage(int group) {
+        return ShardCoverage.of(coverageTable, group);
     }
 
     static byte[] count(Request request, int group, long index, long points) {
@@ -109,13 +109,13 @@ final class GroupFrames {
                 .groupId(group)
                 .index(index)
                 .points(points)
-                .shardCount(cover(group).count())
-                .shardsHash(cover(group).hash());
-        return cut(buffer, reply.limit());
+                .shardCount(coverage(group).count())
+                .shardsHash(coverage(group).hash());
+        return toFrame(buffer, reply.limit());
     }
 
     /** Encodes a page of points without vectors or payloads. Each point's version is ten times its id. */
-    static byte[] page(Request request, int group, long moment, boolean more, long... ids) {
+    static byte[] page(Request request, int group, long snapshotSequence, boolean hasMore, long... ids) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         GetReplyEncoder reply = new GetReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -124,19 +124,19 @@ final class GroupFrames {
                 .groupId(group)
                 .index(50 + group)
                 .dimension(0)
-                .moment(moment)
-                .more(more ? 1 : 0)
-                .shardCount(cover(group).count())
-                .shardsHash(cover(group).hash());
+                .readSnapshot(snapshotSequence)
+                .more(hasMore ? 1 : 0)
+                .shardCount(coverage(group).count())
+                .shardsHash(coverage(group).hash());
         GetReplyEncoder.PointsEncoder points = reply.pointsCount(ids.length);
         for (long id : ids) {
-            points.next().version(id * 10).payloadLength(0).id().most(0).least(id);
+            points.next().version(id * 10).payloadLength(0).id().high(0).low(id);
         }
         reply.putVectors(new byte[0], 0, 0).putPayloads(new byte[0], 0, 0);
-        return cut(buffer, reply.limit());
+        return toFrame(buffer, reply.limit());
     }
 
-    static byte[] search(Request request, int group, ShardCover cover, Found found) {
+    static byte[] search(Request request, int group, ShardCoverage coverage, QueryResult result) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         SearchReplyEncoder reply = new SearchReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -145,25 +145,25 @@ final class GroupFrames {
                 .groupId(group)
                 .index(40 + group)
                 .tableEpoch(1)
-                .shardCount(cover.count())
-                .shardsHash(cover.hash())
-                .exact(found.exact() ? BooleanType.TRUE : BooleanType.FALSE)
-                .ef(found.ef())
-                .scanned(found.scanned());
-        SearchReplyEncoder.HitsEncoder hits = reply.hitsCount(found.ids().length);
-        for (int i = 0; i < found.ids().length; i++) {
+                .shardCount(coverage.count())
+                .shardsHash(coverage.hash())
+                .exact(result.exact() ? BooleanType.TRUE : BooleanType.FALSE)
+                .ef(result.ef())
+                .scanned(result.scanned());
+        SearchReplyEncoder.HitsEncoder hits = reply.hitsCount(result.ids().length);
+        for (int i = 0; i < result.ids().length; i++) {
             hits.next()
-                    .score(found.scores()[i])
-                    .version(found.ids()[i] * 10)
+                    .score(result.scores()[i])
+                    .version(result.ids()[i] * 10)
                     .id()
-                    .most(0)
-                    .least(found.ids()[i]);
+                    .high(0)
+                    .low(result.ids()[i]);
         }
         reply.putSealedShards(new byte[0], 0, 0);
-        return cut(buffer, reply.limit());
+        return toFrame(buffer, reply.limit());
     }
 
-    static byte[] searchBatch(Request request, int group, Found... all) {
+    static byte[] searchBatch(Request request, int group, QueryResult... results) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         SearchBatchReplyEncoder reply = new SearchBatchReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -171,52 +171,52 @@ final class GroupFrames {
                 .correlationId(request.correlationId())
                 .groupId(group)
                 .index(60 + group)
-                .shardCount(cover(group).count())
-                .shardsHash(cover(group).hash());
-        SearchBatchReplyEncoder.QueriesEncoder queries = reply.queriesCount(all.length);
+                .shardCount(coverage(group).count())
+                .shardsHash(coverage(group).hash());
+        SearchBatchReplyEncoder.QueriesEncoder queries = reply.queriesCount(results.length);
         int count = 0;
-        for (Found each : all) {
+        for (QueryResult result : results) {
             queries.next()
-                    .hitCount(each.ids().length)
-                    .scanned(each.scanned())
-                    .exact(each.exact() ? 1 : 0)
-                    .ef(each.ef());
-            count += each.ids().length;
+                    .hitCount(result.ids().length)
+                    .scanned(result.scanned())
+                    .exact(result.exact() ? 1 : 0)
+                    .ef(result.ef());
+            count += result.ids().length;
         }
         SearchBatchReplyEncoder.HitsEncoder hits = reply.hitsCount(count);
-        for (Found each : all) {
-            for (int i = 0; i < each.ids().length; i++) {
+        for (QueryResult result : results) {
+            for (int i = 0; i < result.ids().length; i++) {
                 hits.next()
-                        .score(each.scores()[i])
-                        .version(each.ids()[i] * 10)
+                        .score(result.scores()[i])
+                        .version(result.ids()[i] * 10)
                         .id()
-                        .most(0)
-                        .least(each.ids()[i]);
+                        .high(0)
+                        .low(result.ids()[i]);
             }
         }
-        return cut(buffer, reply.limit());
+        return toFrame(buffer, reply.limit());
     }
 
     /** Encodes a page of changes at every second log index, starting at {@code firstIndex}. */
-    static byte[] changes(Request request, long applied, long next, long first, List<byte[]> frames) {
+    static byte[] changes(Request request, long appliedIndex, long nextIndex, long firstIndex, List<byte[]> frames) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         ChangesReplyEncoder reply = new ChangesReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .sessionId(request.sessionId())
                 .correlationId(request.correlationId())
                 .groupId(1)
-                .index(applied)
-                .nextIndex(next);
+                .index(appliedIndex)
+                .nextIndex(nextIndex);
         ChangesReplyEncoder.ChangesEncoder entries = reply.changesCount(frames.size());
-        ExpandableArrayBuffer all = new ExpandableArrayBuffer();
+        ExpandableArrayBuffer concatenated = new ExpandableArrayBuffer();
         int bytes = 0;
         for (int i = 0; i < frames.size(); i++) {
             byte[] frame = frames.get(i);
-            entries.next().index(first + 2L * i).length(frame.length);
-            all.putBytes(bytes, frame);
+            entries.next().index(firstIndex + 2L * i).length(frame.length);
+            concatenated.putBytes(bytes, frame);
             bytes += frame.length;
         }
-        reply.putFrames(all, 0, bytes);
-        return cut(buffer, reply.limit());
+        reply.putFrames(concatenated, 0, bytes);
+        return toFrame(buffer, reply.limit());
     }
 }

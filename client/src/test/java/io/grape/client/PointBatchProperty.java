@@ -3,7 +3,7 @@ package io.grape.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FrameCheck;
+import io.grape.codecs.FrameValidator;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class PointBatchProperty {
 
     @SeededTest(cases = 100)
-    void whatIsEncodedIsWhatWasAddedAndAsLongAsWasSaid(
+    void encodingRoundTripsAndMatchesEncodedLength(
             @Range(min = 1, max = 300) int points,
             @Range(min = 1, max = 40) int dimension,
             long seed) {
@@ -44,14 +44,14 @@ class PointBatchProperty {
         CollectionInfo collection = new CollectionInfo(3, "points", dimension, Metric.COSINE, ElementType.FLOAT32, 0);
         int length = new ClientRequest().upsert(collection, batch).writeTo(buffer, 1, 1, null);
         assertThat(length).isEqualTo((int) batch.encodedLength());
-        assertThat(FrameCheck.check(buffer, 0, length)).isEqualTo(ErrorCode.OK);
+        assertThat(FrameValidator.validate(buffer, 0, length)).isEqualTo(ErrorCode.OK);
         UpsertDecoder upsert = new UpsertDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder());
         int[] payloadLengths = new int[points];
         int i = 0;
-        for (UpsertDecoder.PointsDecoder each : upsert.points()) {
-            assertThat(each.id().most()).isEqualTo(i).isEqualTo(batch.idMost(i));
-            assertThat(each.id().least()).isEqualTo(-i).isEqualTo(batch.id(i));
-            payloadLengths[i++] = each.payloadLength();
+        for (UpsertDecoder.PointsDecoder point : upsert.points()) {
+            assertThat(point.id().high()).isEqualTo(i).isEqualTo(batch.idHigh(i));
+            assertThat(point.id().low()).isEqualTo(-i).isEqualTo(batch.id(i));
+            payloadLengths[i++] = point.payloadLength();
         }
         ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
         assertThat(upsert.vectorsLength()).isEqualTo(points * dimension * Float.BYTES);
@@ -75,20 +75,20 @@ class PointBatchProperty {
     }
 
     @Test
-    void pointThatDoesNotFitLeavesTheBatchAsItWas() {
+    void invalidPointLeavesBatchUnchanged() {
         PointBatch batch = new PointBatch(2).add(new UUID(7, 8), new float[2], null);
         assertThatThrownBy(() -> batch.add(1, new float[3]))
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DIMENSION_MISMATCH));
         assertThat(batch.size()).isEqualTo(1);
-        assertThat(batch.idMost(0)).isEqualTo(7);
+        assertThat(batch.idHigh(0)).isEqualTo(7);
         assertThat(batch.id(0)).isEqualTo(8);
         assertThatThrownBy(() -> batch.id(1)).isInstanceOf(IndexOutOfBoundsException.class);
         assertThatThrownBy(() -> new PointBatch(0)).isInstanceOf(GrapeException.class);
     }
 
     @Test
-    void batchHoldsWhatItsCountCanSayAndNoMore() {
+    void rejectsMoreThanMaxPoints() {
         PointBatch batch = new PointBatch(1);
         float[] vector = {1};
         for (int i = 0; i < PointBatch.MAX_POINTS; i++) {

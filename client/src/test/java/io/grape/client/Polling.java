@@ -9,19 +9,19 @@ import java.util.function.BooleanSupplier;
 
 /** Test helpers for awaiting conditions and finding free ports. */
 public final class Polling {
-    private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(30);
-    private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private Polling() {}
 
     /** Polls until the condition is true, failing after 30 seconds. */
-    public static void until(String what, BooleanSupplier condition) {
+    public static void until(String description, BooleanSupplier condition) {
         long startNs = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - startNs > LIMIT_NS) {
-                throw new AssertionError("condition not met within 30 s: " + what);
+            if (System.nanoTime() - startNs > TIMEOUT_NS) {
+                throw new AssertionError("condition not met within 30 s: " + description);
             }
-            LockSupport.parkNanos(PAUSE_NS);
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
         }
     }
 
@@ -29,8 +29,8 @@ public final class Polling {
     public static String freeEndpoint() {
         try {
             return "localhost:" + FreePorts.find(1).getFirst();
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
+        } catch (IOException cause) {
+            throw new UncheckedIOException(cause);
         }
     }
 }

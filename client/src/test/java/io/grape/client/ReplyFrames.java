@@ -16,7 +16,7 @@ import io.grape.codecs.sbe.StatusReplyEncoder;
 import io.grape.codecs.sbe.WriteReplyEncoder;
 import io.grape.shards.ShardTable;
 import io.grape.shards.ShardTableCodec;
-import io.grape.shards.table.FirstTable;
+import io.grape.shards.table.InitialShardTable;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ public final class ReplyFrames {
 
     private ReplyFrames() {}
 
-    private static byte[] cut(MutableDirectBuffer buffer, int length) {
+    private static byte[] toFrame(MutableDirectBuffer buffer, int length) {
         byte[] frame = new byte[length];
         buffer.getBytes(0, frame);
         return frame;
@@ -55,14 +55,14 @@ public final class ReplyFrames {
                 .maxBatchPoints(100)
                 .commitIndex(0)
                 .groupId(0);
-        SessionEventEncoder.MembersEncoder each = encoder.membersCount(members.size());
-        new TreeMap<>(members).forEach((id, endpoint) -> each.next().nodeId(id).ingressEndpoint(endpoint));
+        SessionEventEncoder.MembersEncoder entries = encoder.membersCount(members.size());
+        new TreeMap<>(members).forEach((id, endpoint) -> entries.next().nodeId(id).ingressEndpoint(endpoint));
         encoder.text(text);
-        return cut(buffer, encoder.limit());
+        return toFrame(buffer, encoder.limit());
     }
 
     public static synchronized byte[] write(
-            long sessionId, long correlationId, long index, int changed, boolean twice) {
+            long sessionId, long correlationId, long index, int changed, boolean duplicate) {
         MutableDirectBuffer buffer = new ExpandableArrayBuffer();
         WriteReplyEncoder encoder = new WriteReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, HEADER)
@@ -71,8 +71,8 @@ public final class ReplyFrames {
                 .groupId(0)
                 .index(index)
                 .changed(changed)
-                .duplicate(twice ? BooleanType.TRUE : BooleanType.FALSE);
-        return cut(buffer, encoder.limit());
+                .duplicate(duplicate ? BooleanType.TRUE : BooleanType.FALSE);
+        return toFrame(buffer, encoder.limit());
     }
 
     public static synchronized byte[] error(
@@ -87,7 +87,7 @@ public final class ReplyFrames {
                 .leaderNodeId(leaderNodeId)
                 .tableEpoch(0)
                 .text(text);
-        return cut(buffer, encoder.limit());
+        return toFrame(buffer, encoder.limit());
     }
 
     public static synchronized byte[] status(
@@ -111,7 +111,7 @@ public final class ReplyFrames {
                 .syncPolicy("force")
                 .dataDirectory("/data")
                 .version("0.1");
-        return cut(buffer, encoder.limit());
+        return toFrame(buffer, encoder.limit());
     }
 
     public static synchronized byte[] search(long sessionId, long correlationId, long[] ids, float[] scores) {
@@ -130,10 +130,10 @@ public final class ReplyFrames {
                 .scanned(1000);
         SearchReplyEncoder.HitsEncoder hits = encoder.hitsCount(ids.length);
         for (int i = 0; i < ids.length; i++) {
-            hits.next().score(scores[i]).version(i + 1).id().most(0).least(ids[i]);
+            hits.next().score(scores[i]).version(i + 1).id().high(0).low(ids[i]);
         }
         encoder.putSealedShards(new byte[0], 0, 0);
-        return cut(buffer, encoder.limit());
+        return toFrame(buffer, encoder.limit());
     }
 
     /**
@@ -161,8 +161,8 @@ public final class ReplyFrames {
                     .version(isPresent ? id * 10 : StoredPoint.ABSENT)
                     .payloadLength(hasPayload ? 1 : 0)
                     .id()
-                    .most(0)
-                    .least(id);
+                    .high(0)
+                    .low(id);
             for (int i = 0; isPresent && i < dimension; i++) {
                 vectors.putFloat(vectorBytes, id, ByteOrder.LITTLE_ENDIAN);
                 vectorBytes += Float.BYTES;
@@ -172,7 +172,7 @@ public final class ReplyFrames {
             }
         }
         encoder.putVectors(vectors, 0, vectorBytes).putPayloads(payloads, 0, payloadBytes);
-        return cut(buffer, encoder.limit());
+        return toFrame(buffer, encoder.limit());
     }
 
     public static synchronized byte[] collections(long sessionId, long correlationId, Map<Integer, String> names) {
@@ -183,25 +183,25 @@ public final class ReplyFrames {
                 .correlationId(correlationId)
                 .groupId(0)
                 .index(43);
-        CollectionsReplyEncoder.CollectionsEncoder each = encoder.collectionsCount(names.size());
-        names.forEach((id, name) -> each.next()
+        CollectionsReplyEncoder.CollectionsEncoder entries = encoder.collectionsCount(names.size());
+        names.forEach((id, name) -> entries.next()
                 .collectionId(id)
                 .dimension(2)
                 .metric(Metric.COSINE)
                 .elementType(ElementType.FLOAT32)
                 .points(5)
                 .name(name));
-        return cut(buffer, encoder.limit());
+        return toFrame(buffer, encoder.limit());
     }
 
     /** Encodes the routes of a cluster in which one node leads the metadata group and the only data group. */
-    public static byte[] routes(long sessionId, long correlationId, long heldEpoch, int leaderNodeId, long term) {
-        return routes(sessionId, correlationId, heldEpoch, leaderNodeId, term, FirstTable.of(16, 1, List.of(1, 2, 3)));
+    public static byte[] routes(long sessionId, long correlationId, long knownEpoch, int leaderNodeId, long term) {
+        return routes(sessionId, correlationId, knownEpoch, leaderNodeId, term, InitialShardTable.of(16, 1, List.of(1, 2, 3)));
     }
 
     /** Encodes the routes of a cluster in which one node leads all groups. */
     public static synchronized byte[] routes(
-            long sessionId, long correlationId, long heldEpoch, int leaderNodeId, long term, ShardTable table) {
+            long sessionId, long correlationId, long knownEpoch, int leaderNodeId, long term, ShardTable table) {
         MutableDirectBuffer buffer = new ExpandableArrayBuffer();
         RouteReplyEncoder encoder = new RouteReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, HEADER)
@@ -223,7 +223,7 @@ public final class ReplyFrames {
                 return 0;
             }
         };
-        ShardTableCodec.encode(table, heldEpoch, leaders, encoder);
-        return cut(buffer, encoder.limit());
+        ShardTableCodec.encode(table, knownEpoch, leaders, encoder);
+        return toFrame(buffer, encoder.limit());
     }
 }

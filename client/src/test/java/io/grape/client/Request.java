@@ -1,6 +1,6 @@
 package io.grape.client;
 
-import io.grape.codecs.FrameCheck;
+import io.grape.codecs.FrameValidator;
 import io.grape.codecs.sbe.ChangeNodeDecoder;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.DeleteDecoder;
@@ -26,7 +26,7 @@ public record Request(
 
     /** Copies a frame, asserting that it passes frame validation. */
     public static Request of(int nodeId, DirectBuffer buffer, int offset, int length) {
-        ErrorCode check = FrameCheck.check(buffer, offset, length);
+        ErrorCode check = FrameValidator.validate(buffer, offset, length);
         if (check != ErrorCode.OK) {
             throw new AssertionError("client sent an invalid frame: " + check);
         }

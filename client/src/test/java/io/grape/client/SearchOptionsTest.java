@@ -3,7 +3,7 @@ package io.grape.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FrameCheck;
+import io.grape.codecs.FrameValidator;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -21,7 +21,7 @@ class SearchOptionsTest {
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
 
     @Test
-    void everyOptionIsInTheMessage() {
+    void encodesEveryOption() {
         SearchDecoder sent =
                 encode(SearchOptions.EXACT.withEf(77).withScoreLimit(0.5f).allowing(5, -1));
         assertThat(sent.exact()).isSameAs(BooleanType.TRUE);
@@ -38,7 +38,7 @@ class SearchOptionsTest {
     }
 
     @Test
-    void withoutOptionsNothingIsLeftOfTheSearchBefore() {
+    void defaultOptionsOverwritePreviousSearchInBuffer() {
         encode(SearchOptions.EXACT.withEf(77).withScoreLimit(0.5f).denying(1, 2, 3));
         SearchDecoder sent = encode(SearchOptions.DEFAULT);
         assertThat(sent.exact()).isSameAs(BooleanType.FALSE);
@@ -50,21 +50,21 @@ class SearchOptionsTest {
     }
 
     @Test
-    void idsAreTakenAsTheyWereAndTooManyAreRefusedBeforeAnythingIsSent() {
+    void filterCopiesIdsAndRejectsTooMany() {
         long[] ids = {1, 2};
         SearchOptions options = SearchOptions.DEFAULT.denying(ids);
         ids[0] = 9;
         options.encodeIds(buffer, 0);
         assertThat(buffer.getLong(12, ByteOrder.LITTLE_ENDIAN)).isEqualTo(1);
         assertThat(options.filter()).isSameAs(IdFilter.DENY);
-        RequestChecks.options(options);
-        assertThatThrownBy(() -> RequestChecks.options(SearchOptions.DEFAULT.allowing(new long[4097])))
+        RequestValidator.checkOptions(options);
+        assertThatThrownBy(() -> RequestValidator.checkOptions(SearchOptions.DEFAULT.allowing(new long[4097])))
                 .isInstanceOfSatisfying(
                         GrapeException.class, ex -> assertThat(ex.code()).isSameAs(ErrorCode.INVALID_FILTER));
     }
 
     @Test
-    void uuidsAreAllowedToo() {
+    void filterSupportsUuids() {
         UUID id = UUID.fromString("6b1f8a0e-3c1d-4f53-9d61-5d0e8f3a9c22");
         SearchDecoder sent = encode(SearchOptions.DEFAULT.allowing(PointIds.of(id)));
         sent.skipVector();
@@ -74,8 +74,8 @@ class SearchOptionsTest {
         assertThat(ids.getLong(8, ByteOrder.LITTLE_ENDIAN)).isEqualTo(id.getLeastSignificantBits());
         assertThat(PointIds.parse(id.toString())).isEqualTo(id);
         assertThat(PointIds.parse("18446744073709551615")).isEqualTo(new UUID(0, -1));
-        assertThat(PointIds.text(0, -1)).isEqualTo("18446744073709551615");
-        assertThat(PointIds.text(id.getMostSignificantBits(), id.getLeastSignificantBits()))
+        assertThat(PointIds.format(0, -1)).isEqualTo("18446744073709551615");
+        assertThat(PointIds.format(id.getMostSignificantBits(), id.getLeastSignificantBits()))
                 .isEqualTo(id.toString());
         assertThatThrownBy(() -> PointIds.parse("one")).hasMessageContaining("'one' is not a valid point id");
     }
@@ -83,12 +83,12 @@ class SearchOptionsTest {
     private SearchDecoder encode(SearchOptions options) {
         int length = new ClientRequest()
                 .search(ClientFixture.WORDS, new float[] {1, 2}, 3, options)
-                .at(Consistency.LOCAL)
+                .withConsistency(Consistency.LOCAL)
                 .writeTo(buffer, 1, 1, null);
         new io.grape.codecs.sbe.SearchEncoder()
                 .wrap(buffer, MessageHeaderDecoder.ENCODED_LENGTH)
                 .groupId(1);
-        assertThat(FrameCheck.check(buffer, 0, length)).isSameAs(ErrorCode.OK);
+        assertThat(FrameValidator.validate(buffer, 0, length)).isSameAs(ErrorCode.OK);
         return new SearchDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder());
     }
 }

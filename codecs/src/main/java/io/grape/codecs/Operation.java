@@ -170,17 +170,17 @@ public enum Operation {
     Operation(int templateId, int replyTemplateId, Kind kind, Role role, Routing routing, Merge merge, @Nullable String metricLabel) {
         this.templateId = templateId;
         this.replyTemplateId = replyTemplateId;
-        this.replyHasPosition = Objects.requireNonNull(FrameShapes.of(replyTemplateId)).field("index") != null;
+        this.replyHasPosition = Objects.requireNonNull(MessageLayouts.of(replyTemplateId)).field("index") != null;
         this.kind = kind;
         this.role = role;
         this.routing = routing;
         this.merge = merge;
         this.metricLabel = metricLabel;
-        BlockShape layout = Objects.requireNonNull(FrameShapes.of(templateId));
+        BlockLayout layout = Objects.requireNonNull(MessageLayouts.of(templateId));
         for (RequestField field : RequestField.values()) {
             // In a request to the metadata group, groupId is an argument rather than the destination.
             boolean isArgument = field == RequestField.GROUP_ID && routing == Routing.METADATA;
-            BlockShape.Field found = isArgument ? null : layout.field(field.schemaName());
+            BlockLayout.Field found = isArgument ? null : layout.field(field.schemaName());
             fieldOffsets[field.ordinal()] = found == null ? NO_FIELD : MessageHeaderDecoder.ENCODED_LENGTH + found.offset();
             fieldVersions[field.ordinal()] = found == null ? Integer.MAX_VALUE : found.sinceVersion();
         }

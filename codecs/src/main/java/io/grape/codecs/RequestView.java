@@ -14,7 +14,7 @@ import org.agrona.sbe.MessageDecoderFlyweight;
 /**
  * A flyweight that reads the {@linkplain RequestField common fields} of any request.
  *
- * <p>The frame must have passed {@link FrameCheck}. As in the generated decoders, an absent field reads as its SBE null value.
+ * <p>The frame must have passed {@link FrameValidator}. As in the generated decoders, an absent field reads as its SBE null value.
  * Does not allocate. Not thread-safe.
  */
 public final class RequestView {
@@ -155,14 +155,14 @@ public final class RequestView {
 
     /** Returns the upper 64 bits of a point's id. */
     @HotPath
-    public long idMost(int point) {
-        return buffer.getLong(pointOffset(point) + PointIdDecoder.mostEncodingOffset(), LITTLE_ENDIAN);
+    public long idHigh(int point) {
+        return buffer.getLong(pointOffset(point) + PointIdDecoder.highEncodingOffset(), LITTLE_ENDIAN);
     }
 
     /** Returns the lower 64 bits of a point's id. */
     @HotPath
-    public long idLeast(int point) {
-        return buffer.getLong(pointOffset(point) + PointIdDecoder.leastEncodingOffset(), LITTLE_ENDIAN);
+    public long idLow(int point) {
+        return buffer.getLong(pointOffset(point) + PointIdDecoder.lowEncodingOffset(), LITTLE_ENDIAN);
     }
 
     @HotPath

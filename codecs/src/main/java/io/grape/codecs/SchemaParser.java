@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Derives message layouts from an SBE schema in a single pass.
  *
- * <p>Supports the subset of SBE that {@link FrameCheck} can validate. Anything else that affects a layout, such as an explicit
+ * <p>Supports the subset of SBE that {@link FrameValidator} can validate. Anything else that affects a layout, such as an explicit
  * offset or a group added in a later version, is rejected rather than ignored. Types must be declared before they are used.
  */
 final class SchemaParser {
@@ -34,7 +34,7 @@ final class SchemaParser {
     }
 
     /** Parses the schema from which this module's flyweights were generated. */
-    static Map<Integer, BlockShape> parseBundledSchema() {
+    static Map<Integer, BlockLayout> parseBundledSchema() {
         try (InputStream schema = SchemaParser.class.getResourceAsStream(SCHEMA_RESOURCE)) {
             return parse(Objects.requireNonNull(schema, SCHEMA_RESOURCE + " is missing from the class path"));
         } catch (IOException | XMLStreamException e) {
@@ -43,7 +43,7 @@ final class SchemaParser {
     }
 
     /** Returns the layout of each message by template id. */
-    static Map<Integer, BlockShape> parse(InputStream schema) throws XMLStreamException {
+    static Map<Integer, BlockLayout> parse(InputStream schema) throws XMLStreamException {
         XMLStreamReader xml = XMLInputFactory.newDefaultFactory().createXMLStreamReader(schema);
         try {
             xml.nextTag();
@@ -53,8 +53,8 @@ final class SchemaParser {
         }
     }
 
-    private Map<Integer, BlockShape> parseMessages() throws XMLStreamException {
-        Map<Integer, BlockShape> layouts = new HashMap<>();
+    private Map<Integer, BlockLayout> parseMessages() throws XMLStreamException {
+        Map<Integer, BlockLayout> layouts = new HashMap<>();
         while (nextChild()) {
             if (xml.getLocalName().equals("types")) {
                 while (nextChild()) {
@@ -101,12 +101,12 @@ final class SchemaParser {
     }
 
     /** Consumes a message or a repeating group. */
-    private BlockShape parseBlock() throws XMLStreamException {
+    private BlockLayout parseBlock() throws XMLStreamException {
         int[] blockLengths = new int[schemaVersion + 1];
         int[] dataCounts = new int[schemaVersion + 1];
-        Map<String, BlockShape.Field> fields = new HashMap<>();
+        Map<String, BlockLayout.Field> fields = new HashMap<>();
         List<EnumField> enums = new ArrayList<>();
-        List<BlockShape> groups = new ArrayList<>();
+        List<BlockLayout> groups = new ArrayList<>();
         while (nextChild()) {
             int sinceVersion = intAttribute("sinceVersion", 0);
             switch (xml.getLocalName()) {
@@ -114,7 +114,7 @@ final class SchemaParser {
                     String type = attribute("type");
                     int offset = blockLengths[schemaVersion];
                     int length = lengthOf(type);
-                    fields.put(attribute("name"), new BlockShape.Field(offset, sinceVersion));
+                    fields.put(attribute("name"), new BlockLayout.Field(offset, sinceVersion));
                     long[] values = enumValues.get(type);
                     if (values != null) {
                         enums.add(new EnumField(offset, length, values));
@@ -138,8 +138,8 @@ final class SchemaParser {
                 default -> throw unsupported("element " + xml.getLocalName());
             }
         }
-        return new BlockShape(
-                blockLengths, fields, enums.toArray(new EnumField[0]), groups.toArray(new BlockShape[0]), dataCounts);
+        return new BlockLayout(
+                blockLengths, fields, enums.toArray(new EnumField[0]), groups.toArray(new BlockLayout[0]), dataCounts);
     }
 
     private static void addFromVersion(int[] byVersion, int sinceVersion, int amount) {

@@ -18,7 +18,7 @@ class ConformanceKitTest {
     private static final String REGENERATE = "./mvnw -pl codecs test -Dtest=ConformanceKitTest -Dgrape.docs.write=true";
 
     @Test
-    void theKitIsWhatTheEncodersWrite() throws IOException {
+    void kitMatchesEncoderOutput() throws IOException {
         String expected = ConformanceKit.text(Schema.load());
         if (Boolean.getBoolean("grape.docs.write")) {
             Files.createDirectories(KIT.getParent());
@@ -30,20 +30,20 @@ class ConformanceKitTest {
     }
 
     @Test
-    void everyFrameOfTheKitIsOneThatANodeOrAClientAccepts() throws IOException {
+    void everyKitFramePassesValidation() throws IOException {
         List<String> frames = Files.readAllLines(KIT).stream()
                 .filter(line -> line.startsWith("bytes "))
                 .map(line -> line.substring("bytes ".length()))
                 .toList();
         assertThat(frames).hasSize(ConformanceKit.samples().size()).allSatisfy(hex -> {
             UnsafeBuffer frame = new UnsafeBuffer(HexFormat.of().parseHex(hex));
-            assertThat(FrameCheck.check(frame, 0, frame.capacity())).isEqualTo(ErrorCode.OK);
+            assertThat(FrameValidator.validate(frame, 0, frame.capacity())).isEqualTo(ErrorCode.OK);
         });
     }
 
     @Test
-    void theSchemaTravelsInTheJar() {
-        assertThat(FrameCheck.class.getResource("grape-codecs.xml")).isNotNull();
-        assertThat(FrameCheck.class.getResource("conformance/frames.txt")).isNotNull();
+    void schemaAndKitAreOnTheClassPath() {
+        assertThat(FrameValidator.class.getResource("grape-codecs.xml")).isNotNull();
+        assertThat(FrameValidator.class.getResource("conformance/frames.txt")).isNotNull();
     }
 }

@@ -20,7 +20,7 @@ class ErrorsPageTest {
     private static final int ADVICE = 5;
 
     @Test
-    void everyCodeHasItsRow() throws IOException {
+    void pageListsEveryErrorCode() throws IOException {
         List<String> expected = Schema.load().enums().get("ErrorCode").values().stream()
                 .map(code -> code.value() + " " + code.name() + ": " + code.description())
                 .toList();
@@ -30,7 +30,7 @@ class ErrorsPageTest {
     }
 
     @Test
-    void everyRowSaysWhetherARetryHelpsAndWhatToDo() throws IOException {
+    void everyRowHasRetryPolicyAndAdvice() throws IOException {
         assertThat(rows()).allSatisfy(row -> {
             assertThat(row[RETRY]).as(row[NAME]).isIn("-", "no", "elsewhere", "later", "same sequence");
             assertThat(row[ADVICE]).as(row[NAME]).hasSizeGreaterThan(10);
@@ -38,7 +38,7 @@ class ErrorsPageTest {
     }
 
     @Test
-    void theGeneratedEnumHasTheSameNumbers() throws IOException {
+    void codeNumbersMatchGeneratedEnum() throws IOException {
         assertThat(rows())
                 .allSatisfy(row ->
                         assertThat(ErrorCode.valueOf(row[NAME]).value()).isEqualTo(Integer.parseInt(row[NUMBER])));

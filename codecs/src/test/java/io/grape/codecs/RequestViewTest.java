@@ -33,8 +33,8 @@ class RequestViewTest {
         assertThat(request.knownIndex()).isEqualTo(8);
         assertThat(request.groupId()).isEqualTo(9);
         assertThat(request.pointCount()).isEqualTo(2);
-        assertThat(request.idMost(1)).isEqualTo(12);
-        assertThat(request.idLeast(1)).isEqualTo(13);
+        assertThat(request.idHigh(1)).isEqualTo(12);
+        assertThat(request.idLow(1)).isEqualTo(13);
         assertThat(request.consistency()).isEqualTo(Consistency.NULL_VAL);
     }
 
@@ -72,8 +72,8 @@ class RequestViewTest {
         delete.sessionId(1).correlationId(2).clientId(3).sequence(4).acknowledgedThrough(5);
         delete.tableEpoch(6).collectionId(7).knownIndex(8).groupId(9);
         DeleteEncoder.PointsEncoder points = delete.pointsCount(2);
-        points.next().id().most(10).least(11);
-        points.next().id().most(12).least(13);
+        points.next().id().high(10).low(11);
+        points.next().id().high(12).low(13);
         return delete.limit() - OFFSET;
     }
 }

@@ -18,7 +18,7 @@ class WireProtocolPageTest {
             "./mvnw -pl codecs test -Dtest=WireProtocolPageTest -Dgrape.docs.write=true";
 
     @Test
-    void thePageHoldsTheTablesOfTheSchema() throws IOException {
+    void pageTablesMatchSchema() throws IOException {
         String page = Files.readString(PAGE);
         assertThat(page).contains(BEGIN, END);
         String expected = page.substring(0, page.indexOf(BEGIN))
@@ -34,7 +34,7 @@ class WireProtocolPageTest {
     }
 
     @Test
-    void everyValueOfTheSchemaIsDescribed() {
+    void everySchemaElementHasDescription() {
         Schema schema = Schema.load();
         schema.messages().forEach(WireProtocolPageTest::assertDescribed);
         for (Schema.Composite type : schema.composites().values()) {
@@ -53,7 +53,7 @@ class WireProtocolPageTest {
     }
 
     @Test
-    void noIdIsUsedTwice() {
+    void templateIdsAndEnumValuesAreUnique() {
         Schema schema = Schema.load();
         assertThat(schema.messages()).extracting(Schema.Message::id).doesNotHaveDuplicates();
         assertThat(schema.enums().values())

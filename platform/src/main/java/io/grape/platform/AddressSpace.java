@@ -15,7 +15,7 @@ public final class AddressSpace {
     @SuppressWarnings("restricted") // Unchecked access is the purpose of this class.
     public static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
-    private static final int LINE_BYTES = 64;
+    private static final int CACHE_LINE_BYTES = 64;
 
     private AddressSpace() {}
 
@@ -24,7 +24,7 @@ public final class AddressSpace {
      * checks.
      */
     @HotPath
-    public static long within(long address) {
+    public static long bounded(long address) {
         return address & (Long.MAX_VALUE >>> 1);
     }
 
@@ -37,13 +37,13 @@ public final class AddressSpace {
      * @return the sum of the bytes read, which the caller must consume to prevent dead code elimination
      */
     @HotPath
-    public static long touch(long[] addresses, int count, int from, int to) {
-        long read = 0;
-        for (int at = from; at < to; at += LINE_BYTES) {
+    public static long prefetch(long[] addresses, int count, int from, int to) {
+        long sum = 0;
+        for (int offset = from; offset < to; offset += CACHE_LINE_BYTES) {
             for (int i = 0; i < count; i++) {
-                read += ALL.get(ValueLayout.JAVA_BYTE, addresses[i] + at);
+                sum += ALL.get(ValueLayout.JAVA_BYTE, addresses[i] + offset);
             }
         }
-        return read;
+        return sum;
     }
 }

@@ -10,7 +10,7 @@ public final class JavaCommand {
     /**
      * Agents such as debuggers are not inherited. An agent configured in the environment would otherwise load twice.
      */
-    private static final List<String> AGENTS = List.of("-javaagent:", "-agentlib:", "-agentpath:");
+    private static final List<String> AGENT_PREFIXES = List.of("-javaagent:", "-agentlib:", "-agentpath:");
 
     private JavaCommand() {}
 
@@ -32,16 +32,16 @@ public final class JavaCommand {
                 .command()
                 .orElseGet(() ->
                         Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        flags().stream().filter(flag -> !flag.startsWith("-Xm")).forEach(command::add);
+        inheritableFlags().stream().filter(flag -> !flag.startsWith("-Xm")).forEach(command::add);
         command.addAll(jvmOptions);
         command.addAll(List.of("-cp", classPath, mainClass));
         return command;
     }
 
     /** Returns this JVM's flags, excluding agents. */
-    public static List<String> flags() {
+    public static List<String> inheritableFlags() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(flag -> AGENTS.stream().noneMatch(flag::startsWith))
+                .filter(flag -> AGENT_PREFIXES.stream().noneMatch(flag::startsWith))
                 .toList();
     }
 }

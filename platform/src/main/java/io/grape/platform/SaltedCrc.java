@@ -28,7 +28,7 @@ public final class SaltedCrc {
      * @param length declared length of the record or frame
      */
     @HotPath
-    public int of(ByteBuffer bytes, int from, int to, int salt, int length) {
+    public int compute(ByteBuffer bytes, int from, int to, int salt, int length) {
         SEED.set(seed, 0, ((long) length << Integer.SIZE) | (salt & 0xFFFF_FFFFL));
         crc.reset();
         crc.update(seed, 0, seed.length);

@@ -7,7 +7,7 @@ public final class TokenBucket {
     private final long bytesPerSecond;
     private final long burstBytes;
     private long tokens;
-    private long lastNs;
+    private long lastRefillNs;
     private boolean started;
 
     public TokenBucket(long bytesPerSecond, long burstBytes) {
@@ -18,23 +18,23 @@ public final class TokenBucket {
 
     /** Refills the bucket and returns whether the balance is positive. */
     public boolean hasTokens(long nowNs) {
-        long elapsedNs = started ? nowNs - lastNs : 0;
+        long elapsedNs = started ? nowNs - lastRefillNs : 0;
         if (!started || elapsedNs >= NS_PER_SECOND) {
             tokens = burstBytes;
-            lastNs = nowNs;
+            lastRefillNs = nowNs;
             started = true;
         } else {
-            long earned = elapsedNs * bytesPerSecond / NS_PER_SECOND;
-            if (earned > 0) {
-                tokens = Math.min(burstBytes, tokens + earned);
-                lastNs = nowNs;
+            long refill = elapsedNs * bytesPerSecond / NS_PER_SECOND;
+            if (refill > 0) {
+                tokens = Math.min(burstBytes, tokens + refill);
+                lastRefillNs = nowNs;
             }
         }
         return tokens > 0;
     }
 
     /** Consumes one token per byte. The balance may become negative. */
-    public void take(long bytes) {
+    public void consume(long bytes) {
         tokens -= bytes;
     }
 }

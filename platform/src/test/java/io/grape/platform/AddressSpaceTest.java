@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 
 class AddressSpaceTest {
     @Test
-    void touchReadsOneBytePerCacheLine() {
+    void prefetchReadsOneBytePerCacheLine() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment memory = arena.allocate(256).fill((byte) 1);
-            long[] addresses = {AddressSpace.within(memory.address()), memory.address() + 128};
-            assertThat(AddressSpace.touch(addresses, 2, 0, 128)).isEqualTo(4);
+            long[] addresses = {AddressSpace.bounded(memory.address()), memory.address() + 128};
+            assertThat(AddressSpace.prefetch(addresses, 2, 0, 128)).isEqualTo(4);
         }
     }
 }

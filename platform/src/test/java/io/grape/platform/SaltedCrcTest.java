@@ -12,6 +12,6 @@ class SaltedCrcTest {
         CRC32C expected = new CRC32C();
         expected.update(new byte[] {7, 0, 0, 0, 2, 0, 0, 0, 20, 30});
         ByteBuffer bytes = ByteBuffer.wrap(new byte[] {10, 20, 30, 40});
-        assertThat(new SaltedCrc().of(bytes, 1, 3, 7, 2)).isEqualTo((int) expected.getValue());
+        assertThat(new SaltedCrc().compute(bytes, 1, 3, 7, 2)).isEqualTo((int) expected.getValue());
     }
 }

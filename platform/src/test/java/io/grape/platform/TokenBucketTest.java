@@ -9,7 +9,7 @@ class TokenBucketTest {
     void repaysOverdraftAtConfiguredRate() {
         TokenBucket bucket = new TokenBucket(1_000, 100);
         assertThat(bucket.hasTokens(0)).isTrue();
-        bucket.take(150);
+        bucket.consume(150);
         assertThat(bucket.hasTokens(50_000_000)).isFalse();
         assertThat(bucket.hasTokens(51_000_000)).isTrue();
     }
@@ -19,7 +19,7 @@ class TokenBucketTest {
         TokenBucket bucket = new TokenBucket(1_000, 100);
         assertThat(bucket.hasTokens(0)).isTrue();
         assertThat(bucket.hasTokens(900_000_000)).isTrue();
-        bucket.take(100);
+        bucket.consume(100);
         assertThat(bucket.hasTokens(900_000_000)).isFalse();
     }
 }

@@ -40,15 +40,15 @@ public final class ShardHash {
      * Hashes a collection id and a point id.
      *
      * @param collectionId collection id, treated as unsigned
-     * @param idMost upper 64 bits of the point id
-     * @param idLeast lower 64 bits of the point id
+     * @param idHigh upper 64 bits of the point id
+     * @param idLow lower 64 bits of the point id
      */
     @HotPath
-    public static long hash(int collectionId, long idMost, long idLeast) {
+    public static long hash(int collectionId, long idHigh, long idLow) {
         long hash = SEED + PRIME_5 + INPUT_LENGTH;
         hash = round(hash, Integer.toUnsignedLong(collectionId));
-        hash = round(hash, idLeast);
-        hash = round(hash, idMost);
+        hash = round(hash, idLow);
+        hash = round(hash, idHigh);
         hash ^= hash >>> 33;
         hash *= PRIME_2;
         hash ^= hash >>> 29;

@@ -25,15 +25,15 @@ public final class ShardRouter {
      * Change history used to compute deltas against older tables.
      *
      * @param epoch epoch of the latest table covered
-     * @param since oldest epoch from which all changes are recorded
+     * @param oldestEpoch oldest epoch from which all changes are recorded
      * @param changedAt table epoch of each shard's last change, or 0 if it has no recorded change
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record History(long epoch, long since, long[] changedAt) {}
+    private record History(long epoch, long oldestEpoch, long[] changedAt) {}
 
-    public ShardRouter(ShardTable first) {
-        this.table = first;
-        this.history = new History(first.epoch(), first.epoch(), new long[first.shardCount()]);
+    public ShardRouter(ShardTable initialTable) {
+        this.table = initialTable;
+        this.history = new History(initialTable.epoch(), initialTable.epoch(), new long[initialTable.shardCount()]);
     }
 
     /** Returns the latest table, with acquire semantics. */
@@ -44,9 +44,9 @@ public final class ShardRouter {
 
     /** Returns the group that owns a point according to the latest table. */
     @HotPath
-    public int groupOf(int collectionId, long idMost, long idLeast) {
-        ShardTable newest = table;
-        return newest.groupOf(newest.shardOf(collectionId, idMost, idLeast));
+    public int groupOf(int collectionId, long idHigh, long idLow) {
+        ShardTable current = table;
+        return current.groupOf(current.shardOf(collectionId, idHigh, idLow));
     }
 
     /**
@@ -55,45 +55,45 @@ public final class ShardRouter {
      * @return whether the table was installed
      */
     public boolean install(ShardTable candidate) {
-        ShardTable held;
+        ShardTable current;
         do {
-            held = table;
-            if (candidate.epoch() <= held.epoch()) {
+            current = table;
+            if (candidate.epoch() <= current.epoch()) {
                 return false;
             }
-        } while (!TABLE.compareAndSet(this, held, candidate));
-        remember(held, candidate);
+        } while (!TABLE.compareAndSet(this, current, candidate));
+        recordChanges(current, candidate);
         return true;
     }
 
-    private synchronized void remember(ShardTable before, ShardTable after) {
-        History known = history;
-        boolean isNext = known.epoch() == before.epoch() && before.shardCount() == after.shardCount();
-        long[] changedAt = isNext ? known.changedAt().clone() : new long[after.shardCount()];
-        for (int shard = 0; isNext && shard < changedAt.length; shard++) {
+    private synchronized void recordChanges(ShardTable before, ShardTable after) {
+        History currentHistory = history;
+        boolean isConsecutive = currentHistory.epoch() == before.epoch() && before.shardCount() == after.shardCount();
+        long[] changedAt = isConsecutive ? currentHistory.changedAt().clone() : new long[after.shardCount()];
+        for (int shard = 0; isConsecutive && shard < changedAt.length; shard++) {
             // A shard that moved away and back has the same owner but a higher epoch.
             if (before.shardEpoch(shard) != after.shardEpoch(shard) || before.groupOf(shard) != after.groupOf(shard)) {
                 changedAt[shard] = after.epoch();
             }
         }
-        history = new History(after.epoch(), isNext ? known.since() : after.epoch(), changedAt);
+        history = new History(after.epoch(), isConsecutive ? currentHistory.oldestEpoch() : after.epoch(), changedAt);
     }
 
     /**
      * Returns the shards that changed between an older epoch and the current table.
      *
      * @param newer table obtained from {@link #table()}
-     * @param heldEpoch epoch of the older table
+     * @param knownEpoch epoch of the older table
      * @return the changed shards, or null if the epoch predates the history or another table was installed
      *     concurrently
      */
-    int @Nullable [] changesSince(ShardTable newer, long heldEpoch) {
-        History known = history;
-        if (known.epoch() != newer.epoch() || heldEpoch < known.since()) {
+    int @Nullable [] changesSince(ShardTable newer, long knownEpoch) {
+        History currentHistory = history;
+        if (currentHistory.epoch() != newer.epoch() || knownEpoch < currentHistory.oldestEpoch()) {
             return null;
         }
-        return IntStream.range(0, known.changedAt().length)
-                .filter(shard -> known.changedAt()[shard] > heldEpoch)
+        return IntStream.range(0, currentHistory.changedAt().length)
+                .filter(shard -> currentHistory.changedAt()[shard] > knownEpoch)
                 .toArray();
     }
 

@@ -27,7 +27,7 @@ public final class ShardTable {
     public static final long FIRST_EPOCH = 1;
 
     /** Returned by {@link #soleOwner()} when more than one group owns shards. */
-    public static final int SEVERAL_OWNERS = -1;
+    public static final int MULTIPLE_OWNERS = -1;
 
     private final long epoch;
     private final int shardBits;
@@ -57,7 +57,7 @@ public final class ShardTable {
         this.shardEpochs = shardEpochs.clone();
         this.groups = groups.toArray(ShardGroup[]::new);
         Arrays.sort(this.groups, (a, b) -> Integer.compare(a.groupId(), b.groupId()));
-        this.groupSlot = slots(this.groups);
+        this.groupSlot = indexGroups(this.groups);
         for (int shard = 0; shard < shardToGroup.length; shard++) {
             require(slotOf(shardToGroup[shard]) >= 0, "shard is assigned to a group that is not in the table");
             require(shardEpochs[shard] >= FIRST_EPOCH, "shard epoch must be at least 1");
@@ -89,8 +89,8 @@ public final class ShardTable {
 
     /** Returns the shard of a point. */
     @HotPath
-    public int shardOf(int collectionId, long idMost, long idLeast) {
-        return ShardHash.shardOf(ShardHash.hash(collectionId, idMost, idLeast), shardBits);
+    public int shardOf(int collectionId, long idHigh, long idLow) {
+        return ShardHash.shardOf(ShardHash.hash(collectionId, idHigh, idLow), shardBits);
     }
 
     /** Returns the group that owns a shard. */
@@ -99,7 +99,7 @@ public final class ShardTable {
         return shardToGroup[shard];
     }
 
-    /** Returns the group that owns every shard, or {@link #SEVERAL_OWNERS}. */
+    /** Returns the group that owns every shard, or {@link #MULTIPLE_OWNERS}. */
     @HotPath
     public int soleOwner() {
         return soleOwner;
@@ -108,7 +108,7 @@ public final class ShardTable {
     private static int soleOwner(short[] owners) {
         for (short owner : owners) {
             if (owner != owners[0]) {
-                return SEVERAL_OWNERS;
+                return MULTIPLE_OWNERS;
             }
         }
         return owners[0];
@@ -167,9 +167,9 @@ public final class ShardTable {
      * @param shards shards that changed
      * @param owners new owner of each changed shard
      * @param epochs new epoch of each changed shard
-     * @param changed all groups of the resulting table
+     * @param newGroups all groups of the resulting table
      */
-    ShardTable with(long newEpoch, int[] shards, short[] owners, long[] epochs, Collection<ShardGroup> changed) {
+    ShardTable withChanges(long newEpoch, int[] shards, short[] owners, long[] epochs, Collection<ShardGroup> newGroups) {
         short[] newOwners = shardToGroup.clone();
         long[] newEpochs = shardEpochs.clone();
         for (int i = 0; i < shards.length; i++) {
@@ -177,12 +177,12 @@ public final class ShardTable {
             newOwners[shards[i]] = owners[i];
             newEpochs[shards[i]] = epochs[i];
         }
-        return new ShardTable(newEpoch, newOwners, newEpochs, changed);
+        return new ShardTable(newEpoch, newOwners, newEpochs, newGroups);
     }
 
     /** Returns a copy with the groups replaced and the epoch incremented. Shard ownership is unchanged. */
-    public ShardTable withGroups(Collection<ShardGroup> changed) {
-        return new ShardTable(epoch + 1, shardToGroup, shardEpochs, changed);
+    public ShardTable withGroups(Collection<ShardGroup> newGroups) {
+        return new ShardTable(epoch + 1, shardToGroup, shardEpochs, newGroups);
     }
 
     /** Returns a table with a new leader hint and the same epoch. An unknown group is ignored. */
@@ -191,9 +191,9 @@ public final class ShardTable {
         if (slot < 0 || groups[slot].leaderNodeId() == nodeId) {
             return this;
         }
-        ShardGroup[] changed = groups.clone();
-        changed[slot] = changed[slot].withLeader(nodeId);
-        return new ShardTable(epoch, shardToGroup, shardEpochs, List.of(changed));
+        ShardGroup[] newGroups = groups.clone();
+        newGroups[slot] = newGroups[slot].withLeader(nodeId);
+        return new ShardTable(epoch, shardToGroup, shardEpochs, List.of(newGroups));
     }
 
     /** Checks that the shard count is a power of two from 1 to {@link #MAX_SHARD_COUNT}. */
@@ -230,7 +230,7 @@ public final class ShardTable {
     }
 
     /** Maps each group id to its index in the sorted array, or to -1 if the id is unused. */
-    private static short[] slots(ShardGroup[] groups) {
+    private static short[] indexGroups(ShardGroup[] groups) {
         short[] slots = new short[groups.length == 0 ? 0 : groups[groups.length - 1].groupId() + 1];
         Arrays.fill(slots, (short) -1);
         for (int i = 0; i < groups.length; i++) {
@@ -240,9 +240,9 @@ public final class ShardTable {
         return slots;
     }
 
-    private static void require(boolean condition, String refusal) {
+    private static void require(boolean condition, String message) {
         if (!condition) {
-            throw new GrapeException(ErrorCode.MALFORMED_MESSAGE, refusal);
+            throw new GrapeException(ErrorCode.MALFORMED_MESSAGE, message);
         }
     }
 }

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardTableCodec {
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
-    private static final int CHANGE_BYTES = Integer.BYTES + Short.BYTES + Long.BYTES;
+    private static final int DELTA_ENTRY_BYTES = Integer.BYTES + Short.BYTES + Long.BYTES;
     /** Bytes per shard when the full table is sent. */
-    private static final int WHOLE_BYTES = Short.BYTES + Long.BYTES;
+    private static final int FULL_ENTRY_BYTES = Short.BYTES + Long.BYTES;
 
     private static final long NO_BASE = -1;
 
@@ -37,8 +37,8 @@ public final class ShardTableCodec {
     }
 
     /** Like {@link #encode(ShardTable, long, Leaders, RouteReplyEncoder)}, using the table's leader hints. */
-    public static void encode(ShardTable table, long heldEpoch, RouteReplyEncoder reply) {
-        Leaders named = new Leaders() {
+    public static void encode(ShardTable table, long knownEpoch, RouteReplyEncoder reply) {
+        Leaders tableLeaders = new Leaders() {
             @Override
             public int nodeId(int groupId) {
                 return table.leaderOf(groupId);
@@ -54,7 +54,7 @@ public final class ShardTableCodec {
                 return 0;
             }
         };
-        encode(table, heldEpoch, null, named, reply);
+        encode(table, knownEpoch, null, tableLeaders, reply);
     }
 
     /**
@@ -62,40 +62,40 @@ public final class ShardTableCodec {
      * of the full table when one is accepted, available and smaller.
      *
      * @param router source of the table
-     * @param heldEpoch epoch of the requester's table, or -1 if it has none
-     * @param takesChanges whether the requester accepts a delta
+     * @param knownEpoch epoch of the requester's table, or -1 if it has none
+     * @param acceptsDelta whether the requester accepts a delta
      * @param leaders current leadership
      * @param reply wrapped encoder with the session id and correlation id set
      */
     public static void encode(
-            ShardRouter router, long heldEpoch, boolean takesChanges, Leaders leaders, RouteReplyEncoder reply) {
+            ShardRouter router, long knownEpoch, boolean acceptsDelta, Leaders leaders, RouteReplyEncoder reply) {
         ShardTable table = router.table();
-        int[] changes = takesChanges && table.epoch() > heldEpoch ? router.changesSince(table, heldEpoch) : null;
-        boolean isShorter = changes != null && changes.length * CHANGE_BYTES < table.shardCount() * WHOLE_BYTES;
-        encode(table, heldEpoch, isShorter ? changes : null, leaders, reply);
+        int[] changes = acceptsDelta && table.epoch() > knownEpoch ? router.changesSince(table, knownEpoch) : null;
+        boolean isDeltaSmaller = changes != null && changes.length * DELTA_ENTRY_BYTES < table.shardCount() * FULL_ENTRY_BYTES;
+        encode(table, knownEpoch, isDeltaSmaller ? changes : null, leaders, reply);
     }
 
     /**
      * Encodes the leaders and, if the requester's table is stale, the full table.
      *
      * @param table table to send
-     * @param heldEpoch epoch of the requester's table, or -1 if it has none
+     * @param knownEpoch epoch of the requester's table, or -1 if it has none
      * @param leaders current leadership
      * @param reply wrapped encoder with the session id and correlation id set
      */
-    public static void encode(ShardTable table, long heldEpoch, Leaders leaders, RouteReplyEncoder reply) {
-        encode(table, heldEpoch, null, leaders, reply);
+    public static void encode(ShardTable table, long knownEpoch, Leaders leaders, RouteReplyEncoder reply) {
+        encode(table, knownEpoch, null, leaders, reply);
     }
 
     private static void encode(
-            ShardTable table, long heldEpoch, int @Nullable [] changes, Leaders leaders, RouteReplyEncoder reply) {
-        boolean newer = table.epoch() > heldEpoch && changes == null;
+            ShardTable table, long knownEpoch, int @Nullable [] changes, Leaders leaders, RouteReplyEncoder reply) {
+        boolean sendFullTable = table.epoch() > knownEpoch && changes == null;
         List<ShardGroup> groups = table.groups();
         int shardCount = table.shardCount();
         reply.epoch(table.epoch())
                 .hashVersion(ShardHash.VERSION)
                 .shardCount(shardCount)
-                .baseEpoch(changes == null ? NO_BASE : heldEpoch);
+                .baseEpoch(changes == null ? NO_BASE : knownEpoch);
         RouteReplyEncoder.GroupsEncoder encoded = reply.groupsCount(groups.size());
         for (ShardGroup group : groups) {
             byte[] members = members(group);
@@ -106,35 +106,35 @@ public final class ShardTableCodec {
                     .commitIndex(leaders.commitIndex(group.groupId()))
                     .putMembers(members, 0, members.length);
         }
-        int sent = newer ? shardCount : 0;
-        UnsafeBuffer owners = new UnsafeBuffer(new byte[sent * Short.BYTES]);
-        UnsafeBuffer epochs = new UnsafeBuffer(new byte[sent * Long.BYTES]);
-        for (int shard = 0; shard < sent; shard++) {
+        int entryCount = sendFullTable ? shardCount : 0;
+        UnsafeBuffer owners = new UnsafeBuffer(new byte[entryCount * Short.BYTES]);
+        UnsafeBuffer epochs = new UnsafeBuffer(new byte[entryCount * Long.BYTES]);
+        for (int shard = 0; shard < entryCount; shard++) {
             owners.putShort(shard * Short.BYTES, (short) table.groupOf(shard), ORDER);
             epochs.putLong(shard * Long.BYTES, table.shardEpoch(shard), ORDER);
         }
-        UnsafeBuffer changed = new UnsafeBuffer(new byte[changes == null ? 0 : changes.length * CHANGE_BYTES]);
+        UnsafeBuffer delta = new UnsafeBuffer(new byte[changes == null ? 0 : changes.length * DELTA_ENTRY_BYTES]);
         for (int i = 0; changes != null && i < changes.length; i++) {
-            int at = i * CHANGE_BYTES;
-            changed.putInt(at, changes[i], ORDER);
-            changed.putShort(at + Integer.BYTES, (short) table.groupOf(changes[i]), ORDER);
-            changed.putLong(at + Integer.BYTES + Short.BYTES, table.shardEpoch(changes[i]), ORDER);
+            int offset = i * DELTA_ENTRY_BYTES;
+            delta.putInt(offset, changes[i], ORDER);
+            delta.putShort(offset + Integer.BYTES, (short) table.groupOf(changes[i]), ORDER);
+            delta.putLong(offset + Integer.BYTES + Short.BYTES, table.shardEpoch(changes[i]), ORDER);
         }
         reply.putShardToGroup(owners, 0, owners.capacity())
                 .putShardEpochs(epochs, 0, epochs.capacity())
-                .putChanges(changed, 0, changed.capacity());
+                .putChanges(delta, 0, delta.capacity());
     }
 
     /**
      * Decodes a full table, or applies a delta to the cached one.
      *
      * @param reply decoder wrapping a validated frame
-     * @param held the requester's cached table, or null
+     * @param cached the requester's cached table, or null
      * @return the new table, or null if the cached table is current or the delta has a different base epoch
      * @throws GrapeException with {@code UNSUPPORTED_VERSION} if the hash version differs, or with
      *     {@code MALFORMED_MESSAGE} or {@code INVALID_CONFIGURATION} if the table is inconsistent
      */
-    public static @Nullable ShardTable decode(RouteReplyDecoder reply, @Nullable ShardTable held) {
+    public static @Nullable ShardTable decode(RouteReplyDecoder reply, @Nullable ShardTable cached) {
         long epoch = reply.epoch();
         long baseEpoch = reply.baseEpoch();
         int shardCount = reply.shardCount();
@@ -151,8 +151,8 @@ public final class ShardTableCodec {
         }
         int ownersLength = reply.shardToGroupLength();
         if (ownersLength == 0) {
-            boolean isOfHeld = held != null && baseEpoch >= 0 && baseEpoch == held.epoch() && epoch > baseEpoch;
-            return held != null && isOfHeld ? changed(held, epoch, groups, reply) : null;
+            boolean deltaApplies = cached != null && baseEpoch >= 0 && baseEpoch == cached.epoch() && epoch > baseEpoch;
+            return cached != null && deltaApplies ? applyDelta(cached, epoch, groups, reply) : null;
         }
         ShardTable.requireShardCount(shardCount);
         requireLength("shardToGroup", shardCount * Short.BYTES, ownersLength);
@@ -171,24 +171,24 @@ public final class ShardTableCodec {
         return new ShardTable(epoch, shardToGroup, shardEpochs, groups);
     }
 
-    private static ShardTable changed(ShardTable held, long epoch, List<ShardGroup> groups, RouteReplyDecoder reply) {
+    private static ShardTable applyDelta(ShardTable cached, long epoch, List<ShardGroup> groups, RouteReplyDecoder reply) {
         reply.skipShardToGroup();
         reply.skipShardEpochs();
         int length = reply.changesLength();
-        requireLength("changes", length / CHANGE_BYTES * CHANGE_BYTES, length);
+        requireLength("changes", length / DELTA_ENTRY_BYTES * DELTA_ENTRY_BYTES, length);
         UnsafeBuffer bytes = new UnsafeBuffer(new byte[length]);
         reply.getChanges(bytes, 0, length);
-        int count = length / CHANGE_BYTES;
+        int count = length / DELTA_ENTRY_BYTES;
         int[] shards = new int[count];
         short[] owners = new short[count];
         long[] epochs = new long[count];
         for (int i = 0; i < count; i++) {
-            int at = i * CHANGE_BYTES;
-            shards[i] = bytes.getInt(at, ORDER);
-            owners[i] = bytes.getShort(at + Integer.BYTES, ORDER);
-            epochs[i] = bytes.getLong(at + Integer.BYTES + Short.BYTES, ORDER);
+            int offset = i * DELTA_ENTRY_BYTES;
+            shards[i] = bytes.getInt(offset, ORDER);
+            owners[i] = bytes.getShort(offset + Integer.BYTES, ORDER);
+            epochs[i] = bytes.getLong(offset + Integer.BYTES + Short.BYTES, ORDER);
         }
-        return held.with(epoch, shards, owners, epochs, groups);
+        return cached.withChanges(epoch, shards, owners, epochs, groups);
     }
 
     private static byte[] members(ShardGroup group) {

@@ -23,7 +23,7 @@ class ShardHashTest {
     /** Uses the test vectors published by the xxHash project. */
     @ParameterizedTest
     @CsvSource({"'', ef46db3751d8e999", "a, d24ec4f1a98c6e5b", "abc, 44bc2cf5ad770999"})
-    void theReferenceAgreesWithPublishedFigures(String text, String hash) {
+    void referenceMatchesPublishedTestVectors(String text, String hash) {
         assertThat(Long.toHexString(ReferenceXxHash64.hash(text.getBytes(StandardCharsets.US_ASCII), 0)))
                 .isEqualTo(hash);
     }
@@ -39,7 +39,7 @@ class ShardHashTest {
         "222, 0, 0xb641ae8cb691c174",
         "222, 2654435761, 0x20cb8ab7ae10c14a"
     })
-    void theReferenceAgreesWithTheSelfTestOfXxHash(int length, long seed, String hash) {
+    void referenceMatchesXxHashSelfTest(int length, long seed, String hash) {
         byte[] buffer = new byte[length];
         long generator = 2654435761L;
         for (int i = 0; i < length; i++) {
@@ -51,18 +51,18 @@ class ShardHashTest {
     }
 
     @Test
-    void theHashIsXxHash64OfTwentyFourBytes() {
+    void hashEqualsXxHash64OfEncodedKey() {
         Random random = new Random(7);
         for (int i = 0; i < 100_000; i++) {
             int collectionId = random.nextInt();
-            long most = random.nextLong() >> random.nextInt(64);
-            long least = random.nextLong() >> random.nextInt(64);
-            assertThat(ShardHash.hash(collectionId, most, least)).isEqualTo(reference(collectionId, most, least));
+            long idHigh = random.nextLong() >> random.nextInt(64);
+            long idLow = random.nextLong() >> random.nextInt(64);
+            assertThat(ShardHash.hash(collectionId, idHigh, idLow)).isEqualTo(reference(collectionId, idHigh, idLow));
         }
     }
 
     @Test
-    void tenMillionKeysHaveOneOwnerByTheRouterAndByTheReference() {
+    void routerMatchesReferenceForTenMillionKeys() {
         ShardGroup[] groups = {new ShardGroup(0, 0, List.of()), new ShardGroup(1, 0, List.of())};
         int[] sizes = {1024, 4096, 16_384};
         ShardRouter[] routers = new ShardRouter[sizes.length];
@@ -75,15 +75,15 @@ class ShardHashTest {
             }
             routers[i] = new ShardRouter(new ShardTable(1, owners, epochs, List.of(groups)));
         }
-        long wrong = 0;
+        long mismatches = 0;
         for (int key = 0; key < 10_000_000; key++) {
             long hash = reference(7, 0, key);
             for (int i = 0; i < sizes.length; i++) {
                 int shard = (int) (hash >>> (Long.SIZE - Integer.numberOfTrailingZeros(sizes[i])));
-                wrong += routers[i].groupOf(7, 0, key) == (Integer.bitCount(shard) & 1) ? 0 : 1;
+                mismatches += routers[i].groupOf(7, 0, key) == (Integer.bitCount(shard) & 1) ? 0 : 1;
             }
         }
-        assertThat(wrong).isZero();
+        assertThat(mismatches).isZero();
     }
 
     /** These values must never change, or existing points would be routed to the wrong shard. */
@@ -99,15 +99,15 @@ class ShardHashTest {
         "2147483647, -1, -1, 0xc23182efb1d4766e",
         "-1, -9223372036854775808, 9223372036854775807, 0xdb3dc995c77e5aa1"
     })
-    void goldenVectorsOfVersionOne(int collectionId, long most, long least, String hash) {
-        assertThat("0x" + Long.toHexString(ShardHash.hash(collectionId, most, least)))
+    void versionOneMatchesGoldenVectors(int collectionId, long idHigh, long idLow, String hash) {
+        assertThat("0x" + Long.toHexString(ShardHash.hash(collectionId, idHigh, idLow)))
                 .isEqualTo(hash);
         assertThat(ShardHash.VERSION).isEqualTo(1);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 7, 10, 12, 14})
-    void theShardIsTheUppermostBits(int shardBits) {
+    void shardIsTopBitsOfHash(int shardBits) {
         int shards = 1 << shardBits;
         assertThat(ShardHash.shardOf(0, shardBits)).isZero();
         assertThat(ShardHash.shardOf(-1, shardBits)).isEqualTo(shards - 1);
@@ -121,30 +121,30 @@ class ShardHashTest {
 
     @Test
     void sequentialKeysSpreadEvenly() {
-        assertThat(sigmas(1, i -> i)).isBetween(-4.0, 4.0);
-        assertThat(sigmas(2, i -> 1_000_000_007L + i)).isBetween(-4.0, 4.0);
+        assertThat(chiSquareZScore(1, i -> i)).isBetween(-4.0, 4.0);
+        assertThat(chiSquareZScore(2, i -> 1_000_000_007L + i)).isBetween(-4.0, 4.0);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {4, 8, 12, 16, 24, 32, 40, 44})
     void shiftedKeysSpreadEvenly(int shift) {
-        assertThat(sigmas(1, i -> (long) i << shift)).isBetween(-4.0, 4.0);
+        assertThat(chiSquareZScore(1, i -> (long) i << shift)).isBetween(-4.0, 4.0);
     }
 
     @Test
     void randomKeysSpreadEvenly() {
         SplittableRandom random = new SplittableRandom(11);
-        assertThat(sigmas(1, i -> random.nextLong())).isBetween(-4.0, 4.0);
+        assertThat(chiSquareZScore(1, i -> random.nextLong())).isBetween(-4.0, 4.0);
     }
 
     @Test
-    void keysMadeOfTextSpreadEvenly() {
+    void nameBasedUuidsSpreadEvenly() {
         int[] counts = new int[SHARDS];
         for (int i = 0; i < KEYS; i++) {
             UUID id = UUID.nameUUIDFromBytes(("user-" + i).getBytes(StandardCharsets.US_ASCII));
             counts[shard(3, id.getMostSignificantBits(), id.getLeastSignificantBits())]++;
         }
-        assertThat(sigmas(counts)).isBetween(-4.0, 4.0);
+        assertThat(chiSquareZScore(counts)).isBetween(-4.0, 4.0);
     }
 
     @Test
@@ -153,44 +153,44 @@ class ShardHashTest {
         for (int i = 0; i < KEYS; i++) {
             counts[shard(i, 0, 42)]++;
         }
-        assertThat(sigmas(counts)).isBetween(-4.0, 4.0);
+        assertThat(chiSquareZScore(counts)).isBetween(-4.0, 4.0);
     }
 
     @Test
-    void aHashThatOnlyCountsWouldBeFoundOut() {
+    void uniformityCheckDetectsRoundRobinAssignment() {
         int[] counts = new int[SHARDS];
         for (int i = 0; i < KEYS; i++) {
             counts[i % SHARDS]++;
         }
-        assertThat(sigmas(counts)).isLessThan(-4.0);
+        assertThat(chiSquareZScore(counts)).isLessThan(-4.0);
     }
 
-    private static double sigmas(int collectionId, IntToLongFunction key) {
+    private static double chiSquareZScore(int collectionId, IntToLongFunction key) {
         int[] counts = new int[SHARDS];
         for (int i = 0; i < KEYS; i++) {
             counts[shard(collectionId, 0, key.applyAsLong(i))]++;
         }
-        return sigmas(counts);
+        return chiSquareZScore(counts);
     }
 
     /** Pearson's chi-square of the counts, in standard deviations from its mean. */
-    private static double sigmas(int[] counts) {
+    private static double chiSquareZScore(int[] counts) {
         double expected = (double) KEYS / SHARDS;
         double chiSquare = 0;
         for (int count : counts) {
             chiSquare += (count - expected) * (count - expected) / expected;
         }
-        double degrees = SHARDS - 1;
-        return (chiSquare - degrees) / Math.sqrt(2 * degrees);
+        double degreesOfFreedom = SHARDS - 1;
+        return (chiSquare - degreesOfFreedom) / Math.sqrt(2 * degreesOfFreedom);
     }
 
-    private static int shard(int collectionId, long most, long least) {
-        return ShardHash.shardOf(ShardHash.hash(collectionId, most, least), SHARD_BITS);
+    private static int shard(int collectionId, long idHigh, long idLow) {
+        return ShardHash.shardOf(ShardHash.hash(collectionId, idHigh, idLow), SHARD_BITS);
     }
 
-    private static long reference(int collectionId, long most, long least) {
+    private static long reference(int collectionId, long idHigh, long idLow) {
         ByteBuffer input = ByteBuffer.allocate(24).order(ByteOrder.LITTLE_ENDIAN);
-        input.putLong(Integer.toUnsignedLong(collectionId)).putLong(least).putLong(most);
+        input.putLong(Integer.toUnsignedLong(collectionId)).putLong(idLow).putLong(idHigh);
         return ReferenceXxHash64.hash(input.array(), 0);
     }
 }

@@ -15,34 +15,34 @@ import org.junit.jupiter.api.Test;
 class ShardRouterTest {
     private static final ShardGroup FIRST = new ShardGroup(0, 1, List.of(1));
     private static final ShardGroup SECOND = new ShardGroup(1, 2, List.of(2));
-    private final ShardTable first = ShardTable.of(16, FIRST).withGroups(List.of(FIRST, SECOND));
+    private final ShardTable initial = ShardTable.of(16, FIRST).withGroups(List.of(FIRST, SECOND));
 
     @Test
-    void onlyANewerTableIsInstalled() {
-        ShardRouter router = new ShardRouter(first);
-        ShardTable second = first.withOwner(3, 1);
-        assertThat(router.install(second)).isTrue();
-        assertThat(router.install(first)).isFalse();
-        assertThat(router.install(second)).isFalse();
-        assertThat(router.table()).isSameAs(second);
+    void installsOnlyNewerTables() {
+        ShardRouter router = new ShardRouter(initial);
+        ShardTable updated = initial.withOwner(3, 1);
+        assertThat(router.install(updated)).isTrue();
+        assertThat(router.install(initial)).isFalse();
+        assertThat(router.install(updated)).isFalse();
+        assertThat(router.table()).isSameAs(updated);
     }
 
     @Test
-    void aPointIsRoutedByTheNewestTable() {
-        ShardRouter router = new ShardRouter(first);
-        int shard = first.shardOf(1, 0, 99);
+    void routesWithLatestTable() {
+        ShardRouter router = new ShardRouter(initial);
+        int shard = initial.shardOf(1, 0, 99);
         assertThat(router.groupOf(1, 0, 99)).isZero();
-        router.install(first.withOwner(shard, 1));
+        router.install(initial.withOwner(shard, 1));
         assertThat(router.groupOf(1, 0, 99)).isEqualTo(1);
     }
 
     @Test
-    void theNewestWinsHoweverRepliesOvertakeEachOther() throws Exception {
-        List<ShardTable> tables = new ArrayList<>(List.of(first));
+    void highestEpochWinsConcurrentInstalls() throws Exception {
+        List<ShardTable> tables = new ArrayList<>(List.of(initial));
         for (int i = 0; i < 500; i++) {
             tables.add(tables.getLast().withOwner(i % 16, (i / 16 + 1) % 2));
         }
-        ShardRouter router = new ShardRouter(first);
+        ShardRouter router = new ShardRouter(initial);
         try (ExecutorService threads = Executors.newFixedThreadPool(3)) {
             List<Callable<Void>> installers = new ArrayList<>();
             for (int seed = 0; seed < 3; seed++) {
@@ -50,20 +50,20 @@ class ShardRouterTest {
                 Collections.shuffle(shuffled, new Random(seed));
                 installers.add(() -> installAll(router, shuffled));
             }
-            for (Future<Void> done : threads.invokeAll(installers)) {
-                done.get();
+            for (Future<Void> future : threads.invokeAll(installers)) {
+                future.get();
             }
         }
         assertThat(router.table()).isSameAs(tables.getLast());
     }
 
     private static Void installAll(ShardRouter router, List<ShardTable> tables) {
-        long seen = 0;
+        long lastEpoch = 0;
         for (ShardTable table : tables) {
             router.install(table);
             long epoch = router.table().epoch();
-            assertThat(epoch).isGreaterThanOrEqualTo(Math.max(seen, table.epoch()));
-            seen = epoch;
+            assertThat(epoch).isGreaterThanOrEqualTo(Math.max(lastEpoch, table.epoch()));
+            lastEpoch = epoch;
         }
         return null;
     }

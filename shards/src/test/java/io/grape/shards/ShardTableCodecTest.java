@@ -3,7 +3,7 @@ package io.grape.shards;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.FrameCheck;
+import io.grape.codecs.FrameValidator;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
@@ -25,31 +25,31 @@ class ShardTableCodecTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 64, 1024, 16_384})
-    void aTableSurvivesTheWire(int shardCount) {
-        ShardTable table = arbitrary(shardCount, new Random(shardCount));
+    void tableRoundTrips(int shardCount) {
+        ShardTable table = randomTable(shardCount, new Random(shardCount));
         int length = encode(table, table.epoch() - 1);
-        assertThat(FrameCheck.check(buffer, 0, length)).isSameAs(ErrorCode.OK);
-        assertThat(ShardTableCodec.decode(wrapped(), null)).isEqualTo(table);
+        assertThat(FrameValidator.validate(buffer, 0, length)).isSameAs(ErrorCode.OK);
+        assertThat(ShardTableCodec.decode(wrapDecoder(), null)).isEqualTo(table);
     }
 
     @Test
-    void onlyTheLeadersAreSentToWhoHoldsATableAsNew() {
-        ShardTable table = arbitrary(1024, new Random(1));
+    void sendsOnlyLeadersWhenRequesterIsUpToDate() {
+        ShardTable table = randomTable(1024, new Random(1));
         int length = encode(table, table.epoch());
         assertThat(length).isLessThan(64 + 48 * table.groupCount());
-        assertThat(FrameCheck.check(buffer, 0, length)).isSameAs(ErrorCode.OK);
-        assertThat(ShardTableCodec.decode(wrapped(), null)).isNull();
+        assertThat(FrameValidator.validate(buffer, 0, length)).isSameAs(ErrorCode.OK);
+        assertThat(ShardTableCodec.decode(wrapDecoder(), null)).isNull();
     }
 
     /** A client that polls occasionally reconstructs the node's table from deltas. */
     @Test
-    void whatChangedSinceTheTableThatIsHeldIsEnough() {
+    void deltaBringsCachedTableUpToDate() {
         Random random = new Random(7);
-        ShardTable first = arbitrary(1024, random);
+        ShardTable first = randomTable(1024, random);
         ShardRouter router = new ShardRouter(first);
-        ShardTable held = first;
+        ShardTable cached = first;
         ShardTable newest = first;
-        int whole = encode(first, -1);
+        int fullLength = encode(first, -1);
         for (int round = 0; round < 40; round++) {
             for (int i = random.nextInt(5); i > 0; i--) {
                 newest = newest.withOwner(random.nextInt(1024), 2 * random.nextInt(10));
@@ -63,54 +63,54 @@ class ShardTableCodecTest {
                 newest = newest.withGroups(newest.groups().subList(0, newest.groupCount()));
                 router.install(newest);
             }
-            int length = encode(router, held.epoch(), true);
-            assertThat(FrameCheck.check(buffer, 0, length)).isSameAs(ErrorCode.OK);
-            ShardTable heard = ShardTableCodec.decode(wrapped(), held);
-            assertThat(heard == null ? held : heard).isEqualTo(newest);
-            assertThat(length).isLessThan(whole / 4);
-            held = heard == null ? held : heard;
+            int length = encode(router, cached.epoch(), true);
+            assertThat(FrameValidator.validate(buffer, 0, length)).isSameAs(ErrorCode.OK);
+            ShardTable decoded = ShardTableCodec.decode(wrapDecoder(), cached);
+            assertThat(decoded == null ? cached : decoded).isEqualTo(newest);
+            assertThat(length).isLessThan(fullLength / 4);
+            cached = decoded == null ? cached : decoded;
         }
-        assertThat(encode(router, first.epoch() - 1, true)).as("epoch predates the history").isGreaterThan(whole - 100);
-        assertThat(ShardTableCodec.decode(wrapped(), null)).isEqualTo(newest);
-        assertThat(encode(router, held.epoch() - 1, false)).as("delta not accepted").isGreaterThan(whole - 100);
-        encode(router, held.epoch() - 1, true);
-        assertThat(ShardTableCodec.decode(wrapped(), first))
+        assertThat(encode(router, first.epoch() - 1, true)).as("epoch predates the history").isGreaterThan(fullLength - 100);
+        assertThat(ShardTableCodec.decode(wrapDecoder(), null)).isEqualTo(newest);
+        assertThat(encode(router, cached.epoch() - 1, false)).as("delta not accepted").isGreaterThan(fullLength - 100);
+        encode(router, cached.epoch() - 1, true);
+        assertThat(ShardTableCodec.decode(wrapDecoder(), first))
                 .as("delta with a different base epoch")
                 .isNull();
-        assertThat(ShardTableCodec.decode(wrapped(), null)).as("delta without a cached table").isNull();
+        assertThat(ShardTableCodec.decode(wrapDecoder(), null)).as("delta without a cached table").isNull();
     }
 
     @Test
-    void anotherHashIsRefused() {
-        start().hashVersion(2).epoch(1).shardCount(1).groupsCount(0);
+    void rejectsUnknownHashVersion() {
+        wrapEncoder().hashVersion(2).epoch(1).shardCount(1).groupsCount(0);
         encoder.putShardToGroup(new byte[2], 0, 2)
                 .putShardEpochs(new byte[8], 0, 8)
                 .putChanges(new byte[0], 0, 0);
-        refused(ErrorCode.UNSUPPORTED_VERSION, "hash version 2");
+        assertRejected(ErrorCode.UNSUPPORTED_VERSION, "hash version 2");
     }
 
     @Test
-    void aTableOfTheWrongLengthIsRefused() {
-        start().hashVersion(1).epoch(1).shardCount(2).groupsCount(0);
+    void rejectsTableWithInvalidLength() {
+        wrapEncoder().hashVersion(1).epoch(1).shardCount(2).groupsCount(0);
         encoder.putShardToGroup(new byte[2], 0, 2)
                 .putShardEpochs(new byte[16], 0, 16)
                 .putChanges(new byte[0], 0, 0);
-        refused(ErrorCode.MALFORMED_MESSAGE, "shardToGroup has 2 bytes instead of 4");
-        start().hashVersion(1).epoch(1).shardCount(2).groupsCount(0);
+        assertRejected(ErrorCode.MALFORMED_MESSAGE, "shardToGroup has 2 bytes instead of 4");
+        wrapEncoder().hashVersion(1).epoch(1).shardCount(2).groupsCount(0);
         encoder.putShardToGroup(new byte[4], 0, 4)
                 .putShardEpochs(new byte[8], 0, 8)
                 .putChanges(new byte[0], 0, 0);
-        refused(ErrorCode.MALFORMED_MESSAGE, "shardEpochs has 8 bytes instead of 16");
-        start().hashVersion(1).epoch(1).shardCount(3).groupsCount(0);
+        assertRejected(ErrorCode.MALFORMED_MESSAGE, "shardEpochs has 8 bytes instead of 16");
+        wrapEncoder().hashVersion(1).epoch(1).shardCount(3).groupsCount(0);
         encoder.putShardToGroup(new byte[6], 0, 6)
                 .putShardEpochs(new byte[24], 0, 24)
                 .putChanges(new byte[0], 0, 0);
-        refused(ErrorCode.INVALID_CONFIGURATION, "power of two");
+        assertRejected(ErrorCode.INVALID_CONFIGURATION, "power of two");
     }
 
     @Test
-    void membersOfABrokenLengthAreRefused() {
-        start().hashVersion(1)
+    void rejectsMemberListWithInvalidLength() {
+        wrapEncoder().hashVersion(1)
                 .epoch(1)
                 .shardCount(1)
                 .groupsCount(1)
@@ -121,28 +121,28 @@ class ShardTableCodecTest {
         encoder.putShardToGroup(new byte[2], 0, 2)
                 .putShardEpochs(new byte[8], 0, 8)
                 .putChanges(new byte[0], 0, 0);
-        refused(ErrorCode.MALFORMED_MESSAGE, "members has 5 bytes instead of 4");
+        assertRejected(ErrorCode.MALFORMED_MESSAGE, "members has 5 bytes instead of 4");
     }
 
-    private void refused(ErrorCode code, String text) {
-        assertThatThrownBy(() -> ShardTableCodec.decode(wrapped(), null))
+    private void assertRejected(ErrorCode code, String text) {
+        assertThatThrownBy(() -> ShardTableCodec.decode(wrapDecoder(), null))
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isSameAs(code))
                 .hasMessageContaining(text);
     }
 
-    private RouteReplyEncoder start() {
+    private RouteReplyEncoder wrapEncoder() {
         return encoder.wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .sessionId(1)
                 .correlationId(2);
     }
 
-    private int encode(ShardTable table, long heldEpoch) {
-        ShardTableCodec.encode(table, heldEpoch, start());
+    private int encode(ShardTable table, long knownEpoch) {
+        ShardTableCodec.encode(table, knownEpoch, wrapEncoder());
         return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
     }
 
-    private int encode(ShardRouter router, long heldEpoch, boolean takesChanges) {
+    private int encode(ShardRouter router, long knownEpoch, boolean acceptsDelta) {
         ShardTable table = router.table();
         ShardTableCodec.Leaders leaders = new ShardTableCodec.Leaders() {
             @Override
@@ -160,15 +160,15 @@ class ShardTableCodecTest {
                 return 0;
             }
         };
-        ShardTableCodec.encode(router, heldEpoch, takesChanges, leaders, start());
+        ShardTableCodec.encode(router, knownEpoch, acceptsDelta, leaders, wrapEncoder());
         return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
     }
 
-    private RouteReplyDecoder wrapped() {
+    private RouteReplyDecoder wrapDecoder() {
         return decoder.wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder());
     }
 
-    private static ShardTable arbitrary(int shardCount, Random random) {
+    private static ShardTable randomTable(int shardCount, Random random) {
         List<ShardGroup> groups = new ArrayList<>();
         for (int groupId = 0; groupId < 20; groupId += 2) {
             groups.add(new ShardGroup(groupId, random.nextInt(4) - 1, List.of(groupId, groupId + 1, 99)));

@@ -16,7 +16,7 @@ class ShardTableTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 1024, 4096, 16_384})
-    void aClustersFirstTableGivesEveryShardToOneGroup(int shardCount) {
+    void initialTableAssignsAllShardsToOneGroup(int shardCount) {
         ShardTable table = ShardTable.of(shardCount, FIRST);
         assertThat(table.epoch()).isEqualTo(1);
         assertThat(table.shardCount()).isEqualTo(shardCount);
@@ -29,7 +29,7 @@ class ShardTableTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, -1, 3, 1000, 32_768, Integer.MIN_VALUE})
-    void anotherNumberOfShardsIsRefused(int shardCount) {
+    void rejectsInvalidShardCount(int shardCount) {
         assertThatThrownBy(() -> ShardTable.requireShardCount(shardCount))
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isSameAs(ErrorCode.INVALID_CONFIGURATION))
@@ -37,7 +37,7 @@ class ShardTableTest {
     }
 
     @Test
-    void aChangedOwnerRaisesTheTablesEpochAndTheShardsAlone() {
+    void ownerChangeIncrementsOnlyTableEpochAndMovedShardEpoch() {
         ShardTable table = ShardTable.of(4, FIRST).withGroups(List.of(SECOND, FIRST));
         ShardTable moved = table.withOwner(2, 5);
         assertThat(table.groupOf(2)).isZero();
@@ -48,7 +48,7 @@ class ShardTableTest {
     }
 
     @Test
-    void aLeaderIsAHintThatRaisesNoEpoch() {
+    void leaderHintDoesNotChangeEpoch() {
         ShardTable table = ShardTable.of(4, FIRST);
         assertThat(table.withLeader(0, 3).leaderOf(0)).isEqualTo(3);
         assertThat(table.withLeader(0, 3).epoch()).isEqualTo(table.epoch());
@@ -59,7 +59,7 @@ class ShardTableTest {
     }
 
     @Test
-    void groupsAreSortedAndTheCallersArraysAreNotKept() {
+    void constructorSortsGroupsAndCopiesArrays() {
         short[] owners = {0, 5};
         long[] epochs = {1, 1};
         ShardTable table = new ShardTable(1, owners, epochs, List.of(SECOND, FIRST));
@@ -71,26 +71,26 @@ class ShardTableTest {
     }
 
     @Test
-    void aTableThatContradictsItselfIsRefused() {
-        refused(1, new short[] {0, 7}, new long[] {1, 1}, List.of(FIRST));
-        refused(1, new short[] {-3}, new long[] {1}, List.of(FIRST));
-        refused(1, new short[] {0}, new long[] {1, 1}, List.of(FIRST));
-        refused(1, new short[] {0}, new long[] {0}, List.of(FIRST));
-        refused(0, new short[] {0}, new long[] {1}, List.of(FIRST));
-        refused(1, new short[] {0}, new long[] {1}, List.of(FIRST, FIRST));
-        refused(1, new short[] {0}, new long[] {1}, List.of());
+    void rejectsInconsistentTable() {
+        assertRejected(1, new short[] {0, 7}, new long[] {1, 1}, List.of(FIRST));
+        assertRejected(1, new short[] {-3}, new long[] {1}, List.of(FIRST));
+        assertRejected(1, new short[] {0}, new long[] {1, 1}, List.of(FIRST));
+        assertRejected(1, new short[] {0}, new long[] {0}, List.of(FIRST));
+        assertRejected(0, new short[] {0}, new long[] {1}, List.of(FIRST));
+        assertRejected(1, new short[] {0}, new long[] {1}, List.of(FIRST, FIRST));
+        assertRejected(1, new short[] {0}, new long[] {1}, List.of());
         assertThatThrownBy(() -> ShardTable.of(2, FIRST).withOwner(0, 4)).isInstanceOf(GrapeException.class);
     }
 
     @Test
-    void aGroupOutsideOfItsRangeOrWithAMemberTwiceIsRefused() {
+    void rejectsGroupWithInvalidIdOrDuplicateMember() {
         assertThatThrownBy(() -> new ShardGroup(-1, 1, List.of())).isInstanceOf(GrapeException.class);
         assertThatThrownBy(() -> new ShardGroup(32_768, 1, List.of())).isInstanceOf(GrapeException.class);
         assertThatThrownBy(() -> new ShardGroup(1, 1, List.of(4, 4))).isInstanceOf(GrapeException.class);
     }
 
     @Test
-    void equalTablesAreEqualAndOthersAreNot() {
+    void hasValueSemantics() {
         ShardTable table = ShardTable.of(4, FIRST);
         assertThat(table).isEqualTo(ShardTable.of(4, FIRST)).hasSameHashCodeAs(ShardTable.of(4, FIRST));
         assertThat(table).isNotEqualTo(ShardTable.of(8, FIRST)).isNotEqualTo(table.withGroups(List.of(FIRST)));
@@ -98,7 +98,7 @@ class ShardTableTest {
         assertThat(table.toString()).contains("epoch=1").contains("shards=4");
     }
 
-    private static void refused(long epoch, short[] owners, long[] epochs, List<ShardGroup> groups) {
+    private static void assertRejected(long epoch, short[] owners, long[] epochs, List<ShardGroup> groups) {
         assertThatThrownBy(() -> new ShardTable(epoch, owners, epochs, groups))
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isSameAs(ErrorCode.MALFORMED_MESSAGE));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param script faults that were injected
  * @param violation the invariant violation, or null if the run passed
  * @param eventHash hash of all events, equal for identical runs
- * @param counts statistics of the run
+ * @param stats statistics of the run
  * @param trace most recent events; empty unless tracing was enabled
  */
 public record RunResult(
@@ -20,7 +20,7 @@ public record RunResult(
         FaultScript script,
         @Nullable Violation violation,
         long eventHash,
-        RunCounts counts,
+        RunStats stats,
         List<String> trace) {
     /** Makes an immutable copy of the trace. */
     public RunResult {
@@ -28,7 +28,7 @@ public record RunResult(
     }
 
     /** Returns whether the run ended without an invariant violation. */
-    public boolean isGood() {
+    public boolean passed() {
         return violation == null;
     }
 }

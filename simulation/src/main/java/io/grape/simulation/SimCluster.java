@@ -36,11 +36,11 @@ final class SimCluster {
     private static final long MAX_STEP_NS = 800_000;
 
     /** The step length is multiplied for every this many groups, because each group is checked after each cycle. */
-    private static final int GROUPS_A_STEP = 256;
+    private static final int GROUPS_PER_STEP = 256;
 
-    private static final long SUPERVISOR_NS = 100 * MS;
-    private static final long MEMBERS_NS = 50 * MS;
-    private static final long MOVES_STREAM = 0x6D6F_7665_7321L;
+    private static final long RESTART_DELAY_NS = 100 * MS;
+    private static final long MEMBERSHIP_RETRY_NS = 50 * MS;
+    private static final long MIGRATION_SEED_SALT = 0x6D6F_7665_7321L;
 
     private final VirtualClock clock = new VirtualClock();
     private final VirtualNetwork network;
@@ -50,19 +50,19 @@ final class SimCluster {
     private final HistoryRecorder history = new HistoryRecorder(1024);
     private final List<SimNode> nodes = new ArrayList<>();
     private final List<SimClient> clients = new ArrayList<>();
-    private final FaultActor actor;
-    private final MoveActor moves;
-    private final PlacementActor placement;
+    private final FaultInjector injector;
+    private final MigrationOperator migrations;
+    private final PlacementOperator placement;
     private final SimulationConfig config;
     private final boolean[] isAbsent;
     private final FaultScript script;
     private final Trace trace;
-    private final long[] supervisorAtNs;
+    private final long[] restartAtNs;
     private int nextFault;
-    private long membersAtNs;
+    private long nextMembershipRetryNs;
     private long steps;
     private long starts;
-    private long victims;
+    private long stepCrashes;
 
     /**
      * Creates a cluster with all nodes stopped.
@@ -75,17 +75,17 @@ final class SimCluster {
     SimCluster(SimulationConfig config, long seed, FaultScript script, boolean isTraced, ReplicaTracer tracer) {
         SplittableRandom root = new SplittableRandom(seed);
         this.network = new VirtualNetwork(clock, root.split());
-        network.refusing(VirtualNetwork.Refusing.ofSeed(seed));
+        network.icmpMode(VirtualNetwork.IcmpMode.ofSeed(seed));
         this.random = root.split();
         this.script = script;
         this.trace = new Trace(isTraced, clock);
-        this.actor = new FaultActor(this, network);
+        this.injector = new FaultInjector(this, network);
         this.config = config;
         this.groups = config.groupCapacity() + 1;
-        this.supervisorAtNs = new long[config.allNodes()];
-        this.isAbsent = new boolean[config.allNodes()];
+        this.restartAtNs = new long[config.totalNodes()];
+        this.isAbsent = new boolean[config.totalNodes()];
         NodeSettings settings = new NodeSettings(
-                config.allNodes(),
+                config.totalNodes(),
                 config.nodes(),
                 config.groups(),
                 config.groupCapacity(),
@@ -93,19 +93,19 @@ final class SimCluster {
                 config.shards(),
                 hasLeases(seed),
                 config.defect());
-        this.moves = new MoveActor(this, new SplittableRandom(seed ^ MOVES_STREAM));
-        this.placement = new PlacementActor(
+        this.migrations = new MigrationOperator(this, new SplittableRandom(seed ^ MIGRATION_SEED_SALT));
+        this.placement = new PlacementOperator(
                 this, IntStream.range(0, config.nodes()).boxed().toList());
-        this.checker = new ClusterChecker(groups, settings.firstTable(), moves.log(), placement.log());
-        for (int i = 0; i < config.allNodes(); i++) {
+        this.checker = new ClusterChecker(groups, settings.initialTable(), migrations.tracker(), placement.tracker());
+        for (int i = 0; i < config.totalNodes(); i++) {
             isAbsent[i] = i >= config.nodes();
             SimNode node = new SimNode(settings, i, clock, network, checker, tracer, root.split());
             nodes.add(node);
-            checker.watch(node);
+            checker.register(node);
         }
         for (int i = 0; i < config.clients(); i++) {
             clients.add(new SimClient(
-                    Fault.FIRST_CLIENT + i, config.allNodes(), clock, network, history, new Listener(), root.split()));
+                    Fault.FIRST_CLIENT + i, config.totalNodes(), clock, network, history, new Listener(), root.split()));
         }
     }
 
@@ -121,7 +121,7 @@ final class SimCluster {
         @Override
         public LongUnaryOperator onAcknowledged(
                 int collectionId, int groupId, long clientId, long sequence, long index) {
-            tell(() -> "client " + clientId + ": write " + sequence + " is entry " + index + " of group " + groupId);
+            addTrace(() -> "client " + clientId + ": write " + sequence + " is entry " + index + " of group " + groupId);
             return checker.acknowledged(collectionId, groupId, clientId, sequence, index);
         }
 
@@ -132,16 +132,16 @@ final class SimCluster {
     }
 
     /** Adds a line to the trace if tracing is enabled. */
-    void tell(Supplier<String> line) {
+    void addTrace(Supplier<String> line) {
         trace.add(line);
     }
 
-    PlacementActor placement() {
+    PlacementOperator placement() {
         return placement;
     }
 
     /** Adds the node's machine to the simulation and starts its process. */
-    void admit(int nodeId) {
+    void provision(int nodeId) {
         if (isAbsent[nodeId]) {
             isAbsent[nodeId] = false;
             start(nodeId);
@@ -149,18 +149,18 @@ final class SimCluster {
     }
 
     /** Returns whether the node's machine exists, whether or not its process is running. */
-    boolean isThere(int nodeId) {
+    boolean isProvisioned(int nodeId) {
         return !isAbsent[nodeId];
     }
 
     /** Shuts the node's machine down permanently. */
-    void dismiss(int nodeId) {
+    void decommission(int nodeId) {
         crash(nodeId, false);
         isAbsent[nodeId] = true;
     }
 
-    MoveActor moves() {
-        return moves;
+    MigrationOperator migrations() {
+        return migrations;
     }
 
     /** Returns the ids of all nodes. */
@@ -169,17 +169,17 @@ final class SimCluster {
     }
 
     /** Crashes a running node on behalf of a step-triggered fault and schedules its restart. */
-    void strike(int nodeId, boolean power, long pauseNs) {
+    void crashAndScheduleRestart(int nodeId, boolean powerLoss, long downtimeNs) {
         if (nodes.get(nodeId).isUp()) {
-            victims++;
-            crash(nodeId, power);
-            supervisorAtNs[nodeId] = clock.nanoTime() + pauseNs;
+            stepCrashes++;
+            crash(nodeId, powerLoss);
+            restartAtNs[nodeId] = clock.nanoTime() + downtimeNs;
         }
     }
 
     /** Returns the number of crashes caused by step-triggered faults. */
-    long victims() {
-        return victims;
+    long stepCrashes() {
+        return stepCrashes;
     }
 
     /** Returns whether every provisioned node is running. */
@@ -188,9 +188,9 @@ final class SimCluster {
     }
 
     /** Injects a fault immediately. */
-    void act(Fault fault) {
+    void inject(Fault fault) {
         trace.add(() -> "fault " + fault);
-        actor.act(fault);
+        injector.inject(fault);
     }
 
     /** Starts every node. */
@@ -235,26 +235,26 @@ final class SimCluster {
             return;
         }
         starts++;
-        supervisorAtNs[nodeId] = 0;
-        FaultException refused = node.start();
-        if (refused == null) {
+        restartAtNs[nodeId] = 0;
+        FaultException startFailure = node.start();
+        if (startFailure == null) {
             trace.add(() -> "node " + nodeId + " started, incarnation " + node.incarnation());
-            checker.started(nodeId);
+            checker.onStarted(nodeId);
             return;
         }
-        trace.add(() -> "node " + nodeId + " failed to start: " + refused.code() + " " + refused.getMessage());
-        if (node.state() == SimNode.State.DAMAGED && !node.disk().isDamaged()) {
+        trace.add(() -> "node " + nodeId + " failed to start: " + startFailure.code() + " " + startFailure.getMessage());
+        if (node.state() == SimNode.State.CORRUPT && !node.disk().isCorrupt()) {
             throw new Violation(
-                    Violation.Rule.NODE_FAILURE,
-                    "node " + nodeId + " reported corruption on an intact disk: " + refused.getMessage(),
-                    refused);
+                    Violation.Invariant.NODE_FAILURE,
+                    "node " + nodeId + " reported corruption on an intact disk: " + startFailure.getMessage(),
+                    startFailure);
         }
-        supervisorAtNs[nodeId] = clock.nanoTime() + SUPERVISOR_NS;
+        restartAtNs[nodeId] = clock.nanoTime() + RESTART_DELAY_NS;
     }
 
-    void crash(int nodeId, boolean power) {
-        trace.add(() -> "node " + nodeId + (power ? " lost power" : " killed"));
-        nodes.get(nodeId).crash(power);
+    void crash(int nodeId, boolean powerLoss) {
+        trace.add(() -> "node " + nodeId + (powerLoss ? " lost power" : " killed"));
+        nodes.get(nodeId).crash(powerLoss);
     }
 
     /** Returns the number of groups, including the metadata group. */
@@ -267,7 +267,7 @@ final class SimCluster {
     SimNode leader(int groupId) {
         SimNode leader = null;
         for (SimNode node : nodes) {
-            if (FaultActor.leads(node, groupId)
+            if (FaultInjector.isLeader(node, groupId)
                     && (leader == null
                             || node.raft(groupId).term() > leader.raft(groupId).term())) {
                 leader = node;
@@ -286,36 +286,36 @@ final class SimCluster {
     /** Advances the simulation by one step. */
     void step() {
         long stepNs = MIN_STEP_NS + random.nextLong(MAX_STEP_NS - MIN_STEP_NS);
-        clock.advance(stepNs * Math.ceilDiv(config.groups(), GROUPS_A_STEP));
+        clock.advance(stepNs * Math.ceilDiv(config.groups(), GROUPS_PER_STEP));
         while (nextFault < script.size() && script.faults().get(nextFault).atMs() * MS <= clock.nanoTime()) {
-            act(script.faults().get(nextFault++).fault());
+            inject(script.faults().get(nextFault++).fault());
         }
-        placement.turn(clock.nanoTime());
+        placement.doWork(clock.nanoTime());
         network.deliver(this::deliver);
         int first = random.nextInt(nodes.size());
         for (int i = 0; i < nodes.size(); i++) {
-            turn((first + i) % nodes.size());
+            runCycle((first + i) % nodes.size());
         }
         for (SimClient client : clients) {
-            client.turn();
+            client.doWork();
         }
     }
 
     private void deliver(int from, int to, int channel, byte[] bytes) {
         checker.mix(clock.nanoTime(), from, to, channel, bytes.length);
         if (to >= Fault.FIRST_CLIENT) {
-            clients.get(to - Fault.FIRST_CLIENT).arrived(bytes);
+            clients.get(to - Fault.FIRST_CLIENT).onPacket(bytes);
         } else if (nodes.get(to).isUp()) {
-            nodes.get(to).arrived(channel, bytes);
+            nodes.get(to).onPacket(channel, bytes);
         } else {
             network.onClosedPort(from, to);
         }
     }
 
-    private void turn(int nodeId) {
+    private void runCycle(int nodeId) {
         SimNode node = nodes.get(nodeId);
         if (!node.isUp()) {
-            if (supervisorAtNs[nodeId] != 0 && clock.nanoTime() >= supervisorAtNs[nodeId]) {
+            if (restartAtNs[nodeId] != 0 && clock.nanoTime() >= restartAtNs[nodeId]) {
                 start(nodeId);
             }
             return;
@@ -324,29 +324,29 @@ final class SimCluster {
             return;
         }
         steps++;
-        checker.beforeTurn(nodeId);
-        FaultException fault = turn(node);
+        checker.beforeCycle(nodeId);
+        FaultException fault = runCycle(node);
         // Check even after a fault: work done earlier in the cycle may already be visible to other nodes.
-        checker.afterTurn(nodeId);
-        trace.addRoles(node, groups);
+        checker.afterCycle(nodeId);
+        trace.addRoleChanges(node, groups);
         if (fault != null) {
             trace.add(() -> "node " + nodeId + " stopped: " + fault.getMessage());
             node.crash(false);
-            supervisorAtNs[nodeId] = clock.nanoTime() + SUPERVISOR_NS;
+            restartAtNs[nodeId] = clock.nanoTime() + RESTART_DELAY_NS;
         }
-        placement.look(node);
-        moves.strikeWhatIsDue();
-        placement.strikeWhatIsDue();
+        placement.pollUnloggedStages(node);
+        migrations.injectPendingFaults();
+        placement.injectPendingFaults();
     }
 
-    private static @Nullable FaultException turn(SimNode node) {
+    private static @Nullable FaultException runCycle(SimNode node) {
         try {
-            return node.turn();
-        } catch (IllegalStateException broken) {
-            if (broken.getCause() instanceof Violation violation) {
+            return node.runCycle();
+        } catch (IllegalStateException failure) {
+            if (failure.getCause() instanceof Violation violation) {
                 throw violation;
             }
-            throw new Violation(Violation.Rule.NODE_FAILURE, String.valueOf(broken.getMessage()), broken);
+            throw new Violation(Violation.Invariant.NODE_FAILURE, String.valueOf(failure.getMessage()), failure);
         }
     }
 
@@ -354,30 +354,30 @@ final class SimCluster {
     void heal() {
         trace.add(() -> "all faults healed");
         nextFault = script.size();
-        moves.disarm();
+        migrations.disarm();
         placement.disarm();
         network.heal();
-        network.chunkLoss().end();
+        network.chunkLoss().stop();
         for (SimNode node : nodes) {
-            node.disk().full(false);
-            node.disk().noFailure();
+            node.disk().setFull(false);
+            node.disk().clearPendingFailure();
             node.resume();
-            node.slowForces(0);
+            node.setExtraSyncLatency(0);
             node.clock().drift(0);
             start(node.nodeId());
         }
     }
 
     /** Describes unfinished placement work for a failure message; empty if there is none. */
-    String unrest() {
-        return config.placement().isOn() && !placement.isAtRest() ? "; " + placement.unrest() : "";
+    String describeUnsettled() {
+        return config.placement().isEnabled() && !placement.isSettled() ? "; " + placement.describeUnsettled() : "";
     }
 
     /** Returns whether every group has a leader and all running members have applied its entire log. */
     boolean isConverged() {
         for (int groupId = 0; groupId < groups; groupId++) {
-            boolean isThere = !config.placement().isOn() || placement.knows(groupId);
-            if (isThere && !isConverged(groupId)) {
+            boolean exists = !config.placement().isEnabled() || placement.isRegistered(groupId);
+            if (exists && !isConverged(groupId)) {
                 return false;
             }
         }
@@ -402,17 +402,17 @@ final class SimCluster {
 
     /** Periodically requests that every node be a voter in every group, and returns whether that is the case. */
     boolean restoreMembers() {
-        boolean isDue = clock.nanoTime() >= membersAtNs;
-        membersAtNs = isDue ? clock.nanoTime() + MEMBERS_NS : membersAtNs;
+        boolean isDue = clock.nanoTime() >= nextMembershipRetryNs;
+        nextMembershipRetryNs = isDue ? clock.nanoTime() + MEMBERSHIP_RETRY_NS : nextMembershipRetryNs;
         Membership all = Membership.ofVoters(allNodes());
         boolean isRestored = true;
         for (int groupId = 0; groupId < groups; groupId++) {
             SimNode leader = leader(groupId);
-            boolean isWhole =
+            boolean hasAllVoters =
                     leader != null && leader.raft(groupId).membership().equals(all);
-            isRestored &= isWhole;
-            if (isDue && !isWhole) {
-                actor.changeMembers(groupId, (1 << nodes.size()) - 1, 0);
+            isRestored &= hasAllVoters;
+            if (isDue && !hasAllVoters) {
+                injector.changeMembership(groupId, (1 << nodes.size()) - 1, 0);
             }
         }
         return isRestored;
@@ -423,17 +423,17 @@ final class SimCluster {
         for (SimNode node : nodes) {
             for (int groupId = 1; node.isUp() && groupId < groups; groupId++) {
                 // Skip removed replicas, which retain stale state.
-                if (!config.placement().isOn() || placement.knows(groupId, node.nodeId())) {
-                    checker.checkEnd(node.nodeId(), groupId, node.table(), node.state(groupId));
+                if (!config.placement().isEnabled() || placement.isRegistered(groupId, node.nodeId())) {
+                    checker.checkFinalState(node.nodeId(), groupId, node.table(), node.state(groupId));
                 }
             }
         }
     }
 
     /** Returns the statistics of the run so far. */
-    RunCounts counts() {
+    RunStats stats() {
         long operations = clients.stream().mapToLong(SimClient::completed).sum();
-        return new RunCounts(
+        return new RunStats(
                 steps,
                 clock.nanoTime(),
                 checker.committed(),
@@ -442,10 +442,10 @@ final class SimCluster {
                 checker.elections(),
                 starts,
                 nodes.stream().mapToLong(SimNode::installedSnapshots).sum(),
-                network.sent(),
-                checker.moved(),
-                checker.aborted(),
-                moves.struck() + placement.struck(),
-                placement.moved());
+                network.packetsSent(),
+                checker.committedMigrations(),
+                checker.abortedMigrations(),
+                migrations.triggeredFaults() + placement.triggeredFaults(),
+                placement.completedMoves());
     }
 }

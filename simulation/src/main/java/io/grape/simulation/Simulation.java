@@ -3,16 +3,16 @@ package io.grape.simulation;
 import io.grape.simulation.check.Violation;
 import io.grape.simulation.fault.Fault;
 import io.grape.simulation.fault.FaultScript;
-import io.grape.simulation.fault.MoveScripts;
-import io.grape.simulation.fault.PlacementScripts;
+import io.grape.simulation.fault.MigrationScriptGenerator;
+import io.grape.simulation.fault.PlacementScriptGenerator;
 import io.grape.simulation.fault.ScriptGenerator;
 import io.grape.simulation.fault.ScriptMinimizer;
-import io.grape.simulation.fault.StepScripts;
+import io.grape.simulation.fault.StepScriptGenerator;
 import io.grape.simulation.fault.TimedFault;
 import io.grape.simulation.linearizability.CheckReport;
 import io.grape.simulation.linearizability.LinearizabilityChecker;
 import io.grape.simulation.linearizability.history.History;
-import io.grape.simulation.move.MoveStep;
+import io.grape.simulation.move.MigrationStage;
 import io.grape.simulation.move.ReplicaStage;
 import io.grape.simulation.node.ReplicaTracer;
 import io.grape.simulation.workload.SimClient;
@@ -31,18 +31,18 @@ public final class Simulation {
     private static final long MS = 1_000_000;
 
     /** Virtual time within which a healed cluster must elect leaders, catch up and respond. */
-    private static final long PROGRESS_NS = 6_000 * MS;
+    private static final long PROGRESS_TIMEOUT_NS = 6_000 * MS;
 
     private static final int MAX_CONFIGURATIONS = 200_000;
     private static final int SCRIPT_STREAM = 1;
-    private static final int MOVES_STREAM = 2;
+    private static final int MIGRATION_STREAM = 2;
     private static final int PLACEMENT_STREAM = 3;
-    private static final int WALK_STREAM = 4;
+    private static final int SWEEP_STREAM = 4;
 
-    private static final long PLACEMENT_NS = 60_000 * MS;
+    private static final long PLACEMENT_TIMEOUT_NS = 60_000 * MS;
 
     /** Extra time allowed per group, because only a few groups move concurrently, one replica at a time. */
-    private static final long PLACEMENT_OF_A_GROUP_NS = 2_000 * MS;
+    private static final long PLACEMENT_TIMEOUT_PER_GROUP_NS = 2_000 * MS;
 
     private final SimulationConfig config;
 
@@ -52,65 +52,65 @@ public final class Simulation {
     }
 
     /** Generates the fault script for a seed. */
-    public FaultScript scriptOf(long seed) {
+    public FaultScript generateScript(long seed) {
         SplittableRandom random = new SplittableRandom(Long.rotateLeft(seed, 32) + SCRIPT_STREAM);
-        FaultScript drawn =
-                new ScriptGenerator(random, config.allNodes(), config.clients(), config.faultsMs()).generate();
+        FaultScript baseScript =
+                new ScriptGenerator(random, config.totalNodes(), config.clients(), config.faultDurationMs()).generate();
         if (SimCluster.hasLeases(seed)) {
-            drawn = drawn.without(fault -> fault instanceof Fault.ClockJump);
+            baseScript = baseScript.without(fault -> fault instanceof Fault.ClockJump);
         }
-        FaultScript placed = config.placement().isOn() ? withPlacement(seed, drawn) : drawn;
-        return config.moves() == 0 ? placed : withMoves(seed, placed);
+        FaultScript script = config.placement().isEnabled() ? withPlacement(seed, baseScript) : baseScript;
+        return config.migrations() == 0 ? script : withMigrations(seed, script);
     }
 
     /**
      * Adds placement operations. Removes membership faults and bit flips, because automatic placement manages
      * membership itself and needs its target nodes to restart.
      */
-    private FaultScript withPlacement(long seed, FaultScript drawn) {
+    private FaultScript withPlacement(long seed, FaultScript baseScript) {
         SplittableRandom random = new SplittableRandom(Long.rotateLeft(seed, 32) + PLACEMENT_STREAM);
         List<TimedFault> faults =
-                new ArrayList<>(drawn.without(fault -> fault instanceof Fault.Members || fault instanceof Fault.FlipBit)
+                new ArrayList<>(baseScript.without(fault -> fault instanceof Fault.ChangeMembership || fault instanceof Fault.FlipBit)
                         .faults());
-        faults.addAll(new PlacementScripts(random, placementScale()).generate());
+        faults.addAll(new PlacementScriptGenerator(random, placementParams()).generate());
         return new FaultScript(faults);
     }
 
-    private FaultScript withMoves(long seed, FaultScript drawn) {
-        SplittableRandom random = new SplittableRandom(Long.rotateLeft(seed, 32) + MOVES_STREAM);
-        MoveScripts.Scale scale = new MoveScripts.Scale(
-                config.moves(),
-                SimClient.shardsOfKeys(config.shards()),
+    private FaultScript withMigrations(long seed, FaultScript baseScript) {
+        SplittableRandom random = new SplittableRandom(Long.rotateLeft(seed, 32) + MIGRATION_STREAM);
+        MigrationScriptGenerator.Params params = new MigrationScriptGenerator.Params(
+                config.migrations(),
+                SimClient.workloadShards(config.shards()),
                 config.groups(),
-                MoveStep.count(),
-                config.faultsMs());
-        List<TimedFault> faults = new ArrayList<>(drawn.faults());
-        faults.addAll(new MoveScripts(random, scale).generate());
+                MigrationStage.count(),
+                config.faultDurationMs());
+        List<TimedFault> faults = new ArrayList<>(baseScript.faults());
+        faults.addAll(new MigrationScriptGenerator(random, params).generate());
         return new FaultScript(faults);
     }
 
-    /** Returns one script per combination of step, phase and victim; see {@link StepScripts}. */
-    public List<FaultScript> scriptsOfSteps() {
-        return new StepScripts(
-                        placementScale(), SimClient.shardsOfKeys(config.shards()), config.moves(), MoveStep.count())
-                .all();
+    /** Returns one script per combination of step, phase and victim; see {@link StepScriptGenerator}. */
+    public List<FaultScript> generateStepScripts() {
+        return new StepScriptGenerator(
+                        placementParams(), SimClient.workloadShards(config.shards()), config.migrations(), MigrationStage.count())
+                .generate();
     }
 
-    private PlacementScripts.Scale placementScale() {
-        return new PlacementScripts.Scale(
+    private PlacementScriptGenerator.Params placementParams() {
+        return new PlacementScriptGenerator.Params(
                 config.nodes(),
                 config.placement().joins(),
                 config.placement().leaves(),
                 config.placement().moves(),
-                config.placement().guests(),
+                config.placement().transientNodes(),
                 config.groups(),
                 ReplicaStage.count(),
-                config.faultsMs());
+                config.faultDurationMs());
     }
 
     /** Runs a seed with its generated fault script. */
     public RunResult run(long seed) {
-        return run(seed, scriptOf(seed), false);
+        return run(seed, generateScript(seed), false);
     }
 
     /**
@@ -119,12 +119,12 @@ public final class Simulation {
      * @param isTraced whether the result includes the most recent events
      */
     public RunResult run(long seed, FaultScript script, boolean isTraced) {
-        return run(seed, script, isTraced, cluster -> cluster.runUntil(config.faultsMs() * MS));
+        return run(seed, script, isTraced, cluster -> cluster.runUntil(config.faultDurationMs() * MS));
     }
 
-    /** Returns the number of crash points that {@link #walk} covers. */
-    public static int cutsOfWalk() {
-        return StepWalk.cuts().size();
+    /** Returns the number of crash points that {@link #sweepCrashPoints} covers. */
+    public static int crashPointCount() {
+        return CrashPointSweep.crashPoints().size();
     }
 
     /**
@@ -134,9 +134,9 @@ public final class Simulation {
      * @param isTraced whether the result includes the most recent events
      * @param progress called after the cluster recovers from each crash
      */
-    public RunResult walk(long seed, boolean isTraced, Consumer<Fault> progress) {
-        SplittableRandom random = new SplittableRandom(Long.rotateLeft(seed, 32) + WALK_STREAM);
-        return run(seed, FaultScript.EMPTY, isTraced, cluster -> new StepWalk(cluster, config, random).run(progress));
+    public RunResult sweepCrashPoints(long seed, boolean isTraced, Consumer<Fault> progress) {
+        SplittableRandom random = new SplittableRandom(Long.rotateLeft(seed, 32) + SWEEP_STREAM);
+        return run(seed, FaultScript.EMPTY, isTraced, cluster -> new CrashPointSweep(cluster, config, random).run(progress));
     }
 
     private RunResult run(long seed, FaultScript script, boolean isTraced, Consumer<SimCluster> faults) {
@@ -146,42 +146,42 @@ public final class Simulation {
             cluster.startAll();
             faults.accept(cluster);
             healAndCheck(cluster);
-        } catch (Violation broken) {
-            violation = broken;
+        } catch (Violation failure) {
+            violation = failure;
         }
-        return new RunResult(seed, script, violation, cluster.checker().eventHash(), cluster.counts(), cluster.trace());
+        return new RunResult(seed, script, violation, cluster.checker().eventHash(), cluster.stats(), cluster.trace());
     }
 
     private void healAndCheck(SimCluster cluster) {
         cluster.heal();
-        cluster.clients().forEach(SimClient::quiet);
-        if (config.placement().isOn()) {
+        cluster.clients().forEach(SimClient::stopWorkload);
+        if (config.placement().isEnabled()) {
             await(
                     cluster,
                     "replica placement to settle",
-                    PLACEMENT_NS + config.groups() * PLACEMENT_OF_A_GROUP_NS,
-                    () -> cluster.placement().isAtRest());
-        } else if (config.moves() > 0) {
+                    PLACEMENT_TIMEOUT_NS + config.groups() * PLACEMENT_TIMEOUT_PER_GROUP_NS,
+                    () -> cluster.placement().isSettled());
+        } else if (config.migrations() > 0) {
             // The destination leader copies rows from its local replica of the source group.
             await(cluster, "every node to be a voter of every group", cluster::restoreMembers);
         }
-        if (config.moves() > 0 || config.placement().isOn()) {
-            await(cluster, "all migrations to finish", () -> cluster.moves().isAtRest() && cluster.isConverged());
+        if (config.migrations() > 0 || config.placement().isEnabled()) {
+            await(cluster, "all migrations to finish", () -> cluster.migrations().isSettled() && cluster.isConverged());
         }
         await(
                 cluster,
                 "in-flight requests to complete",
                 () -> cluster.clients().stream().allMatch(c -> c.inFlight() == 0));
-        cluster.clients().forEach(client -> client.finish(SimClient.Goal.WRITE));
+        cluster.clients().forEach(client -> client.setGoal(SimClient.Goal.WRITE));
         await(
                 cluster,
                 "a write from each client",
                 () -> cluster.clients().stream().allMatch(SimClient::isGoalMet));
         await(cluster, "all members to catch up", cluster::isConverged);
-        if (config.moves() > 0 || config.placement().isOn()) {
+        if (config.migrations() > 0 || config.placement().isEnabled()) {
             cluster.checkShards();
         }
-        cluster.clients().getFirst().finish(SimClient.Goal.READ);
+        cluster.clients().getFirst().setGoal(SimClient.Goal.READ);
         await(
                 cluster,
                 "a read of all points",
@@ -189,17 +189,17 @@ public final class Simulation {
         checkHistory(cluster);
     }
 
-    private static void await(SimCluster cluster, String what, BooleanSupplier condition) {
-        await(cluster, what, PROGRESS_NS, condition);
+    private static void await(SimCluster cluster, String description, BooleanSupplier condition) {
+        await(cluster, description, PROGRESS_TIMEOUT_NS, condition);
     }
 
-    private static void await(SimCluster cluster, String what, long patienceNs, BooleanSupplier condition) {
-        long deadlineNs = cluster.nowNs() + patienceNs;
+    private static void await(SimCluster cluster, String description, long timeoutNs, BooleanSupplier condition) {
+        long deadlineNs = cluster.nowNs() + timeoutNs;
         while (!condition.getAsBoolean()) {
             if (cluster.nowNs() > deadlineNs) {
                 throw new Violation(
-                        Violation.Rule.LIVENESS,
-                        "timed out after " + patienceNs / MS + " ms waiting for " + what + " in the healed cluster" + cluster.unrest());
+                        Violation.Invariant.LIVENESS,
+                        "timed out after " + timeoutNs / MS + " ms waiting for " + description + " in the healed cluster" + cluster.describeUnsettled());
             }
             cluster.step();
         }
@@ -210,7 +210,7 @@ public final class Simulation {
                 .check(cluster.history().history(History.Positions.EXACT));
         // An undecided result also fails the run, because linearizability was not established.
         if (!report.isLinearizable()) {
-            throw new Violation(Violation.Rule.LINEARIZABILITY, report.toString());
+            throw new Violation(Violation.Invariant.LINEARIZABILITY, report.toString());
         }
     }
 
@@ -225,13 +225,13 @@ public final class Simulation {
         if (violation == null) {
             throw new IllegalArgumentException("seed " + failed.seed() + " did not fail");
         }
-        FaultScript smallest = new ScriptMinimizer(script -> breaks(failed.seed(), script, violation.rule()), maxRuns)
+        FaultScript minimized = new ScriptMinimizer(script -> violates(failed.seed(), script, violation.invariant()), maxRuns)
                 .minimize(failed.script());
-        return run(failed.seed(), smallest, true);
+        return run(failed.seed(), minimized, true);
     }
 
-    private boolean breaks(long seed, FaultScript script, Violation.Rule rule) {
-        Violation broken = run(seed, script, false).violation();
-        return broken != null && broken.rule() == rule;
+    private boolean violates(long seed, FaultScript script, Violation.Invariant invariant) {
+        Violation failure = run(seed, script, false).violation();
+        return failure != null && failure.invariant() == invariant;
     }
 }

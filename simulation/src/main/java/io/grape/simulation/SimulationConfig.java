@@ -9,9 +9,9 @@ import io.grape.simulation.node.PlacementConfig;
  * @param nodes number of initial cluster members
  * @param groups number of data groups, excluding the metadata group
  * @param shards number of shards, a power of two
- * @param moves number of shard migrations to request
+ * @param migrations number of shard migrations to request
  * @param clients number of clients
- * @param faultsMs duration of the fault injection phase
+ * @param faultDurationMs duration of the fault injection phase
  * @param defect deliberate defect to enable in every node
  * @param placement node joins, removals and replica placement
  */
@@ -19,31 +19,31 @@ public record SimulationConfig(
         int nodes,
         int groups,
         int shards,
-        int moves,
+        int migrations,
         int clients,
-        int faultsMs,
+        int faultDurationMs,
         Defect defect,
         PlacementConfig placement) {
     /** Default number of shards. */
     public static final int DEFAULT_SHARDS = 64;
 
-    private static final int MOST_NODES = 9;
+    private static final int MAX_NODES = 9;
 
     /** Validates the parameters. */
     public SimulationConfig {
-        if (nodes < 2 || nodes > MOST_NODES || groups < 1 || groups > 1024) {
+        if (nodes < 2 || nodes > MAX_NODES || groups < 1 || groups > 1024) {
             throw new IllegalArgumentException("nodes must be 2 to 9 and groups 1 to 1024: nodes=" + nodes + " groups=" + groups);
         }
-        if (clients < 1 || clients > 16 || faultsMs < 1) {
-            throw new IllegalArgumentException("clients must be 1 to 16 and the fault duration positive: clients=" + clients + " durationMs=" + faultsMs);
+        if (clients < 1 || clients > 16 || faultDurationMs < 1) {
+            throw new IllegalArgumentException("clients must be 1 to 16 and the fault duration positive: clients=" + clients + " durationMs=" + faultDurationMs);
         }
         if (Integer.bitCount(shards) != 1 || shards < 1 || shards > 16_384) {
             throw new IllegalArgumentException("shard count must be a power of two up to 16384: " + shards);
         }
-        if (moves < 0 || (moves > 0 && groups < 2)) {
-            throw new IllegalArgumentException("migration count must not be negative, and migrations require at least 2 groups: migrations=" + moves + " groups=" + groups);
+        if (migrations < 0 || (migrations > 0 && groups < 2)) {
+            throw new IllegalArgumentException("migration count must not be negative, and migrations require at least 2 groups: migrations=" + migrations + " groups=" + groups);
         }
-        if (nodes + placement.joins() > MOST_NODES || placement.leaves() >= nodes) {
+        if (nodes + placement.joins() > MAX_NODES || placement.leaves() >= nodes) {
             throw new IllegalArgumentException("nodes plus joins must not exceed 9, and one initial member must remain: nodes=" + nodes + " joins=" + placement.joins() + " leaves=" + placement.leaves());
         }
     }
@@ -54,38 +54,38 @@ public record SimulationConfig(
     }
 
     /** Returns the total number of nodes, including those that join later. */
-    public int allNodes() {
+    public int totalNodes() {
         return nodes + placement.joins();
     }
 
     /** Returns the maximum number of data groups. With one group per node, each joining node adds a group. */
     public int groupCapacity() {
-        boolean grows = placement.isOn() && groups == nodes;
+        boolean grows = placement.isEnabled() && groups == nodes;
         return grows ? groups + placement.joins() : groups;
     }
 
     /** Returns a copy with the given defect. */
     public SimulationConfig with(Defect newDefect) {
-        return new SimulationConfig(nodes, groups, shards, moves, clients, faultsMs, newDefect, placement);
+        return new SimulationConfig(nodes, groups, shards, migrations, clients, faultDurationMs, newDefect, placement);
     }
 
     /** Returns a copy with the given placement configuration. */
     public SimulationConfig with(PlacementConfig newPlacement) {
-        return new SimulationConfig(nodes, groups, shards, moves, clients, faultsMs, defect, newPlacement);
+        return new SimulationConfig(nodes, groups, shards, migrations, clients, faultDurationMs, defect, newPlacement);
     }
 
     /** Returns a copy with the given number of data groups. */
     public SimulationConfig withGroups(int count) {
-        return new SimulationConfig(nodes, count, shards, moves, clients, faultsMs, defect, placement);
+        return new SimulationConfig(nodes, count, shards, migrations, clients, faultDurationMs, defect, placement);
     }
 
     /** Returns a copy with the given numbers of migrations and shards. */
-    public SimulationConfig withMoves(int count, int ofShards) {
-        return new SimulationConfig(nodes, groups, ofShards, count, clients, faultsMs, defect, placement);
+    public SimulationConfig withMigrations(int count, int shardCount) {
+        return new SimulationConfig(nodes, groups, shardCount, count, clients, faultDurationMs, defect, placement);
     }
 
     /** Returns a copy with the given fault injection duration. */
-    public SimulationConfig withFaultsMs(int ms) {
-        return new SimulationConfig(nodes, groups, shards, moves, clients, ms, defect, placement);
+    public SimulationConfig withFaultDurationMs(int durationMs) {
+        return new SimulationConfig(nodes, groups, shards, migrations, clients, durationMs, defect, placement);
     }
 }

@@ -14,24 +14,24 @@ import org.agrona.concurrent.NanoClock;
  * itself.
  */
 final class Trace {
-    private static final int LINES = 400;
+    private static final int MAX_LINES = 400;
     private static final long MS = 1_000_000;
 
     private final Map<Integer, String> lastRoles = new HashMap<>();
-    private final boolean isOn;
+    private final boolean isEnabled;
     private final NanoClock clock;
     private final ArrayDeque<String> lines = new ArrayDeque<>();
 
-    Trace(boolean isOn, NanoClock clock) {
-        this.isOn = isOn;
+    Trace(boolean isEnabled, NanoClock clock) {
+        this.isEnabled = isEnabled;
         this.clock = clock;
     }
 
     void add(Supplier<String> line) {
-        if (!isOn) {
+        if (!isEnabled) {
             return;
         }
-        if (lines.size() == LINES) {
+        if (lines.size() == MAX_LINES) {
             lines.removeFirst();
         }
         long nowNs = clock.nanoTime();
@@ -43,8 +43,8 @@ final class Trace {
     }
 
     /** Adds a line for each group in which the node's role or term has changed since the last call. */
-    void addRoles(SimNode node, int groups) {
-        for (int groupId = 0; isOn && groupId < groups; groupId++) {
+    void addRoleChanges(SimNode node, int groups) {
+        for (int groupId = 0; isEnabled && groupId < groups; groupId++) {
             RaftGroup raft = node.raft(groupId);
             String role =
                     "node " + node.nodeId() + " is " + raft.role() + " of group " + groupId + " in term " + raft.term();

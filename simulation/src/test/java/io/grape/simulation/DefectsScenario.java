@@ -20,21 +20,21 @@ class DefectsScenario {
         "STALE_READS, LINEARIZABILITY",
         "SKIPPED_APPLY, STATE_MACHINE_SAFETY"
     })
-    void isFoundWithinAFewSeedsAndWithFewFaults(Defect defect, Violation.Rule rule) {
+    void defectIsDetectedWithinFewSeedsAndMinimized(Defect defect, Violation.Invariant invariant) {
         Simulation simulation = new Simulation(SimulationConfig.of(3).with(defect));
-        RunResult found = null;
-        for (long seed = 1; seed <= 20 && found == null; seed++) {
+        RunResult failedRun = null;
+        for (long seed = 1; seed <= 20 && failedRun == null; seed++) {
             RunResult result = simulation.run(seed);
             Violation violation = result.violation();
-            if (violation != null && violation.rule() == rule) {
-                found = result;
+            if (violation != null && violation.invariant() == invariant) {
+                failedRun = result;
             }
         }
-        assertThat(found).as("a seed that exposes %s", defect).isNotNull();
-        RunResult smallest = simulation.minimize(found, 40);
-        assertThat(smallest.violation()).isNotNull();
-        assertThat(smallest.violation().rule()).isEqualTo(rule);
-        assertThat(smallest.script().size()).isLessThanOrEqualTo(found.script().size());
-        assertThat(smallest.trace()).isNotEmpty();
+        assertThat(failedRun).as("a seed that exposes %s", defect).isNotNull();
+        RunResult minimized = simulation.minimize(failedRun, 40);
+        assertThat(minimized.violation()).isNotNull();
+        assertThat(minimized.violation().invariant()).isEqualTo(invariant);
+        assertThat(minimized.script().size()).isLessThanOrEqualTo(failedRun.script().size());
+        assertThat(minimized.trace()).isNotEmpty();
     }
 }

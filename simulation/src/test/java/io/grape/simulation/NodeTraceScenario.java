@@ -2,7 +2,7 @@ package io.grape.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.raft.spec.TraceCheck;
+import io.grape.raft.spec.TraceValidator;
 import io.grape.raft.spec.TraceModule;
 import io.grape.simulation.check.Violation;
 import io.grape.simulation.fault.Fault;
@@ -28,54 +28,54 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 class NodeTraceScenario {
-    private static final int MOST_EVENTS = 350;
+    private static final int MAX_EVENTS = 350;
     private static final int DATA_GROUP = 1;
 
     /** Kept short so that many faults fall within the traced prefix. */
-    private static final int FAULTS_MS = 1_000;
+    private static final int FAULT_DURATION_MS = 1_000;
 
     private static final int SEEDS = Integer.getInteger("grape.raft.traceSeeds", 1);
 
     @TempDir
-    private Path temporary;
+    private Path tempDir;
 
     @ParameterizedTest(name = "{0} nodes, with {1}")
     @CsvSource({"3, restart+cut", "3, ask+configuration+stepDown", "5, restart+a double vote"})
-    void aRunOfWholeNodesIsABehaviourOfTheSpecificationAndFalsifiedOnesAreNot(int nodes, String mustShow)
+    void specificationAcceptsNodeTracesAndRejectsMutatedOnes(int nodes, String requiredEvents)
             throws IOException {
-        List<String> wanted = List.of(mustShow.split("\\+", -1));
-        SimulationConfig config = SimulationConfig.of(nodes).withFaultsMs(FAULTS_MS);
+        List<String> required = List.of(requiredEvents.split("\\+", -1));
+        SimulationConfig config = SimulationConfig.of(nodes).withFaultDurationMs(FAULT_DURATION_MS);
         List<TraceModule> traces = LongStream.range(1, 1_000)
                 .mapToObj(seed -> run(config, seed))
-                .filter(trace -> trace.contents().keySet().containsAll(wanted))
+                .filter(trace -> trace.eventCounts().keySet().containsAll(required))
                 .limit(SEEDS)
                 .toList();
-        assertThat(traces).as("seeds whose traces contain %s", wanted).hasSize(SEEDS);
-        TraceCheck check = new TraceCheck(temporary);
+        assertThat(traces).as("seeds whose traces contain %s", required).hasSize(SEEDS);
+        TraceValidator check = new TraceValidator(tempDir);
         for (TraceModule trace : traces) {
-            check.assertIsBehaviour(trace);
+            check.assertAccepted(trace);
         }
     }
 
     /** The trace ends when the simulator's own checker detects the defect. */
     @Test
-    void aNodeThatTakesWhatIsWrittenForDurableIsNoBehaviourOfTheSpecification() throws IOException {
-        TraceModule trace = run(SimulationConfig.of(3).with(Defect.FORCE_REPORTED_EARLY), 1);
-        new TraceCheck(temporary).assertIsNoBehaviour(trace);
+    void specificationRejectsNodeThatTreatsUnsyncedWritesAsDurable() throws IOException {
+        TraceModule trace = run(SimulationConfig.of(3).with(Defect.SYNC_REPORTED_EARLY), 1);
+        new TraceValidator(tempDir).assertRejected(trace);
     }
 
     private static TraceModule run(SimulationConfig config, long seed) {
         // Repairing corruption requires a snapshot, which the specification does not model.
-        FaultScript script = new Simulation(config).scriptOf(seed).without(fault -> fault instanceof Fault.FlipBit);
+        FaultScript script = new Simulation(config).generateScript(seed).without(fault -> fault instanceof Fault.FlipBit);
         SpecificationTracer tracer = new SpecificationTracer(DATA_GROUP);
         SimCluster cluster = new SimCluster(config, seed, script, false, tracer);
         cluster.startAll();
         try {
-            while (!tracer.isOver() && tracer.count() < MOST_EVENTS) {
+            while (!tracer.isStopped() && tracer.count() < MAX_EVENTS) {
                 cluster.step();
             }
-        } catch (Violation noticed) {
-            assertThat(config.defect()).as(noticed.getMessage()).isNotEqualTo(Defect.NONE);
+        } catch (Violation violation) {
+            assertThat(config.defect()).as(violation.getMessage()).isNotEqualTo(Defect.NONE);
         }
         String name = String.format(Locale.ROOT, "Nodes_%d_%s_%d", config.nodes(), config.defect(), seed);
         return TraceModule.of(name, config.nodes(), config.nodes(), tracer.finish());

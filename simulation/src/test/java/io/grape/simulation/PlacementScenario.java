@@ -17,12 +17,12 @@ class PlacementScenario {
 
     @ParameterizedTest(name = "nodes={0}, data groups={1}, shards={2}, replicas={3}, {4} seeds")
     @CsvSource({"3, 3, 16, 0, 2", "5, 5, 64, 3, 1", "5, 5, 1024, 0, 1"})
-    void everyRuleHoldsWhileNodesComeAndGo(int nodes, int groups, int shards, int replicas, int seeds) {
+    void invariantsHoldWhileNodesJoinAndLeave(int nodes, int groups, int shards, int replicas, int seeds) {
         Simulation simulation = new Simulation(SimulationConfig.of(nodes)
                 .withGroups(groups)
-                .withMoves(3, shards)
+                .withMigrations(3, shards)
                 .with(new PlacementConfig(2, 1, replicas, 0, 0)));
-        RunCounts total = RunCounts.ZERO;
+        RunStats total = RunStats.ZERO;
         for (long seed = 1; seed <= Math.max(seeds, SEEDS); seed++) {
             RunResult result = simulation.run(seed);
             assertThat(result.violation())
@@ -31,21 +31,21 @@ class PlacementScenario {
                                     + " --replicas %d",
                             seed, nodes, groups, shards, replicas)
                     .isNull();
-            total = total.plus(result.counts());
+            total = total.plus(result.stats());
         }
-        assertThat(total.relocated()).as("replica moves").isGreaterThan(seeds * 3L);
-        assertThat(total.moved()).as("committed migrations").isGreaterThan(seeds);
-        assertThat(total.struck()).as("step-triggered faults").isPositive();
+        assertThat(total.replicaMoves()).as("replica moves").isGreaterThan(seeds * 3L);
+        assertThat(total.committedMigrations()).as("committed migrations").isGreaterThan(seeds);
+        assertThat(total.triggeredFaults()).as("step-triggered faults").isPositive();
         assertThat(total.acknowledged()).as("acknowledged writes").isGreaterThan(seeds * 30L);
     }
 
     /** Slow. Enable with {@code -Dgrape.simulation.groups=64} or 1024. */
     @Test
     @EnabledIfSystemProperty(named = "grape.simulation.groups", matches = "\\d+")
-    void everyRuleHoldsWithSoManyGroups() {
+    void invariantsHoldWithManyGroups() {
         int groups = Integer.getInteger("grape.simulation.groups");
         Simulation simulation = new Simulation(
-                SimulationConfig.of(5).withGroups(groups).withMoves(6, 1024).with(new PlacementConfig(2, 1, 0, 0, 0)));
+                SimulationConfig.of(5).withGroups(groups).withMigrations(6, 1024).with(new PlacementConfig(2, 1, 0, 0, 0)));
         for (long seed = 1; seed <= Math.max(1, SEEDS); seed++) {
             assertThat(simulation.run(seed).violation()).as("seed %d", seed).isNull();
         }

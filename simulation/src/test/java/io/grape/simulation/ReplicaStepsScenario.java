@@ -28,50 +28,50 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 class ReplicaStepsScenario {
-    private static final boolean IS_WHOLE = "all".equals(System.getProperty("grape.simulation.steps"));
+    private static final boolean IS_EXHAUSTIVE = "all".equals(System.getProperty("grape.simulation.steps"));
     private static final int SHARDS = 4;
-    private static final Set<ReplicaStage> OF_A_MOVE = EnumSet.range(ReplicaStage.WANT, ReplicaStage.REPORT);
-    private static final Set<ReplicaStage> OF_A_GROUP = EnumSet.of(
-            ReplicaStage.DRAIN, ReplicaStage.CREATE, ReplicaStage.FOUND, ReplicaStage.RETIRE, ReplicaStage.PARK);
+    private static final Set<ReplicaStage> MOVE_STAGES = EnumSet.range(ReplicaStage.ASSIGN, ReplicaStage.REPORT);
+    private static final Set<ReplicaStage> GROUP_LIFECYCLE_STAGES = EnumSet.of(
+            ReplicaStage.DRAIN, ReplicaStage.CREATE, ReplicaStage.BOOTSTRAP, ReplicaStage.RETIRE, ReplicaStage.PARK);
 
-    static Stream<Arguments> stepsOfAMove() {
-        return steps(OF_A_MOVE);
+    static Stream<Arguments> moveSteps() {
+        return steps(MOVE_STAGES);
     }
 
-    static Stream<Arguments> stepsOfAGroup() {
-        return steps(OF_A_GROUP);
+    static Stream<Arguments> groupLifecycleSteps() {
+        return steps(GROUP_LIFECYCLE_STAGES);
     }
 
     private static Stream<Arguments> steps(Set<ReplicaStage> stages) {
         return stages.stream()
-                .flatMap(stage -> (stage.isEntry() ? Stream.of(0, 1) : Stream.of(0))
+                .flatMap(stage -> (stage.hasLogEntry() ? Stream.of(0, 1) : Stream.of(0))
                         .map(applied -> Arguments.of(stage, applied)));
     }
 
-    private static List<Integer> victims(int turn) {
-        IntStream all = IntStream.rangeClosed(AtReplicaStep.GROUP_LEADER, AtReplicaStep.EVERYONE);
-        return all.filter(victim -> IS_WHOLE || victim % 2 == turn % 2).boxed().toList();
+    private static List<Integer> victims(int rotation) {
+        IntStream all = IntStream.rangeClosed(AtReplicaStep.GROUP_LEADER, AtReplicaStep.ALL_NODES);
+        return all.filter(victim -> IS_EXHAUSTIVE || victim % 2 == rotation % 2).boxed().toList();
     }
 
     /** With four nodes and three replicas per group, moves the leader's replica to the spare node. */
     @ParameterizedTest(name = "{0}, applied={1}")
-    @MethodSource("stepsOfAMove")
-    void aPowerCutAtAnyStepLosesNothingAndTheReplicaArrives(ReplicaStage stage, int applied) {
+    @MethodSource("moveSteps")
+    void replicaMoveSurvivesPowerLossAtAnyStep(ReplicaStage stage, int applied) {
         SimulationConfig config = SimulationConfig.of(4)
                 .withGroups(2)
-                .withMoves(0, SHARDS)
-                .withFaultsMs(1_900)
+                .withMigrations(0, SHARDS)
+                .withFaultDurationMs(1_900)
                 .with(new PlacementConfig(0, 0, 3, 1, 0));
         for (int victim : victims(stage.number() + applied)) {
             long seed = 100L * stage.number() + 10L * applied + victim;
             FaultScript script = new FaultScript(List.of(
                     new TimedFault(1_200, crash(stage, applied, victim)),
-                    new TimedFault(1_200, new MoveReplica(1, MoveReplica.LEADER, MoveReplica.ANYBODY))));
+                    new TimedFault(1_200, new MoveReplica(1, MoveReplica.LEADER, MoveReplica.ANY_NODE))));
             RunResult result = run(config, seed, script);
-            assertThat(result.counts().struck())
+            assertThat(result.stats().triggeredFaults())
                     .as("seed %d reaches %s", seed, stage)
                     .isEqualTo(1);
-            assertThat(result.counts().relocated()).as("seed %d", seed).isGreaterThan(2);
+            assertThat(result.stats().replicaMoves()).as("seed %d", seed).isGreaterThan(2);
         }
     }
 
@@ -80,12 +80,12 @@ class ReplicaStepsScenario {
      * and its group is retired.
      */
     @ParameterizedTest(name = "{0}, applied={1}")
-    @MethodSource("stepsOfAGroup")
-    void aPowerCutWhileAGroupComesOrGoesLosesNothing(ReplicaStage stage, int applied) {
+    @MethodSource("groupLifecycleSteps")
+    void groupCreationAndRetirementSurvivePowerLoss(ReplicaStage stage, int applied) {
         SimulationConfig config = SimulationConfig.of(2)
                 .withGroups(2)
-                .withMoves(0, SHARDS)
-                .withFaultsMs(1_600)
+                .withMigrations(0, SHARDS)
+                .withFaultDurationMs(1_600)
                 .with(new PlacementConfig(1, 1, 0, 0, 0));
         for (int victim : victims(stage.number() + applied)) {
             long seed = 10_000L + 100L * stage.number() + 10L * applied + victim;
@@ -95,35 +95,35 @@ class ReplicaStepsScenario {
                     new TimedFault(1_000, new Fault.Leave(1))));
             RunResult result = run(config, seed, script);
             // The fault does not trigger if the stage is reached after the cluster is healed.
-            assertThat(result.counts().struck())
+            assertThat(result.stats().triggeredFaults())
                     .as("seed %d reaches %s", seed, stage)
                     .isLessThanOrEqualTo(1);
-            assertThat(result.counts().moved())
+            assertThat(result.stats().committedMigrations())
                     .as("shards migrated from the retired group")
                     .isPositive();
         }
     }
 
-    static Stream<Arguments> stepsOfAGuest() {
-        return steps(EnumSet.of(ReplicaStage.LEARN, ReplicaStage.DRAIN, ReplicaStage.CREATE, ReplicaStage.FOUND));
+    static Stream<Arguments> transientNodeSteps() {
+        return steps(EnumSet.of(ReplicaStage.ADD_LEARNER, ReplicaStage.DRAIN, ReplicaStage.CREATE, ReplicaStage.BOOTSTRAP));
     }
 
     /** A fourth node is removed while it is still joining, and also crashes in the process. */
     @ParameterizedTest(name = "{0}, applied={1}")
-    @MethodSource("stepsOfAGuest")
-    void aNodeThatIsToldToGoWhileItComesLeaves(ReplicaStage stage, int applied) {
+    @MethodSource("transientNodeSteps")
+    void nodeCanBeRemovedWhileJoining(ReplicaStage stage, int applied) {
         SimulationConfig config = SimulationConfig.of(3)
                 .withGroups(3)
-                .withMoves(0, SHARDS)
-                .withFaultsMs(2_000)
+                .withMigrations(0, SHARDS)
+                .withFaultDurationMs(2_000)
                 .with(new PlacementConfig(1, 0, 0, 0, 1));
-        for (int stayMs = 50; stayMs <= 650; stayMs += IS_WHOLE ? 50 : 300) {
-            long seed = 20_000L + 100L * stage.number() + 10L * applied + stayMs;
+        for (int lifetimeMs = 50; lifetimeMs <= 650; lifetimeMs += IS_EXHAUSTIVE ? 50 : 300) {
+            long seed = 20_000L + 100L * stage.number() + 10L * applied + lifetimeMs;
             FaultScript script = new FaultScript(List.of(
-                    new TimedFault(0, new AtReplicaStep(stage.number(), applied, AtReplicaStep.WHO_COMES, 1, 700)),
-                    new TimedFault(0, new AtReplicaStep(stage.number(), applied, AtReplicaStep.WHO_LEAVES, 1, 700)),
+                    new TimedFault(0, new AtReplicaStep(stage.number(), applied, AtReplicaStep.TARGET_NODE, 1, 700)),
+                    new TimedFault(0, new AtReplicaStep(stage.number(), applied, AtReplicaStep.SOURCE_NODE, 1, 700)),
                     new TimedFault(400, new Fault.Join(3)),
-                    new TimedFault(400 + stayMs, new Fault.Leave(3))));
+                    new TimedFault(400 + lifetimeMs, new Fault.Leave(3))));
             run(config, seed, script);
         }
     }

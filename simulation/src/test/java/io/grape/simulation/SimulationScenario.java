@@ -16,15 +16,15 @@ class SimulationScenario {
     @ParameterizedTest(name = "nodes={0}, data groups={1}, {2} seeds")
     @CsvSource({"3, 1, 40", "5, 1, 10", "3, 3, 15"})
     @Tag("slow")
-    void everyRuleHoldsUnderSeededFaults(int nodes, int groups, int seeds) {
+    void invariantsHoldUnderSeededFaults(int nodes, int groups, int seeds) {
         Simulation simulation = new Simulation(SimulationConfig.of(nodes).withGroups(groups));
-        RunCounts total = RunCounts.ZERO;
+        RunStats total = RunStats.ZERO;
         for (long seed = 1; seed <= Math.max(seeds, SEEDS); seed++) {
             RunResult result = simulation.run(seed);
             assertThat(result.violation())
                     .as("./grape simulate --seed %d --nodes %d --groups %d", seed, nodes, groups)
                     .isNull();
-            total = total.plus(result.counts());
+            total = total.plus(result.stats());
         }
         assertThat(total.acknowledged()).as("acknowledged writes").isGreaterThan(seeds * 50L);
         assertThat(total.elections()).as("elections").isGreaterThan(seeds);
@@ -37,35 +37,35 @@ class SimulationScenario {
      */
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1060, 1158, 1197, 1873, 3151, 3219, 3521, 5505})
-    void everyRuleHoldsUnderSeedsThatFailedOnce(long seed) {
+    void invariantsHoldForRegressionSeeds(long seed) {
         assertThat(new Simulation(SimulationConfig.of(3)).run(seed).violation())
                 .as("./grape simulate --seed %d", seed)
                 .isNull();
     }
 
     @Test
-    void theSameSeedGivesTheSameHistory() {
+    void sameSeedProducesSameHistory() {
         Simulation simulation = new Simulation(SimulationConfig.of(3));
         for (long seed = 1; seed <= 8; seed++) {
-            RunResult once = simulation.run(seed);
-            RunResult again = new Simulation(SimulationConfig.of(3)).run(seed, simulation.scriptOf(seed), true);
-            assertThat(again.eventHash()).as("seed %d", seed).isEqualTo(once.eventHash());
-            assertThat(again.counts()).isEqualTo(once.counts());
-            assertThat(again.script()).isEqualTo(once.script());
+            RunResult firstRun = simulation.run(seed);
+            RunResult secondRun = new Simulation(SimulationConfig.of(3)).run(seed, simulation.generateScript(seed), true);
+            assertThat(secondRun.eventHash()).as("seed %d", seed).isEqualTo(firstRun.eventHash());
+            assertThat(secondRun.stats()).isEqualTo(firstRun.stats());
+            assertThat(secondRun.script()).isEqualTo(firstRun.script());
         }
         assertThat(simulation.run(1).eventHash()).isNotEqualTo(simulation.run(2).eventHash());
     }
 
     @Test
-    void withoutFaultsOneLeaderOfEachGroupServesAllTheTime() {
+    void leadersAreStableWithoutFaults() {
         Simulation simulation = new Simulation(SimulationConfig.of(3));
         for (long seed = 1; seed <= 5; seed++) {
             RunResult result = simulation.run(seed, FaultScript.EMPTY, false);
             assertThat(result.violation()).isNull();
-            assertThat(result.counts().elections())
+            assertThat(result.stats().elections())
                     .as("one election each in groups 0 and 1, seed %d", seed)
                     .isEqualTo(2);
-            assertThat(result.counts().starts()).isEqualTo(3);
+            assertThat(result.stats().starts()).isEqualTo(3);
         }
     }
 }

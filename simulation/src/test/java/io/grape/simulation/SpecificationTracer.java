@@ -17,15 +17,15 @@ final class SpecificationTracer implements ReplicaTracer {
     private final int groupId;
     private final TraceRecorder recorder = new TraceRecorder();
     private final Map<Integer, TracedReplica> replicas = new HashMap<>();
-    private boolean isOver;
+    private boolean isStopped;
 
     SpecificationTracer(int groupId) {
         this.groupId = groupId;
     }
 
     /** Returns whether recording has stopped. */
-    boolean isOver() {
-        return isOver;
+    boolean isStopped() {
+        return isStopped;
     }
 
     int count() {
@@ -33,18 +33,18 @@ final class SpecificationTracer implements ReplicaTracer {
     }
 
     List<TraceEvent> finish() {
-        isOver = true;
+        isStopped = true;
         return recorder.finish();
     }
 
     /** Stops recording. Called when a replica compacts its log. */
-    void end() {
-        isOver = true;
+    void stop() {
+        isStopped = true;
     }
 
     @Override
-    public RaftTrace starting(int nodeId, GroupLog recovered) {
-        if (isOver || recovered.groupId() != groupId) {
+    public RaftTrace onStart(int nodeId, GroupLog recovered) {
+        if (isStopped || recovered.groupId() != groupId) {
             return RaftTrace.NONE;
         }
         TracedReplica replica = replicas.get(nodeId);
@@ -52,22 +52,22 @@ final class SpecificationTracer implements ReplicaTracer {
             replica = new TracedReplica(nodeId, recorder, this);
             replicas.put(nodeId, replica);
         } else {
-            replica.restarting(recovered);
+            replica.onRestart(recovered);
         }
         return replica;
     }
 
     @Override
-    public void turnBegins(int nodeId, long durablePosition) {
-        if (!isOver) {
-            replicas.get(nodeId).turnBegins(durablePosition);
+    public void onCycleStart(int nodeId, long durablePosition) {
+        if (!isStopped) {
+            replicas.get(nodeId).onCycleStart(durablePosition);
         }
     }
 
     @Override
-    public void turnEnded(int nodeId, long writtenPosition) {
-        if (!isOver) {
-            replicas.get(nodeId).turnEnded(writtenPosition);
+    public void onCycleEnd(int nodeId, long writtenPosition) {
+        if (!isStopped) {
+            replicas.get(nodeId).onCycleEnd(writtenPosition);
         }
     }
 }

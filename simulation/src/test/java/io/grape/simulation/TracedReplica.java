@@ -17,14 +17,14 @@ import org.agrona.DirectBuffer;
  */
 final class TracedReplica implements RaftTrace {
     /** The hard state and entry terms of a log after a sequence of operations. */
-    private record Image(long term, int votedFor, long commitIndex, List<Long> terms) {
-        static Image of(GroupLog log) {
+    private record LogState(long term, int votedFor, long commitIndex, List<Long> terms) {
+        static LogState of(GroupLog log) {
             List<Long> terms = new ArrayList<>();
             for (long index = 1; index <= log.lastIndex(); index++) {
                 terms.add(log.termAt(index));
             }
             HardState state = log.hardState();
-            return new Image(state.term(), state.votedFor(), state.commitIndex(), terms);
+            return new LogState(state.term(), state.votedFor(), state.commitIndex(), terms);
         }
 
         boolean endsWith(long index, long entryTerm) {
@@ -33,19 +33,19 @@ final class TracedReplica implements RaftTrace {
     }
 
     /** A batch of operations written to the journal together. */
-    private record Write(long position, int operations, Image after) {}
+    private record Write(long position, int operations, LogState stateAfter) {}
 
     private static final long UNKNOWN = -1;
 
     private final int nodeId;
     private final TraceRecorder recorder;
     private final SpecificationTracer tracer;
-    private final RaftTrace next;
-    private final ArrayDeque<Write> unforced = new ArrayDeque<>();
-    private Image forced = new Image(0, -1, 0, List.of());
+    private final RaftTrace delegate;
+    private final ArrayDeque<Write> unsyncedWrites = new ArrayDeque<>();
+    private LogState syncedState = new LogState(0, -1, 0, List.of());
     private HardState hardState = HardState.NEW;
     private final List<Long> terms = new ArrayList<>();
-    private int staged;
+    private int stagedOperations;
     private long durablePosition;
     private long writtenPosition = UNKNOWN;
 
@@ -53,44 +53,44 @@ final class TracedReplica implements RaftTrace {
         this.nodeId = nodeId;
         this.recorder = recorder;
         this.tracer = tracer;
-        this.next = recorder.of(nodeId);
+        this.delegate = recorder.traceFor(nodeId);
     }
 
     /** Records how many unsynced operations survived a crash. The specification checks whether that result is legal. */
-    void restarting(GroupLog recovered) {
-        Image left = Image.of(recovered);
-        int survivors = left.equals(forced) ? 0 : -1;
+    void onRestart(GroupLog recovered) {
+        LogState recoveredState = LogState.of(recovered);
+        int survivingOperations = recoveredState.equals(syncedState) ? 0 : -1;
         int operations = 0;
-        for (Write write : unforced) {
+        for (Write write : unsyncedWrites) {
             operations += write.operations;
-            survivors = left.equals(write.after) ? operations : survivors;
+            survivingOperations = recoveredState.equals(write.stateAfter) ? operations : survivingOperations;
         }
-        if (survivors < 0) {
-            throw new IllegalStateException("node " + nodeId + " recovered " + left + ", which matches neither the synced state " + forced + " nor a later write: " + unforced);
+        if (survivingOperations < 0) {
+            throw new IllegalStateException("node " + nodeId + " recovered " + recoveredState + ", which matches neither the synced state " + syncedState + " nor a later write: " + unsyncedWrites);
         }
-        unforced.clear();
-        forced = left;
+        unsyncedWrites.clear();
+        syncedState = recoveredState;
         hardState = recovered.hardState();
         terms.clear();
-        terms.addAll(left.terms);
-        staged = 0;
+        terms.addAll(recoveredState.terms);
+        stagedOperations = 0;
         writtenPosition = UNKNOWN;
-        recorder.restarting(nodeId, survivors, recovered);
+        recorder.restarting(nodeId, survivingOperations, recovered);
     }
 
-    void turnBegins(long durable) {
+    void onCycleStart(long durable) {
         durablePosition = durable;
         // A process has written nothing before its first duty cycle.
         writtenPosition = writtenPosition == UNKNOWN ? durable : writtenPosition;
     }
 
-    void turnEnded(long written) {
-        force(unforced.size());
-        if (written > writtenPosition && staged > 0) {
-            Image after =
-                    new Image(hardState.term(), hardState.votedFor(), hardState.commitIndex(), List.copyOf(terms));
-            unforced.add(new Write(written, staged, after));
-            staged = 0;
+    void onCycleEnd(long written) {
+        recordSync(unsyncedWrites.size());
+        if (written > writtenPosition && stagedOperations > 0) {
+            LogState stateAfter =
+                    new LogState(hardState.term(), hardState.votedFor(), hardState.commitIndex(), List.copyOf(terms));
+            unsyncedWrites.add(new Write(written, stagedOperations, stateAfter));
+            stagedOperations = 0;
         }
         writtenPosition = written;
     }
@@ -98,106 +98,106 @@ final class TracedReplica implements RaftTrace {
     /**
      * Records a sync of up to {@code writes} batches, limited by the durable position that the pipeline has observed.
      */
-    private void force(int writes) {
+    private void recordSync(int writes) {
         int operations = 0;
-        for (int i = 0; i < writes && unforced.getFirst().position <= durablePosition; i++) {
-            Write write = unforced.removeFirst();
+        for (int i = 0; i < writes && unsyncedWrites.getFirst().position <= durablePosition; i++) {
+            Write write = unsyncedWrites.removeFirst();
             operations += write.operations;
-            forced = write.after;
+            syncedState = write.stateAfter;
         }
         if (operations > 0) {
-            recorder.forced(nodeId, operations);
+            recorder.synced(nodeId, operations);
         }
     }
 
     /** Records the sync as a separate event before the Raft core's reaction to it. */
     @Override
     public void durableTo(long index) {
-        if (tracer.isOver()) {
+        if (tracer.isStopped()) {
             return;
         }
         int writes = 0;
-        for (Write write : unforced) {
+        for (Write write : unsyncedWrites) {
             writes++;
-            if (write.after.endsWith(index, terms.get((int) index - 1))) {
-                force(writes);
+            if (write.stateAfter.endsWith(index, terms.get((int) index - 1))) {
+                recordSync(writes);
                 break;
             }
         }
-        next.durableTo(index);
+        delegate.durableTo(index);
     }
 
     @Override
     public void hardStateStaged(long term, int votedFor, long commitIndex) {
-        if (!tracer.isOver()) {
-            staged++;
+        if (!tracer.isStopped()) {
+            stagedOperations++;
             hardState = new HardState(term, votedFor, commitIndex);
-            next.hardStateStaged(term, votedFor, commitIndex);
+            delegate.hardStateStaged(term, votedFor, commitIndex);
         }
     }
 
     @Override
     public void appended(long index, long term, short entryType, DirectBuffer payload, int offset, int length) {
-        if (!tracer.isOver()) {
-            staged++;
+        if (!tracer.isStopped()) {
+            stagedOperations++;
             terms.add(term);
-            next.appended(index, term, entryType, payload, offset, length);
+            delegate.appended(index, term, entryType, payload, offset, length);
         }
     }
 
     @Override
     public void truncatedFrom(long index) {
-        if (!tracer.isOver()) {
-            staged++;
+        if (!tracer.isStopped()) {
+            stagedOperations++;
             terms.subList((int) index - 1, terms.size()).clear();
-            next.truncatedFrom(index);
+            delegate.truncatedFrom(index);
         }
     }
 
     @Override
     public void started(long term, int votedFor, long commitIndex, long lastIndex, long lastTerm) {
-        next.started(term, votedFor, commitIndex, lastIndex, lastTerm);
+        delegate.started(term, votedFor, commitIndex, lastIndex, lastTerm);
     }
 
     @Override
     public void received(DirectBuffer message, int offset, int length) {
-        if (!tracer.isOver()) {
-            next.received(message, offset, length);
+        if (!tracer.isStopped()) {
+            delegate.received(message, offset, length);
         }
     }
 
     @Override
     public void sent(int toNodeId, DirectBuffer message, int offset, int length) {
-        if (!tracer.isOver()) {
-            next.sent(toNodeId, message, offset, length);
+        if (!tracer.isStopped()) {
+            delegate.sent(toNodeId, message, offset, length);
         }
     }
 
     @Override
-    public void beatReceived(boolean isAnswer, int fromNodeId, long term, long index, long indexTerm) {
-        if (!tracer.isOver()) {
-            next.beatReceived(isAnswer, fromNodeId, term, index, indexTerm);
+    public void heartbeatReceived(boolean isResponse, int fromNodeId, long term, long index, long indexTerm) {
+        if (!tracer.isStopped()) {
+            delegate.heartbeatReceived(isResponse, fromNodeId, term, index, indexTerm);
         }
     }
 
     @Override
-    public void beatSent(boolean isAnswer, int toNodeId, long term, long index, long indexTerm) {
-        if (!tracer.isOver()) {
-            next.beatSent(isAnswer, toNodeId, term, index, indexTerm);
+    public void heartbeatSent(boolean isResponse, int toNodeId, long term, long index, long indexTerm) {
+        if (!tracer.isStopped()) {
+            delegate.heartbeatSent(isResponse, toNodeId, term, index, indexTerm);
         }
     }
 
     @Override
-    public void roleTaken(Role role, long term, int leaderNodeId, RoleReason reason) {
-        if (!tracer.isOver()) {
-            next.roleTaken(role, term, leaderNodeId, reason);
+    public void roleChanged(Role role, long term, int leaderNodeId, RoleReason reason) {
+        if (!tracer.isStopped()) {
+            delegate.roleChanged(role, term, leaderNodeId, reason);
         }
     }
 
     @Override
     public void committedTo(long index) {
-        if (!tracer.isOver()) {
-            next.committedTo(index);
+        if (!tracer.isStopped()) {
+            delegate.committedTo(index);
         }
     }
 
@@ -208,6 +208,6 @@ final class TracedReplica implements RaftTrace {
 
     @Override
     public void compactedTo(long index) {
-        tracer.end();
+        tracer.stop();
     }
 }

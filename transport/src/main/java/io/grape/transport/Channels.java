@@ -27,7 +27,7 @@ public final class Channels {
     /** MTU for loopback, which supports up to 64 KiB. Larger datagrams need fewer system calls. */
     public static final int LOOPBACK_MTU_LENGTH = 32 * 1024;
 
-    private static final int MTUS_OF_A_TERM = 8;
+    private static final int MIN_MTUS_PER_TERM = 8;
 
     private Channels() {}
 
@@ -36,7 +36,7 @@ public final class Channels {
      *
      * @param endpoint endpoint in {@code host:port} form; port 0 selects an ephemeral port
      */
-    public static String listen(String endpoint) {
+    public static String subscriptionUri(String endpoint) {
         return UDP_ENDPOINT + endpoint;
     }
 
@@ -46,7 +46,7 @@ public final class Channels {
      * @param endpoint endpoint in {@code host:port} form
      * @param termLengthBytes term length, a power of two; the maximum message length is one eighth of it
      */
-    public static String send(String endpoint, int termLengthBytes) {
+    public static String publicationUri(String endpoint, int termLengthBytes) {
         return UDP_ENDPOINT + endpoint + "|term-length=" + termLengthBytes + "|mtu="
                 + mtuLength(endpoint, termLengthBytes);
     }
@@ -60,7 +60,7 @@ public final class Channels {
      * @param ipcAllowed whether IPC clients are accepted
      * @throws GrapeException with {@code MALFORMED_MESSAGE} if the channel is invalid or not allowed
      */
-    public static String response(String requested, int termLengthBytes, boolean ipcAllowed) {
+    public static String responseUri(String requested, int termLengthBytes, boolean ipcAllowed) {
         if (requested.length() > MAX_RESPONSE_CHANNEL_LENGTH) {
             throw malformed("URI is longer than " + MAX_RESPONSE_CHANNEL_LENGTH + " characters");
         }
@@ -75,7 +75,7 @@ public final class Channels {
         }
         String endpoint = requested.substring(UDP_ENDPOINT.length());
         checkEndpoint(endpoint);
-        return send(endpoint, termLengthBytes);
+        return publicationUri(endpoint, termLengthBytes);
     }
 
     private static void checkEndpoint(String endpoint) {
@@ -117,15 +117,15 @@ public final class Channels {
         if (dot < 1 || !Character.isDigit(host.charAt(0))) {
             return false;
         }
-        int first = 0;
+        int firstOctet = 0;
         for (int i = 0; i < dot; i++) {
             int digit = Character.digit(host.charAt(i), 10);
-            if (digit < 0 || first > 255) {
+            if (digit < 0 || firstOctet > 255) {
                 return false;
             }
-            first = first * 10 + digit;
+            firstOctet = firstOctet * 10 + digit;
         }
-        return first >= 224;
+        return firstOctet >= 224;
     }
 
     /** Returns the port (0 to 65535) of a {@code host:port} endpoint, or -1 if it is missing or invalid. */
@@ -154,9 +154,9 @@ public final class Channels {
 
     /** Selects the MTU for an endpoint. The {@code aeron.mtu.length} system property overrides the default. */
     private static int mtuLength(String endpoint, int termLengthBytes) {
-        int usual = isLoopback(host(endpoint)) ? LOOPBACK_MTU_LENGTH : DEFAULT_MTU_LENGTH;
+        int defaultMtu = isLoopback(host(endpoint)) ? LOOPBACK_MTU_LENGTH : DEFAULT_MTU_LENGTH;
         return Math.min(
-                SystemUtil.getSizeAsInt(Configuration.MTU_LENGTH_PROP_NAME, usual), termLengthBytes / MTUS_OF_A_TERM);
+                SystemUtil.getSizeAsInt(Configuration.MTU_LENGTH_PROP_NAME, defaultMtu), termLengthBytes / MIN_MTUS_PER_TERM);
     }
 
     /** Recognises only {@code localhost} and address literals, because a DNS lookup could block. */
@@ -178,15 +178,15 @@ public final class Channels {
         }
         try {
             return new InetSocketAddress(InetAddress.getByName(host(endpoint)), port);
-        } catch (UnknownHostException unknown) {
+        } catch (UnknownHostException e) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     "endpoint: cannot resolve the host of '" + endpoint + "'; use an address of this machine",
-                    unknown);
+                    e);
         }
     }
 
-    private static GrapeException malformed(String why) {
-        return new GrapeException(ErrorCode.MALFORMED_MESSAGE, "invalid response channel: " + why);
+    private static GrapeException malformed(String reason) {
+        return new GrapeException(ErrorCode.MALFORMED_MESSAGE, "invalid response channel: " + reason);
     }
 }

@@ -19,7 +19,7 @@ final class DriverCounter implements LongConsumer {
     private final Aeron aeron;
     private final long registrationId;
     private @Nullable Counter counter;
-    private boolean isRefused;
+    private boolean registrationFailed;
 
     DriverCounter(Aeron aeron, long registrationId) {
         this.aeron = aeron;
@@ -29,24 +29,24 @@ final class DriverCounter implements LongConsumer {
     @Override
     @HotPath
     public void accept(long value) {
-        Counter made = counter;
-        if (made == null) {
-            made = find();
+        Counter current = counter;
+        if (current == null) {
+            current = pollRegistration();
         }
-        if (made != null && !made.isClosed()) {
-            made.setRelease(value);
+        if (current != null && !current.isClosed()) {
+            current.setRelease(value);
         }
     }
 
-    private @Nullable Counter find() {
-        if (isRefused || aeron.isClosed()) {
+    private @Nullable Counter pollRegistration() {
+        if (registrationFailed || aeron.isClosed()) {
             return null;
         }
         try {
             counter = aeron.getCounter(registrationId);
-        } catch (AeronException refused) {
-            isRefused = true;
-            LOG.warn("Failed to add Aeron counter: registrationId={} error={}", registrationId, refused.getMessage());
+        } catch (AeronException e) {
+            registrationFailed = true;
+            LOG.warn("Failed to add Aeron counter: registrationId={} error={}", registrationId, e.getMessage());
         }
         return counter;
     }

@@ -42,7 +42,7 @@ public final class EgressPublisher implements ClientEgress {
     public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
         ConcurrentPublication current = publication;
         if (current == null) {
-            current = tryFind();
+            current = pollRegistration();
             if (current == null) {
                 return counters.count(isClosed.get() ? SendOutcome.CLOSED : SendOutcome.NOT_CONNECTED);
             }
@@ -53,27 +53,27 @@ public final class EgressPublisher implements ClientEgress {
         return counters.count(SendOutcome.of(current.offer(buffer, offset, length)));
     }
 
-    private @Nullable ConcurrentPublication tryFind() {
+    private @Nullable ConcurrentPublication pollRegistration() {
         if (isClosed.get() || aeron.isClosed()) {
             return null;
         }
         try {
-            ConcurrentPublication found = aeron.getPublication(registrationId);
-            publication = found;
-            if (found != null && isClosed.get()) {
-                found.close();
+            ConcurrentPublication registered = aeron.getPublication(registrationId);
+            publication = registered;
+            if (registered != null && isClosed.get()) {
+                registered.close();
             }
-            return found;
-        } catch (AeronException refused) {
-            end();
-            LOG.info("Failed to open client response channel: {}", refused.getMessage());
+            return registered;
+        } catch (AeronException e) {
+            markClosed();
+            LOG.info("Failed to open client response channel: {}", e.getMessage());
             return null;
         }
     }
 
     @Override
     public boolean isConnected() {
-        ConcurrentPublication current = publication == null ? tryFind() : publication;
+        ConcurrentPublication current = publication == null ? pollRegistration() : publication;
         return current != null && current.isConnected();
     }
 
@@ -86,7 +86,7 @@ public final class EgressPublisher implements ClientEgress {
     /** Closes the publication. Idempotent. */
     @Override
     public void close() {
-        if (!end()) {
+        if (!markClosed()) {
             return;
         }
         ConcurrentPublication current = publication;
@@ -97,11 +97,11 @@ public final class EgressPublisher implements ClientEgress {
         }
     }
 
-    private boolean end() {
-        boolean isFirst = isClosed.compareAndSet(false, true);
-        if (isFirst) {
+    private boolean markClosed() {
+        boolean wasOpen = isClosed.compareAndSet(false, true);
+        if (wasOpen) {
             onClosed.run();
         }
-        return isFirst;
+        return wasOpen;
     }
 }

@@ -22,8 +22,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * operating system cannot assign one to a client socket before the node binds it.
  */
 public final class FreePorts {
-    private static final int FIRST = 10_000;
-    private static final int END = 32_768;
+    private static final int RANGE_START = 10_000;
+    private static final int RANGE_END = 32_768;
 
     private FreePorts() {}
 
@@ -36,37 +36,37 @@ public final class FreePorts {
      */
     public static List<Integer> find(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
-        int start = ThreadLocalRandom.current().nextInt(END - FIRST);
-        for (int i = 0; i < END - FIRST && ports.size() < count; i++) {
-            int port = FIRST + (start + i) % (END - FIRST);
+        int start = ThreadLocalRandom.current().nextInt(RANGE_END - RANGE_START);
+        for (int i = 0; i < RANGE_END - RANGE_START && ports.size() < count; i++) {
+            int port = RANGE_START + (start + i) % (RANGE_END - RANGE_START);
             if (reserve(port)) {
                 ports.add(port);
             }
         }
         if (ports.size() < count) {
-            throw new IOException("port range " + FIRST + "-" + (END - 1) + " has only " + ports.size() + " ports free for both UDP and TCP, but " + count + " are required");
+            throw new IOException("port range " + RANGE_START + "-" + (RANGE_END - 1) + " has only " + ports.size() + " ports free for both UDP and TCP, but " + count + " are required");
         }
         return ports;
     }
 
     /** Checks that the endpoint can be bound, to report a conflict clearly before the media driver starts. */
-    static void require(String endpoint) {
+    static void checkAvailable(String endpoint) {
         InetSocketAddress address = Channels.resolve(endpoint);
         try (DatagramSocket socket = new DatagramSocket(null)) {
             socket.setReuseAddress(false);
             socket.bind(address);
-        } catch (BindException taken) {
-            throw inUse(endpoint, taken);
-        } catch (IOException failed) {
+        } catch (BindException e) {
+            throw portInUse(endpoint, e);
+        } catch (IOException e) {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "cannot open UDP socket on " + endpoint + ": " + failed.getMessage(),
-                    failed);
+                    "cannot open UDP socket on " + endpoint + ": " + e.getMessage(),
+                    e);
         }
     }
 
-    static GrapeException inUse(String endpoint, Throwable cause) {
+    static GrapeException portInUse(String endpoint, Throwable cause) {
         return new GrapeException(
                 ErrorCode.PORT_IN_USE,
                 "cannot bind UDP endpoint " + endpoint + " (" + cause.getMessage() + "). Stop the process using it (see ss -lunp), " + "or choose an address of this machine and a free port.",
@@ -91,7 +91,7 @@ public final class FreePorts {
             // The side that closes first enters TIME-WAIT.
             server.accept().close();
             return true;
-        } catch (BindException taken) {
+        } catch (BindException e) {
             return false;
         }
     }

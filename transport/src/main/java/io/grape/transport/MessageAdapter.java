@@ -30,22 +30,22 @@ public final class MessageAdapter implements AutoCloseable {
     private final Subscription subscription;
     private final int maxMessageLength;
     private final Int2ObjectHashMap<Assembly> assemblies = new Int2ObjectHashMap<>();
-    private final IntHashSet images = new IntHashSet();
-    private final IntHashSet departed = new IntHashSet();
+    private final IntHashSet sessionIds = new IntHashSet();
+    private final IntHashSet closedSessionIds = new IntHashSet();
     private final ControlledFragmentHandler fragmentHandler = this::onFragment;
-    private final Consumer<Image> newcomerSearch = this::lookForNewcomer;
+    private final Consumer<Image> newImageCheck = this::checkForNewImage;
     private int imageCount;
-    private boolean hasNewcomer;
+    private boolean hasNewImage;
     private volatile long oversizedMessages;
     private @Nullable MessageHandler handler;
-    private @Nullable IntConsumer departureListener;
+    private @Nullable IntConsumer unavailableImageListener;
 
     /** Reassembly state for one session. */
     private static final class Assembly {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(INITIAL_ASSEMBLY_LENGTH);
         int length;
         int nextTermOffset;
-        boolean isOpen;
+        boolean inProgress;
         boolean isOversized;
     }
 
@@ -63,48 +63,48 @@ public final class MessageAdapter implements AutoCloseable {
      *
      * @param listener receives the image's Aeron session id
      */
-    public void onDeparture(IntConsumer listener) {
-        departureListener = listener;
+    public void onUnavailableImage(IntConsumer listener) {
+        unavailableImageListener = listener;
     }
 
     /**
      * Polls the subscription for messages.
      *
      * @param messageHandler receives reassembled messages
-     * @param limit maximum number of fragments to read
+     * @param fragmentLimit maximum number of fragments to read
      * @return the number of fragments read
      */
     @HotPath
-    public int poll(MessageHandler messageHandler, int limit) {
+    public int poll(MessageHandler messageHandler, int fragmentLimit) {
         handler = messageHandler;
-        int connected = subscription.imageCount();
-        hasNewcomer = false;
-        subscription.forEachImage(newcomerSearch);
-        if (connected != imageCount || hasNewcomer) {
-            imageCount = connected;
+        int currentImageCount = subscription.imageCount();
+        hasNewImage = false;
+        subscription.forEachImage(newImageCheck);
+        if (currentImageCount != imageCount || hasNewImage) {
+            imageCount = currentImageCount;
             onImagesChanged();
         }
-        return subscription.controlledPoll(fragmentHandler, limit);
+        return subscription.controlledPoll(fragmentHandler, fragmentLimit);
     }
 
     /** Comparing image counts is not enough, because one image may replace another between polls. */
     @HotPath
-    private void lookForNewcomer(Image image) {
-        hasNewcomer |= !images.contains(image.sessionId());
+    private void checkForNewImage(Image image) {
+        hasNewImage |= !sessionIds.contains(image.sessionId());
     }
 
     private void onImagesChanged() {
-        departed.clear();
-        departed.addAll(images);
-        images.clear();
-        subscription.forEachImage(image -> images.add(image.sessionId()));
-        departed.removeAll(images);
-        IntHashSet.IntIterator gone = departed.iterator();
-        while (gone.hasNext()) {
-            int sessionId = gone.nextValue();
+        closedSessionIds.clear();
+        closedSessionIds.addAll(sessionIds);
+        sessionIds.clear();
+        subscription.forEachImage(image -> sessionIds.add(image.sessionId()));
+        closedSessionIds.removeAll(sessionIds);
+        IntHashSet.IntIterator iterator = closedSessionIds.iterator();
+        while (iterator.hasNext()) {
+            int sessionId = iterator.nextValue();
             assemblies.remove(sessionId);
-            if (departureListener != null) {
-                departureListener.accept(sessionId);
+            if (unavailableImageListener != null) {
+                unavailableImageListener.accept(sessionId);
             }
         }
     }
@@ -120,23 +120,23 @@ public final class MessageAdapter implements AutoCloseable {
             return deliver(buffer, offset, length, header.sessionId());
         }
         if ((flags & FrameDescriptor.BEGIN_FRAG_FLAG) != 0) {
-            begin(buffer, offset, length, header);
+            startAssembly(buffer, offset, length, header);
             return ControlledFragmentHandler.Action.CONTINUE;
         }
         Assembly assembly = assemblies.get(header.sessionId());
-        if (assembly == null || !assembly.isOpen) {
+        if (assembly == null || !assembly.inProgress) {
             return ControlledFragmentHandler.Action.CONTINUE;
         }
         return append(assembly, buffer, offset, length, header);
     }
 
-    private void begin(DirectBuffer buffer, int offset, int length, Header header) {
+    private void startAssembly(DirectBuffer buffer, int offset, int length, Header header) {
         Assembly assembly = assemblies.get(header.sessionId());
         if (assembly == null) {
             assembly = new Assembly();
             assemblies.put(header.sessionId(), assembly);
         }
-        assembly.isOpen = true;
+        assembly.inProgress = true;
         assembly.isOversized = length > maxMessageLength;
         assembly.length = 0;
         if (!assembly.isOversized) {
@@ -149,7 +149,7 @@ public final class MessageAdapter implements AutoCloseable {
     private ControlledFragmentHandler.Action append(
             Assembly assembly, DirectBuffer buffer, int offset, int length, Header header) {
         if (header.termOffset() != assembly.nextTermOffset) {
-            assembly.isOpen = false;
+            assembly.inProgress = false;
             return ControlledFragmentHandler.Action.CONTINUE;
         }
         boolean isLast = (header.flags() & FrameDescriptor.END_FRAG_FLAG) != 0;
@@ -157,7 +157,7 @@ public final class MessageAdapter implements AutoCloseable {
             assembly.isOversized = true;
             assembly.nextTermOffset = header.nextTermOffset();
             if (isLast) {
-                assembly.isOpen = false;
+                assembly.inProgress = false;
                 countOversized();
             }
             return ControlledFragmentHandler.Action.CONTINUE;
@@ -171,7 +171,7 @@ public final class MessageAdapter implements AutoCloseable {
         ControlledFragmentHandler.Action action =
                 deliver(assembly.buffer, 0, assembly.length + length, header.sessionId());
         if (action != ControlledFragmentHandler.Action.ABORT) {
-            assembly.isOpen = false;
+            assembly.inProgress = false;
         }
         return action;
     }

@@ -13,21 +13,21 @@ public interface NodeStreams {
      * Polls for Raft messages from peers.
      *
      * @param handler receives reassembled messages
-     * @param limit maximum number of fragments to read
+     * @param fragmentLimit maximum number of fragments to read
      * @return the number of fragments read
      */
     @HotPath
-    int pollRaft(MessageHandler handler, int limit);
+    int pollRaft(MessageHandler handler, int fragmentLimit);
 
     /**
      * Polls for client requests.
      *
      * @param handler receives reassembled messages
-     * @param limit maximum number of fragments to read
+     * @param fragmentLimit maximum number of fragments to read
      * @return the number of fragments read
      */
     @HotPath
-    int pollIngress(MessageHandler handler, int limit);
+    int pollIngress(MessageHandler handler, int fragmentLimit);
 
     /** Performs pending send work and returns the work count. */
     @HotPath

@@ -10,7 +10,7 @@ import io.grape.platform.HotPath;
 import io.grape.transport.auth.ClusterSecret;
 import io.grape.transport.driver.DriverHandle;
 import io.grape.transport.driver.IdleMode;
-import io.grape.transport.driver.WakeableIdle;
+import io.grape.transport.driver.WakeableIdleStrategy;
 import io.grape.transport.fault.LinkFaults;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTransport.class);
 
     /** Three term buffers for ingress and three for egress. */
-    private static final long TERMS_OF_A_CLIENT = 6;
+    private static final long TERMS_PER_CLIENT = 6;
 
     private final TransportConfig config;
     private final DriverHandle driver;
@@ -51,10 +51,10 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     private final Int2ObjectHashMap<PeerPublisher> raftPublishers = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<PeerPublisher> bulkPublishers = new Int2ObjectHashMap<>();
     private final OutcomeCounters egressCounters = new OutcomeCounters();
-    private final ClientRoom clientRoom;
+    private final ClientMemoryLimiter clientMemoryLimiter;
     private final LinkFaults faults;
-    private final @Nullable DelayLine delayLine;
-    private @Nullable GuardedStreams guarded;
+    private final @Nullable FaultInjectingSender faultInjector;
+    private @Nullable AuthenticatedStreams authenticatedStreams;
 
     private NodeTransport(
             TransportConfig config,
@@ -71,9 +71,9 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         this.raft = raft;
         this.bulk = bulk;
         this.faults = config.faults();
-        this.clientRoom = new ClientRoom(
-                driver.directory().toFile()::getUsableSpace, TERMS_OF_A_CLIENT * config.egressTermLength());
-        this.delayLine = faults.equals(LinkFaults.NONE) ? null : new DelayLine(this::offerToPeer);
+        this.clientMemoryLimiter = new ClientMemoryLimiter(
+                driver.directory().toFile()::getUsableSpace, TERMS_PER_CLIENT * config.egressTermLength());
+        this.faultInjector = faults.equals(LinkFaults.NONE) ? null : new FaultInjectingSender(this::offerToPeer);
     }
 
     /**
@@ -97,28 +97,28 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
                 new LinkedHashSet<>(List.of(config.endpoint(), config.raftEndpoint(), config.bulkEndpoint()));
         if (!config.driver().external()) {
             // Not checked with an external driver, which may still hold the port for this node's previous process.
-            endpoints.forEach(FreePorts::require);
+            endpoints.forEach(FreePorts::checkAvailable);
         }
         DriverHandle driver = DriverHandle.forNode(config.driver(), config.nodeId(), config.endpoint());
         try {
             return subscribeAll(config, driver, clock);
-        } catch (RuntimeException failed) {
+        } catch (RuntimeException e) {
             CloseHelper.quietClose(driver);
-            throw failed;
+            throw e;
         }
     }
 
     private static NodeTransport subscribeAll(TransportConfig config, DriverHandle driver, NanoClock clock) {
         Aeron aeron = driver.aeron();
-        int maxRequest = config.maxMessageLength();
-        int maxPeerMessage = config.peerTermLength() / 8;
+        int maxRequestLength = config.maxMessageLength();
+        int maxPeerMessageLength = config.peerTermLength() / 8;
         List<MessageAdapter> ingress = new ArrayList<>();
-        ingress.add(subscribe(aeron, Channels.listen(config.endpoint()), StreamId.INGRESS, maxRequest));
+        ingress.add(subscribe(aeron, Channels.subscriptionUri(config.endpoint()), StreamId.INGRESS, maxRequestLength));
         if (config.ipcIngress()) {
-            ingress.add(subscribe(aeron, Channels.IPC, StreamId.INGRESS, maxRequest));
+            ingress.add(subscribe(aeron, Channels.IPC, StreamId.INGRESS, maxRequestLength));
         }
-        MessageAdapter raft = subscribe(aeron, Channels.listen(config.raftEndpoint()), StreamId.RAFT, maxPeerMessage);
-        MessageAdapter bulk = subscribe(aeron, Channels.listen(config.bulkEndpoint()), StreamId.BULK, maxPeerMessage);
+        MessageAdapter raft = subscribe(aeron, Channels.subscriptionUri(config.raftEndpoint()), StreamId.RAFT, maxPeerMessageLength);
+        MessageAdapter bulk = subscribe(aeron, Channels.subscriptionUri(config.bulkEndpoint()), StreamId.BULK, maxPeerMessageLength);
         NodeTransport transport = new NodeTransport(config, driver, clock, ingress, raft, bulk);
         config.peers().forEach(transport::addPeer);
         return transport;
@@ -128,33 +128,33 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         try {
             Subscription subscription = aeron.addSubscription(channel, streamId);
             return new MessageAdapter(subscription, maxMessageLength);
-        } catch (AeronException refused) {
-            String text = String.valueOf(refused.getMessage());
-            if (text.contains("in use") || text.contains("BindException") || text.contains("assign requested")) {
-                throw FreePorts.inUse(channel.substring(channel.indexOf('=') + 1), refused);
+        } catch (AeronException e) {
+            String errorMessage = String.valueOf(e.getMessage());
+            if (errorMessage.contains("in use") || errorMessage.contains("BindException") || errorMessage.contains("assign requested")) {
+                throw FreePorts.portInUse(channel.substring(channel.indexOf('=') + 1), e);
             }
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "cannot subscribe to stream " + streamId + " on " + channel + ": " + text,
-                    refused);
+                    "cannot subscribe to stream " + streamId + " on " + channel + ": " + errorMessage,
+                    e);
         }
     }
 
     @Override
     @HotPath
-    public int pollIngress(MessageHandler handler, int limit) {
-        int work = 0;
+    public int pollIngress(MessageHandler handler, int fragmentLimit) {
+        int workCount = 0;
         for (int i = 0; i < ingress.size(); i++) {
-            work += ingress.get(i).poll(handler, limit);
+            workCount += ingress.get(i).poll(handler, fragmentLimit);
         }
-        return work;
+        return workCount;
     }
 
     @Override
     @HotPath
-    public int pollRaft(MessageHandler handler, int limit) {
-        return raft.poll(guarded == null ? handler : guarded.raft(handler), limit);
+    public int pollRaft(MessageHandler handler, int fragmentLimit) {
+        return raft.poll(authenticatedStreams == null ? handler : authenticatedStreams.wrapRaftHandler(handler), fragmentLimit);
     }
 
     /**
@@ -164,46 +164,46 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
      * @param secret the cluster's shared secret
      * @param random cryptographically secure source of challenge nonces
      */
-    public void guardPeers(ClusterSecret secret, RandomGenerator random) {
-        GuardedStreams made = new GuardedStreams(config.nodeId(), secret, this, clock, random);
-        raft.onDeparture(sessionId -> made.forget(StreamId.RAFT, sessionId));
-        bulk.onDeparture(sessionId -> made.forget(StreamId.BULK, sessionId));
-        guarded = made;
+    public void enablePeerAuthentication(ClusterSecret secret, RandomGenerator random) {
+        AuthenticatedStreams streams = new AuthenticatedStreams(config.nodeId(), secret, this, clock, random);
+        raft.onUnavailableImage(sessionId -> streams.removeSession(StreamId.RAFT, sessionId));
+        bulk.onUnavailableImage(sessionId -> streams.removeSession(StreamId.BULK, sessionId));
+        authenticatedStreams = streams;
     }
 
     /** Returns the node ids of all registered peers. */
-    int[] peers() {
+    int[] peerNodeIds() {
         return raftPublishers.keySet().stream().mapToInt(Integer::intValue).toArray();
     }
 
     /** Returns the publisher for a peer and stream, or null if the peer is unknown. */
     @Nullable
-    PeerPublisher publisher(int node, int streamId) {
-        return (streamId == StreamId.RAFT ? raftPublishers : bulkPublishers).get(node);
+    PeerPublisher publisher(int peerNodeId, int streamId) {
+        return (streamId == StreamId.RAFT ? raftPublishers : bulkPublishers).get(peerNodeId);
     }
 
     /** Returns the number of peer messages dropped as unauthenticated. Thread-safe. */
     public long unauthenticatedPeerFrames() {
-        GuardedStreams current = guarded;
-        return current == null ? 0 : current.guard().droppedFrames();
+        AuthenticatedStreams current = authenticatedStreams;
+        return current == null ? 0 : current.authenticator().droppedFrames();
     }
 
     /** Returns the number of rejected authentication proofs. Thread-safe. */
-    public long refusedPeerProofs() {
-        GuardedStreams current = guarded;
-        return current == null ? 0 : current.guard().refusedProofs();
+    public long peerAuthFailures() {
+        AuthenticatedStreams current = authenticatedStreams;
+        return current == null ? 0 : current.authenticator().rejectedProofs();
     }
 
     /**
      * Polls for bulk messages from peers.
      *
      * @param handler receives reassembled messages
-     * @param limit maximum number of fragments to read
+     * @param fragmentLimit maximum number of fragments to read
      * @return the number of fragments read
      */
     @HotPath
-    public int pollBulk(MessageHandler handler, int limit) {
-        return bulk.poll(guarded == null ? handler : guarded.bulk(handler), limit);
+    public int pollBulk(MessageHandler handler, int fragmentLimit) {
+        return bulk.poll(authenticatedStreams == null ? handler : authenticatedStreams.wrapBulkHandler(handler), fragmentLimit);
     }
 
     /**
@@ -212,8 +212,8 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
      *
      * @param listener receives the image's Aeron session id
      */
-    public void onClientDeparture(IntConsumer listener) {
-        ingress.forEach(adapter -> adapter.onDeparture(listener));
+    public void onClientDisconnect(IntConsumer listener) {
+        ingress.forEach(adapter -> adapter.onUnavailableImage(listener));
     }
 
     /**
@@ -227,8 +227,8 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
      */
     @HotPath
     public SendOutcome sendToPeer(int peerNodeId, DirectBuffer buffer, int offset, int length) {
-        if (delayLine != null) {
-            return delayLine.send(faults, peerNodeId, buffer, offset, length, clock.nanoTime());
+        if (faultInjector != null) {
+            return faultInjector.send(faults, peerNodeId, buffer, offset, length, clock.nanoTime());
         }
         return offerToPeer(peerNodeId, buffer, offset, length);
     }
@@ -265,8 +265,8 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         if (aeron.isClosed()) {
             throw driverLost();
         }
-        int work = driver.doWork() + (delayLine == null ? 0 : delayLine.release(clock.nanoTime()));
-        return guarded == null ? work : work + guarded.guard().doWork();
+        int workCount = driver.doWork() + (faultInjector == null ? 0 : faultInjector.sendDue(clock.nanoTime()));
+        return authenticatedStreams == null ? workCount : workCount + authenticatedStreams.authenticator().doWork();
     }
 
     private FaultException driverLost() {
@@ -283,8 +283,8 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     /** Registers a peer, replacing any existing publishers for its node id. */
     public void addPeer(Peer peer) {
         removePeer(peer.nodeId());
-        String raftChannel = Channels.send(peer.raftEndpoint(), config.peerTermLength());
-        String bulkChannel = Channels.send(peer.bulkEndpoint(), config.peerTermLength());
+        String raftChannel = Channels.publicationUri(peer.raftEndpoint(), config.peerTermLength());
+        String bulkChannel = Channels.publicationUri(peer.bulkEndpoint(), config.peerTermLength());
         raftPublishers.put(peer.nodeId(), new PeerPublisher(driver, attempt -> raftChannel, StreamId.RAFT, clock));
         bulkPublishers.put(peer.nodeId(), new PeerPublisher(driver, attempt -> bulkChannel, StreamId.BULK, clock));
     }
@@ -305,21 +305,21 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
      */
     @Override
     public EgressPublisher openEgress(String channel, int streamId) {
-        String checked = Channels.response(channel, config.egressTermLength(), config.ipcIngress());
+        String responseUri = Channels.responseUri(channel, config.egressTermLength(), config.ipcIngress());
         if (streamId <= 0) {
             throw new GrapeException(
                     ErrorCode.MALFORMED_MESSAGE, "response stream id must be positive, but was " + streamId);
         }
-        clientRoom.take();
+        clientMemoryLimiter.acquire();
         return new EgressPublisher(
-                aeron, aeron.asyncAddPublication(checked, streamId), egressCounters, clientRoom::giveBack);
+                aeron, aeron.asyncAddPublication(responseUri, streamId), egressCounters, clientMemoryLimiter::release);
     }
 
     /** Returns the number of ICMP port unreachable errors for a peer's Raft endpoint, or -1 if the peer is unknown. */
     @HotPath
-    public long refusals(int peerNodeId) {
+    public long portUnreachableCount(int peerNodeId) {
         PeerPublisher publisher = raftPublishers.get(peerNodeId);
-        return publisher == null ? -1 : publisher.refusals();
+        return publisher == null ? -1 : publisher.portUnreachableCount();
     }
 
     /** Returns the number of bytes queued but not yet sent on a peer's Raft stream. Sending thread only. */
@@ -350,21 +350,21 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     }
 
     /** IPC requests and messages delayed by fault injection do not wake the polling thread. */
-    private boolean hasUnseenWork() {
-        return delayLine != null || (ingress.size() > 1 && ingress.get(1).senderCount() > 0);
+    private boolean requiresPolling() {
+        return faultInjector != null || (ingress.size() > 1 && ingress.get(1).senderCount() > 0);
     }
 
     /**
      * Returns the polling thread's idle strategy. With an embedded driver, the poller and the driver wake each other.
      */
-    public WakeableIdle pollerIdle(IdleMode mode) {
-        WakeableIdle poller = driver.pollerIdle(mode);
-        poller.unseenWork(this::hasUnseenWork);
+    public WakeableIdleStrategy pollerIdle(IdleMode mode) {
+        WakeableIdleStrategy poller = driver.pollerIdle(mode);
+        poller.requirePollingWhen(this::requiresPolling);
         return poller;
     }
 
     /** Returns the driver thread's idle strategy, so that other threads can wake the driver after an offer. */
-    public WakeableIdle driverIdle() {
+    public WakeableIdleStrategy driverIdle() {
         return driver.idle();
     }
 
@@ -393,13 +393,13 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     @Override
     public void close() {
         LOG.debug("Closing transport: nodeId={} endpoint={}", config.nodeId(), config.endpoint());
-        List<AutoCloseable> all = new ArrayList<>();
-        all.addAll(raftPublishers.values());
-        all.addAll(bulkPublishers.values());
-        all.addAll(ingress);
-        all.add(raft);
-        all.add(bulk);
-        all.add(driver);
-        CloseHelper.closeAll(all);
+        List<AutoCloseable> resources = new ArrayList<>();
+        resources.addAll(raftPublishers.values());
+        resources.addAll(bulkPublishers.values());
+        resources.addAll(ingress);
+        resources.add(raft);
+        resources.add(bulk);
+        resources.add(driver);
+        CloseHelper.closeAll(resources);
     }
 }

@@ -9,12 +9,12 @@ public final class OutcomeCounters {
 
     @HotPath
     SendOutcome count(SendOutcome outcome) {
-        counts.getAndIncrement(outcome.slot());
+        counts.getAndIncrement(outcome.counterIndex());
         return outcome;
     }
 
     /** Returns the total number of offers with the given outcome. */
     public long get(SendOutcome outcome) {
-        return counts.get(outcome.slot());
+        return counts.get(outcome.counterIndex());
     }
 }

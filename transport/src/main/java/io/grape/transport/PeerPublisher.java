@@ -4,7 +4,7 @@ import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.exceptions.AeronException;
 import io.grape.platform.HotPath;
-import io.grape.transport.auth.PeerGuard;
+import io.grape.transport.auth.PeerAuthenticator;
 import io.grape.transport.driver.DriverHandle;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
@@ -31,31 +31,31 @@ public final class PeerPublisher implements AutoCloseable {
 
     private final DriverHandle driver;
     private final Aeron aeron;
-    private final IntFunction<String> channelOfAttempt;
+    private final IntFunction<String> channelForAttempt;
     private final int streamId;
     private final NanoClock clock;
     private final OutcomeCounters counters = new OutcomeCounters();
     private @Nullable ExclusivePublication publication;
-    private LongSupplier refusals = () -> 0;
+    private LongSupplier portUnreachableCount = () -> 0;
     private long registrationId = NULL_REGISTRATION_ID;
-    private long notBeforeNs;
-    private long widestWindow;
+    private long nextAttemptNs;
+    private long maxObservedWindow;
     private int openCount;
     private boolean isClosed;
 
     /**
      * @param driver media driver; not closed by this publisher
-     * @param channelOfAttempt maps the zero-based registration attempt to a channel URI; constant except in tests
+     * @param channelForAttempt maps the zero-based registration attempt to a channel URI; constant except in tests
      * @param streamId Aeron stream id
      * @param clock monotonic clock
      */
-    public PeerPublisher(DriverHandle driver, IntFunction<String> channelOfAttempt, int streamId, NanoClock clock) {
+    public PeerPublisher(DriverHandle driver, IntFunction<String> channelForAttempt, int streamId, NanoClock clock) {
         this.driver = driver;
         this.aeron = driver.aeron();
-        this.channelOfAttempt = channelOfAttempt;
+        this.channelForAttempt = channelForAttempt;
         this.streamId = streamId;
         this.clock = clock;
-        this.notBeforeNs = clock.nanoTime();
+        this.nextAttemptNs = clock.nanoTime();
     }
 
     /**
@@ -84,36 +84,36 @@ public final class PeerPublisher implements AutoCloseable {
             outcome = SendOutcome.of(current.offer(buffer, offset, length));
         }
         if (outcome == SendOutcome.CLOSED || outcome == SendOutcome.MAX_POSITION_EXCEEDED) {
-            forget(current);
+            discardPublication(current);
         }
         return counters.count(outcome);
     }
 
-    private void forget(ExclusivePublication finished) {
-        LOG.info("Reopening publication: channel={} streamId={}", finished.channel(), streamId);
-        finished.close();
+    private void discardPublication(ExclusivePublication unusable) {
+        LOG.info("Reopening publication: channel={} streamId={}", unusable.channel(), streamId);
+        unusable.close();
         publication = null;
         registrationId = NULL_REGISTRATION_ID;
     }
 
     private @Nullable ExclusivePublication tryOpen() {
         long nowNs = clock.nanoTime();
-        if (isClosed || nowNs - notBeforeNs < 0 || aeron.isClosed()) {
+        if (isClosed || nowNs - nextAttemptNs < 0 || aeron.isClosed()) {
             return null;
         }
         try {
             if (registrationId == NULL_REGISTRATION_ID) {
-                registrationId = aeron.asyncAddExclusivePublication(channelOfAttempt.apply(openCount), streamId);
+                registrationId = aeron.asyncAddExclusivePublication(channelForAttempt.apply(openCount), streamId);
                 openCount++;
             }
             publication = aeron.getExclusivePublication(registrationId);
             if (publication != null) {
-                refusals = driver.refusalsOf(publication);
+                portUnreachableCount = driver.portUnreachableCounter(publication);
             }
-        } catch (AeronException refused) {
+        } catch (AeronException e) {
             registrationId = NULL_REGISTRATION_ID;
-            notBeforeNs = nowNs + REOPEN_DELAY_NS;
-            LOG.warn("Failed to add publication, will retry: streamId={} error={}", streamId, refused.getMessage());
+            nextAttemptNs = nowNs + REOPEN_DELAY_NS;
+            LOG.warn("Failed to add publication, will retry: streamId={} error={}", streamId, e.getMessage());
         }
         return publication;
     }
@@ -128,8 +128,8 @@ public final class PeerPublisher implements AutoCloseable {
      * Returns the number of ICMP port unreachable errors from the peer. May reset when the publication is re-created.
      */
     @HotPath
-    public long refusals() {
-        return refusals.getAsLong();
+    public long portUnreachableCount() {
+        return portUnreachableCount.getAsLong();
     }
 
     /** Returns the number of bytes accepted but not yet sent, or 0 if not connected. */
@@ -142,8 +142,8 @@ public final class PeerPublisher implements AutoCloseable {
         // Infer the window length: an external driver may use less than the default half term, and does not expose the
         // setting.
         long window = current.availableWindow();
-        widestWindow = Math.max(widestWindow, window);
-        return widestWindow - window;
+        maxObservedWindow = Math.max(maxObservedWindow, window);
+        return maxObservedWindow - window;
     }
 
     /** Returns the maximum message length in bytes, or 0 until the publication is registered. */
@@ -152,10 +152,10 @@ public final class PeerPublisher implements AutoCloseable {
         return current == null ? 0 : current.maxMessageLength();
     }
 
-    /** Returns the Aeron session id, or {@link PeerGuard#NO_SESSION} until the publication is registered. */
+    /** Returns the Aeron session id, or {@link PeerAuthenticator#NO_SESSION} until the publication is registered. */
     int sessionId() {
         ExclusivePublication current = publication;
-        return current == null ? PeerGuard.NO_SESSION : current.sessionId();
+        return current == null ? PeerAuthenticator.NO_SESSION : current.sessionId();
     }
 
     /** Returns the offer counters. Thread-safe. */

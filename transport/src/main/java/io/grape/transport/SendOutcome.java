@@ -23,15 +23,15 @@ public enum SendOutcome {
     /** Number of outcomes. */
     static final int COUNT = 7;
 
-    private final int slot;
+    private final int counterIndex;
 
-    SendOutcome(int slot) {
-        this.slot = slot;
+    SendOutcome(int counterIndex) {
+        this.counterIndex = counterIndex;
     }
 
     /** Returns this outcome's counter index, from 0 to {@code COUNT - 1}. */
-    int slot() {
-        return slot;
+    int counterIndex() {
+        return counterIndex;
     }
 
     /** Converts the return value of {@code Publication.offer} to an outcome. */

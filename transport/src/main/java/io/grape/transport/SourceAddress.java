@@ -27,28 +27,28 @@ public final class SourceAddress {
      * @param endpoints remote {@code host:port} endpoints
      * @return the source address for the first routable non-loopback endpoint, or {@code localhost} if there is none
      */
-    public static String towards(List<String> endpoints) {
+    public static String selectFor(List<String> endpoints) {
         for (String endpoint : endpoints) {
             try {
                 InetSocketAddress remote = Channels.resolve(endpoint);
                 if (!remote.getAddress().isLoopbackAddress()) {
-                    return asHost(towards(remote));
+                    return formatHost(selectFor(remote));
                 }
-            } catch (GrapeException | IOException noWay) {
-                Throwable cause = noWay.getCause() == null ? noWay : noWay.getCause();
+            } catch (GrapeException | IOException e) {
+                Throwable cause = e.getCause() == null ? e : e.getCause();
                 LOG.warn("No route to node: endpoint={} error=\"{}\"", endpoint, cause.getMessage());
             }
         }
         return "localhost";
     }
 
-    private static InetAddress towards(InetSocketAddress remote) throws IOException {
+    private static InetAddress selectFor(InetSocketAddress remote) throws IOException {
         try (DatagramChannel socket = DatagramChannel.open()) {
             return ((InetSocketAddress) socket.connect(remote).getLocalAddress()).getAddress();
         }
     }
 
-    static String asHost(InetAddress address) {
+    static String formatHost(InetAddress address) {
         return address instanceof Inet6Address ? "[" + address.getHostAddress() + "]" : address.getHostAddress();
     }
 }

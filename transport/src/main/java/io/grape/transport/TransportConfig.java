@@ -115,8 +115,8 @@ public record TransportConfig(
         }
     }
 
-    private static GrapeException invalid(String key, String text) {
-        return new GrapeException(ErrorCode.INVALID_CONFIGURATION, key + ": " + text);
+    private static GrapeException invalid(String key, String reason) {
+        return new GrapeException(ErrorCode.INVALID_CONFIGURATION, key + ": " + reason);
     }
 
     /** Returns a copy with the given media driver settings. */

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ChannelsTest {
-    private static final int TERM = 64 * 1024;
+    private static final int TERM_LENGTH = 64 * 1024;
 
     @ParameterizedTest
     @ValueSource(
@@ -21,8 +21,8 @@ class ChannelsTest {
                 "aeron:udp?endpoint=[::1]:4000",
                 "aeron:udp?endpoint=223.255.255.255:9"
             })
-    void responseChannelThatNamesOneEndpointIsAccepted(String requested) {
-        assertThat(Channels.response(requested, TERM, false)).startsWith(requested + "|term-length=65536|mtu=");
+    void acceptsUnicastResponseChannel(String requested) {
+        assertThat(Channels.responseUri(requested, TERM_LENGTH, false)).startsWith(requested + "|term-length=65536|mtu=");
     }
 
     @ParameterizedTest
@@ -48,39 +48,39 @@ class ChannelsTest {
                 "aeron:udp?endpoint=[ff02::1]:4000",
                 "aeron:udp?control=localhost:4000|control-mode=dynamic"
             })
-    void responseChannelThatIsAnythingElseIsRefused(String requested) {
-        assertThatThrownBy(() -> Channels.response(requested, TERM, false))
+    void rejectsInvalidResponseChannel(String requested) {
+        assertThatThrownBy(() -> Channels.responseUri(requested, TERM_LENGTH, false))
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.MALFORMED_MESSAGE));
     }
 
     @Test
-    void responseChannelIsBoundedInLength() {
+    void rejectsOverlongResponseChannel() {
         String longName = "aeron:udp?endpoint=" + "a".repeat(300) + ":4000";
-        assertThatThrownBy(() -> Channels.response(longName, TERM, true)).hasMessageContaining("longer than 280");
+        assertThatThrownBy(() -> Channels.responseUri(longName, TERM_LENGTH, true)).hasMessageContaining("longer than 280");
     }
 
     @Test
-    void ipcIsAnsweredOnlyWhereItIsServed() {
-        assertThat(Channels.response("aeron:ipc", TERM, true)).isEqualTo("aeron:ipc?term-length=65536");
-        assertThatThrownBy(() -> Channels.response("aeron:ipc", TERM, false)).hasMessageContaining("IPC");
+    void acceptsIpcResponseChannelOnlyWhenEnabled() {
+        assertThat(Channels.responseUri("aeron:ipc", TERM_LENGTH, true)).isEqualTo("aeron:ipc?term-length=65536");
+        assertThatThrownBy(() -> Channels.responseUri("aeron:ipc", TERM_LENGTH, false)).hasMessageContaining("IPC");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost:1", "127.0.0.1:1", "127.9.9.9:1", "[::1]:1"})
-    void loopbackGetsLargePackets(String endpoint) {
-        assertThat(Channels.send(endpoint, 4 << 20)).endsWith("|mtu=32768");
-        assertThat(Channels.send(endpoint, TERM)).endsWith("|mtu=8192");
+    void loopbackUsesLargeMtu(String endpoint) {
+        assertThat(Channels.publicationUri(endpoint, 4 << 20)).endsWith("|mtu=32768");
+        assertThat(Channels.publicationUri(endpoint, TERM_LENGTH)).endsWith("|mtu=8192");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.1:1", "localhost.example.org:1", "127.example.org:1", "[fe80::1]:1"})
-    void networkGetsPacketsThatFitIt(String endpoint) {
-        assertThat(Channels.send(endpoint, TERM)).endsWith("|mtu=1408");
+    void remoteEndpointUsesDefaultMtu(String endpoint) {
+        assertThat(Channels.publicationUri(endpoint, TERM_LENGTH)).endsWith("|mtu=1408");
     }
 
     @Test
-    void endpointsAreResolvedOrRefusedByName() {
+    void resolvesValidEndpointsAndRejectsInvalidOnes() {
         assertThat(Channels.resolve("127.0.0.1:4000").getPort()).isEqualTo(4000);
         assertThatThrownBy(() -> Channels.resolve("localhost")).hasMessageContaining("'localhost' is not host:port");
         assertThatThrownBy(() -> Channels.resolve("no such host.invalid:4000"))

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.condition.OS;
 
 class FreePortsTest {
     @Test
-    void portsOfOneCallDifferAndAreFreeForUdpAndTcp() throws IOException {
+    void findsDistinctPortsFreeForUdpAndTcp() throws IOException {
         List<Integer> ports = FreePorts.find(8);
         assertThat(ports).doesNotHaveDuplicates().hasSize(8);
         for (int port : ports) {
-            try (DatagramSocket datagrams = new DatagramSocket(port, InetAddress.getLoopbackAddress());
-                    ServerSocket streams = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                assertThat(datagrams.getLocalPort()).isEqualTo(streams.getLocalPort());
+            try (DatagramSocket udpSocket = new DatagramSocket(port, InetAddress.getLoopbackAddress());
+                    ServerSocket tcpSocket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                assertThat(udpSocket.getLocalPort()).isEqualTo(tcpSocket.getLocalPort());
             }
         }
     }
@@ -28,7 +28,7 @@ class FreePortsTest {
     /** Without reservation, about 20 of these 1,000 random ports would be duplicates. */
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aPortIsNotFoundAgainWhileItsNodeMayBeStarting() throws IOException {
+    void reservedPortIsNotReturnedAgain() throws IOException {
         List<Integer> ports = new ArrayList<>();
         for (int call = 0; call < 1_000; call++) {
             ports.addAll(FreePorts.find(1));
@@ -37,10 +37,10 @@ class FreePortsTest {
     }
 
     @Test
-    void aClientIsNeverGivenAPortThatWasChosenForANode() throws IOException {
-        int chosen = FreePorts.find(1).getFirst();
+    void portsAreBelowEphemeralRange() throws IOException {
+        int reservedPort = FreePorts.find(1).getFirst();
         try (DatagramSocket client = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            assertThat(chosen).isLessThan(32_768).isNotEqualTo(client.getLocalPort());
+            assertThat(reservedPort).isLessThan(32_768).isNotEqualTo(client.getLocalPort());
         }
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class MessageAdapterTest {
-    private static final int LIMIT = 20_000;
+    private static final int MAX_MESSAGE_LENGTH = 20_000;
     private static final String IPC = "aeron:ipc?term-length=1m";
     private static DriverHandle driver;
     private static int nextStreamId = 100;
@@ -59,10 +59,10 @@ class MessageAdapterTest {
     }
 
     @Test
-    void fragmentsBecomeWholeMessagesInTheirOrder() {
+    void reassemblesFragmentedMessagesInOrder() {
         int streamId = nextStreamId++;
-        int[] lengths = {1, 1376, 1377, 5000, LIMIT, 17};
-        try (MessageAdapter adapter = new MessageAdapter(aeron().addSubscription(IPC, streamId), LIMIT);
+        int[] lengths = {1, 1376, 1377, 5000, MAX_MESSAGE_LENGTH, 17};
+        try (MessageAdapter adapter = new MessageAdapter(aeron().addSubscription(IPC, streamId), MAX_MESSAGE_LENGTH);
                 ExclusivePublication publication = aeron().addExclusivePublication(IPC, streamId)) {
             for (int i = 0; i < lengths.length; i++) {
                 send(publication, message(i, lengths[i]));
@@ -78,19 +78,19 @@ class MessageAdapterTest {
     }
 
     @Test
-    void messageThatIsNotTakenIsOfferedAgainUntilItIs() {
+    void redeliversMessageUntilConsumed() {
         int streamId = nextStreamId++;
-        int[] refusals = {3};
-        MessageHandler reluctant = (buffer, offset, length, sessionId) ->
-                refusals[0]-- > 0 ? false : collect(buffer, offset, length, sessionId);
-        try (MessageAdapter adapter = new MessageAdapter(aeron().addSubscription(IPC, streamId), LIMIT);
+        int[] remainingAborts = {3};
+        MessageHandler abortingHandler = (buffer, offset, length, sessionId) ->
+                remainingAborts[0]-- > 0 ? false : collect(buffer, offset, length, sessionId);
+        try (MessageAdapter adapter = new MessageAdapter(aeron().addSubscription(IPC, streamId), MAX_MESSAGE_LENGTH);
                 ExclusivePublication publication = aeron().addExclusivePublication(IPC, streamId)) {
             send(publication, message(1, 9000));
             send(publication, message(2, 100));
             Polling.until("long and short message", () -> {
-                adapter.poll(reluctant, 10);
-                if (received.size() == 1 && refusals[0] < 0) {
-                    refusals[0] = 3;
+                adapter.poll(abortingHandler, 10);
+                if (received.size() == 1 && remainingAborts[0] < 0) {
+                    remainingAborts[0] = 3;
                 }
                 return received.size() == 2;
             });
@@ -99,7 +99,7 @@ class MessageAdapterTest {
     }
 
     @Test
-    void messageAboveTheLimitIsCountedAndTheNextOneIsWhole() {
+    void dropsOversizedMessagesAndDeliversNextIntact() {
         int streamId = nextStreamId++;
         try (MessageAdapter adapter = new MessageAdapter(aeron().addSubscription(IPC, streamId), 1000);
                 ExclusivePublication publication = aeron().addExclusivePublication(IPC, streamId)) {
@@ -116,54 +116,54 @@ class MessageAdapterTest {
     }
 
     @Test
-    void departureOfASenderIsToldOnce() {
+    void reportsUnavailableImageOnce() {
         int streamId = nextStreamId++;
-        List<Integer> departed = new ArrayList<>();
-        try (MessageAdapter adapter = new MessageAdapter(aeron().addSubscription(IPC, streamId), LIMIT)) {
-            adapter.onDeparture(departed::add);
-            int leaver;
-            ExclusivePublication leaving = aeron().addExclusivePublication(IPC, streamId);
-            try (ExclusivePublication staying = aeron().addExclusivePublication(IPC, streamId)) {
-                leaver = leaving.sessionId();
-                send(leaving, message(1, 3000));
-                send(staying, message(2, 3000));
+        List<Integer> closedSessionIds = new ArrayList<>();
+        try (MessageAdapter adapter = new MessageAdapter(aeron().addSubscription(IPC, streamId), MAX_MESSAGE_LENGTH)) {
+            adapter.onUnavailableImage(closedSessionIds::add);
+            int firstSessionId;
+            ExclusivePublication first = aeron().addExclusivePublication(IPC, streamId);
+            try (ExclusivePublication second = aeron().addExclusivePublication(IPC, streamId)) {
+                firstSessionId = first.sessionId();
+                send(first, message(1, 3000));
+                send(second, message(2, 3000));
                 Polling.until("both", () -> {
                     adapter.poll(this::collect, 10);
                     return received.size() == 2 && adapter.senderCount() == 2;
                 });
-                leaving.close();
+                first.close();
                 Polling.until("image unavailable", () -> {
                     adapter.poll(this::collect, 10);
-                    return !departed.isEmpty();
+                    return !closedSessionIds.isEmpty();
                 });
                 adapter.poll(this::collect, 10);
-                assertThat(departed).containsExactly(leaver);
+                assertThat(closedSessionIds).containsExactly(firstSessionId);
                 assertThat(adapter.senderCount()).isEqualTo(1);
             }
         }
     }
 
     @Test
-    void departureIsToldAlsoIfAnotherSenderComesBeforeTheNextPoll() {
+    void reportsImageReplacedBetweenPolls() {
         int streamId = nextStreamId++;
-        List<Integer> departed = new ArrayList<>();
+        List<Integer> closedSessionIds = new ArrayList<>();
         Subscription subscription = aeron().addSubscription(IPC, streamId);
-        try (MessageAdapter adapter = new MessageAdapter(subscription, LIMIT)) {
-            adapter.onDeparture(departed::add);
-            ExclusivePublication leaving = aeron().addExclusivePublication(IPC, streamId);
-            send(leaving, message(1, 3000));
+        try (MessageAdapter adapter = new MessageAdapter(subscription, MAX_MESSAGE_LENGTH)) {
+            adapter.onUnavailableImage(closedSessionIds::add);
+            ExclusivePublication first = aeron().addExclusivePublication(IPC, streamId);
+            send(first, message(1, 3000));
             Polling.until("the message", () -> {
                 adapter.poll(this::collect, 10);
                 return received.size() == 1;
             });
-            int leaver = leaving.sessionId();
-            leaving.close();
-            try (ExclusivePublication coming = aeron().addExclusivePublication(IPC, streamId)) {
+            int firstSessionId = first.sessionId();
+            first.close();
+            try (ExclusivePublication replacement = aeron().addExclusivePublication(IPC, streamId)) {
                 Polling.until(
                         "image replaced",
-                        () -> adapter.senderCount() == 1 && subscription.imageBySessionId(coming.sessionId()) != null);
+                        () -> adapter.senderCount() == 1 && subscription.imageBySessionId(replacement.sessionId()) != null);
                 adapter.poll(this::collect, 10);
-                assertThat(departed).containsExactly(leaver);
+                assertThat(closedSessionIds).containsExactly(firstSessionId);
             }
         }
     }

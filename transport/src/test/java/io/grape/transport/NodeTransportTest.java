@@ -10,7 +10,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
-import io.grape.transport.driver.DriverThreads;
+import io.grape.transport.driver.DriverThreadingMode;
 import io.grape.transport.fault.SeededLinkFaults;
 import java.net.DatagramSocket;
 import java.util.ArrayList;
@@ -22,14 +22,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class NodeTransportTest {
-    private static final int TERM = 64 * 1024;
+    private static final int TERM_LENGTH = 64 * 1024;
     private final List<String> received = new ArrayList<>();
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[32 * 1024]);
 
     private static TransportConfig config(int nodeId, String endpoint, Peer... peers) {
         return TransportConfig.of(nodeId, endpoint, List.of(peers))
                 .withDriver(DriverConfig.embedded().withRequiredSpace(0))
-                .withLengths(TERM, TERM, 8192);
+                .withLengths(TERM_LENGTH, TERM_LENGTH, 8192);
     }
 
     private MessageHandler collector(String name) {
@@ -44,63 +44,63 @@ class NodeTransportTest {
     }
 
     @Test
-    void peersHearEachOtherOnSeparateStreamsOfOneEndpoint() {
-        String first = Polling.freeEndpoint();
-        String second = Polling.freeEndpoint();
-        try (NodeTransport one = NodeTransport.open(config(1, first, Peer.of(2, second)));
-                NodeTransport two = NodeTransport.open(config(2, second, Peer.of(1, first)))) {
-            Polling.until("raft to 2", () -> one.sendToPeer(2, buffer, 0, put("vote")) == SendOutcome.SENT);
-            Polling.until("raft to 1", () -> two.sendToPeer(1, buffer, 0, put("granted")) == SendOutcome.SENT);
-            Polling.until("bulk to 2", () -> one.sendBulkToPeer(2, buffer, 0, put("chunk")) == SendOutcome.SENT);
+    void peersExchangeRaftAndBulkMessagesOnOneEndpoint() {
+        String endpoint1 = Polling.freeEndpoint();
+        String endpoint2 = Polling.freeEndpoint();
+        try (NodeTransport node1 = NodeTransport.open(config(1, endpoint1, Peer.of(2, endpoint2)));
+                NodeTransport node2 = NodeTransport.open(config(2, endpoint2, Peer.of(1, endpoint1)))) {
+            Polling.until("raft to 2", () -> node1.sendToPeer(2, buffer, 0, put("vote")) == SendOutcome.SENT);
+            Polling.until("raft to 1", () -> node2.sendToPeer(1, buffer, 0, put("granted")) == SendOutcome.SENT);
+            Polling.until("bulk to 2", () -> node1.sendBulkToPeer(2, buffer, 0, put("chunk")) == SendOutcome.SENT);
             Polling.until("all messages received", () -> {
-                two.pollRaft(collector("two raft"), 10);
-                two.pollBulk(collector("two bulk"), 10);
-                one.pollRaft(collector("one raft"), 10);
+                node2.pollRaft(collector("two raft"), 10);
+                node2.pollBulk(collector("two bulk"), 10);
+                node1.pollRaft(collector("one raft"), 10);
                 return received.size() == 3;
             });
             assertThat(received).containsExactlyInAnyOrder("two raft vote", "one raft granted", "two bulk chunk");
-            assertThat(one.sendToPeer(9, buffer, 0, 1)).isEqualTo(SendOutcome.CLOSED);
-            assertThat(one.sendBulkToPeer(9, buffer, 0, 1)).isEqualTo(SendOutcome.CLOSED);
-            assertThat(one.peerCounters(2)).isNotNull();
-            assertThat(one.peerCounters(9)).isNull();
-            assertThat(one.isFailed()).isFalse();
-            one.removePeer(2);
-            assertThat(one.sendToPeer(2, buffer, 0, 1)).isEqualTo(SendOutcome.CLOSED);
+            assertThat(node1.sendToPeer(9, buffer, 0, 1)).isEqualTo(SendOutcome.CLOSED);
+            assertThat(node1.sendBulkToPeer(9, buffer, 0, 1)).isEqualTo(SendOutcome.CLOSED);
+            assertThat(node1.peerCounters(2)).isNotNull();
+            assertThat(node1.peerCounters(9)).isNull();
+            assertThat(node1.isFailed()).isFalse();
+            node1.removePeer(2);
+            assertThat(node1.sendToPeer(2, buffer, 0, 1)).isEqualTo(SendOutcome.CLOSED);
         }
     }
 
     @ParameterizedTest
-    @EnumSource(DriverThreads.class)
-    void aPeerThatHasClosedItsPortIsToldFromOneThatListens(DriverThreads threads) {
-        String listening = Polling.freeEndpoint();
-        String closed = Polling.freeEndpoint();
-        TransportConfig config = config(1, Polling.freeEndpoint(), Peer.of(2, listening), Peer.of(3, closed));
-        try (NodeTransport two = NodeTransport.open(config(2, listening));
-                NodeTransport one =
-                        NodeTransport.open(config.withDriver(config.driver().withThreads(threads)))) {
+    @EnumSource(DriverThreadingMode.class)
+    void countsPortUnreachableOnlyForClosedPort(DriverThreadingMode threads) {
+        String openEndpoint = Polling.freeEndpoint();
+        String closedEndpoint = Polling.freeEndpoint();
+        TransportConfig config = config(1, Polling.freeEndpoint(), Peer.of(2, openEndpoint), Peer.of(3, closedEndpoint));
+        try (NodeTransport node2 = NodeTransport.open(config(2, openEndpoint));
+                NodeTransport node1 =
+                        NodeTransport.open(config.withDriver(config.driver().withThreadingMode(threads)))) {
             Polling.until("node 3 unreachable and message received by node 2", () -> {
-                one.doSendWork();
-                one.sendToPeer(2, buffer, 0, put("knock"));
-                one.sendToPeer(3, buffer, 0, put("knock"));
-                two.pollRaft(collector("two"), 10);
-                return one.refusals(3) > 1 && !received.isEmpty();
+                node1.doSendWork();
+                node1.sendToPeer(2, buffer, 0, put("knock"));
+                node1.sendToPeer(3, buffer, 0, put("knock"));
+                node2.pollRaft(collector("two"), 10);
+                return node1.portUnreachableCount(3) > 1 && !received.isEmpty();
             });
-            assertThat(one.refusals(2)).isZero();
-            assertThat(one.refusals(9)).isEqualTo(-1);
+            assertThat(node1.portUnreachableCount(2)).isZero();
+            assertThat(node1.portUnreachableCount(9)).isEqualTo(-1);
         }
     }
 
     @Test
-    void peerThatComesBackAtItsAddressIsHeardAgain() {
-        String first = Polling.freeEndpoint();
-        String second = Polling.freeEndpoint();
-        try (NodeTransport one = NodeTransport.open(config(1, first, Peer.of(2, second)))) {
-            for (int life = 0; life < 2; life++) {
+    void reconnectsToRestartedPeer() {
+        String endpoint1 = Polling.freeEndpoint();
+        String endpoint2 = Polling.freeEndpoint();
+        try (NodeTransport node1 = NodeTransport.open(config(1, endpoint1, Peer.of(2, endpoint2)))) {
+            for (int incarnation = 0; incarnation < 2; incarnation++) {
                 received.clear();
-                try (NodeTransport two = NodeTransport.open(config(2, second, Peer.of(1, first)))) {
+                try (NodeTransport node2 = NodeTransport.open(config(2, endpoint2, Peer.of(1, endpoint1)))) {
                     Polling.until("message received", () -> {
-                        one.sendToPeer(2, buffer, 0, put("hello"));
-                        two.pollRaft(collector("two"), 10);
+                        node1.sendToPeer(2, buffer, 0, put("hello"));
+                        node2.pollRaft(collector("two"), 10);
                         return !received.isEmpty();
                     });
                 }
@@ -109,18 +109,18 @@ class NodeTransportTest {
     }
 
     @Test
-    void clientIsAnsweredOnItsOwnChannelAndItsDepartureIsTold() {
+    void respondsOnClientChannelAndReportsDisconnect() {
         String endpoint = Polling.freeEndpoint();
-        List<Integer> departed = new ArrayList<>();
+        List<Integer> closedSessionIds = new ArrayList<>();
         int[] sessionId = new int[1];
         try (NodeTransport node = NodeTransport.open(config(1, endpoint));
                 DriverHandle driver =
                         DriverHandle.forClient(DriverConfig.embedded().withRequiredSpace(0), 3)) {
-            node.onClientDeparture(departed::add);
+            node.onClientDisconnect(closedSessionIds::add);
             Aeron aeron = driver.aeron();
-            Subscription replies = aeron.addSubscription(Channels.listen("localhost:0"), StreamId.EGRESS);
+            Subscription replies = aeron.addSubscription(Channels.subscriptionUri("localhost:0"), StreamId.EGRESS);
             PeerPublisher requests = new PeerPublisher(
-                    driver, attempt -> Channels.send(endpoint, TERM), StreamId.INGRESS, System::nanoTime);
+                    driver, attempt -> Channels.publicationUri(endpoint, TERM_LENGTH), StreamId.INGRESS, System::nanoTime);
             Polling.until("sent", () -> requests.offer(buffer, 0, put("search")) == SendOutcome.SENT);
             Polling.until("request", () -> {
                 node.pollIngress(
@@ -134,7 +134,7 @@ class NodeTransportTest {
             EgressPublisher egress = node.openEgress(replies.tryResolveChannelEndpointPort(), StreamId.EGRESS);
             Polling.until("response sent", () -> egress.offer(buffer, 0, put("found")) == SendOutcome.SENT);
             assertThat(egress.isConnected()).isTrue();
-            assertThat(egress.offer(buffer, 0, TERM / 8 + 1)).isEqualTo(SendOutcome.TOO_LONG);
+            assertThat(egress.offer(buffer, 0, TERM_LENGTH / 8 + 1)).isEqualTo(SendOutcome.TOO_LONG);
             Polling.until(
                     "reply",
                     () -> replies.poll(
@@ -146,9 +146,9 @@ class NodeTransportTest {
             requests.close();
             Polling.until("client disconnected", () -> {
                 node.pollIngress(collector("node"), 10);
-                return !departed.isEmpty();
+                return !closedSessionIds.isEmpty();
             });
-            assertThat(departed).containsExactly(sessionId[0]);
+            assertThat(closedSessionIds).containsExactly(sessionId[0]);
             egress.close();
             egress.close();
             assertThat(egress.isClosed()).isTrue();
@@ -158,21 +158,21 @@ class NodeTransportTest {
     }
 
     @Test
-    void channelThatLeadsNowhereHarmsNobody() {
+    void unreachableResponseChannelDoesNotBlock() {
         try (NodeTransport node = NodeTransport.open(config(1, Polling.freeEndpoint()))) {
-            EgressPublisher nobody = node.openEgress("aeron:udp?endpoint=" + Polling.freeEndpoint(), StreamId.EGRESS);
-            EgressPublisher unknown = node.openEgress("aeron:udp?endpoint=no-such-host.invalid:4000", StreamId.EGRESS);
+            EgressPublisher noSubscriber = node.openEgress("aeron:udp?endpoint=" + Polling.freeEndpoint(), StreamId.EGRESS);
+            EgressPublisher unknownHost = node.openEgress("aeron:udp?endpoint=no-such-host.invalid:4000", StreamId.EGRESS);
             for (int i = 0; i < 100; i++) {
-                assertThat(nobody.offer(buffer, 0, 100)).isEqualTo(SendOutcome.NOT_CONNECTED);
+                assertThat(noSubscriber.offer(buffer, 0, 100)).isEqualTo(SendOutcome.NOT_CONNECTED);
             }
-            assertThat(nobody.isConnected()).isFalse();
+            assertThat(noSubscriber.isConnected()).isFalse();
             Polling.until("unknown host is closed or unconnected", () -> {
-                SendOutcome outcome = unknown.offer(buffer, 0, 100);
+                SendOutcome outcome = unknownHost.offer(buffer, 0, 100);
                 assertThat(outcome).isIn(SendOutcome.NOT_CONNECTED, SendOutcome.CLOSED);
-                return node.egressCounters().get(SendOutcome.NOT_CONNECTED) > 200 || unknown.isClosed();
+                return node.egressCounters().get(SendOutcome.NOT_CONNECTED) > 200 || unknownHost.isClosed();
             });
-            nobody.close();
-            unknown.close();
+            noSubscriber.close();
+            unknownHost.close();
             assertThatThrownBy(() -> node.openEgress("aeron:ipc", StreamId.EGRESS))
                     .isInstanceOf(GrapeException.class);
             assertThatThrownBy(() -> node.openEgress("aeron:udp?endpoint=localhost:4000", 0))
@@ -181,12 +181,12 @@ class NodeTransportTest {
     }
 
     @Test
-    void clientOfTheSameDriverIsServedOverSharedMemory() {
+    void receivesRequestsOverIpc() {
         try (NodeTransport node =
                         NodeTransport.open(config(1, Polling.freeEndpoint()).withIpcIngress(true));
-                DriverHandle guest = DriverHandle.forClient(DriverConfig.external(node.aeronDirectory()), 4)) {
+                DriverHandle ipcClient = DriverHandle.forClient(DriverConfig.external(node.aeronDirectory()), 4)) {
             PeerPublisher requests =
-                    new PeerPublisher(guest, attempt -> Channels.IPC, StreamId.INGRESS, System::nanoTime);
+                    new PeerPublisher(ipcClient, attempt -> Channels.IPC, StreamId.INGRESS, System::nanoTime);
             Polling.until("sent", () -> requests.offer(buffer, 0, put("ping")) == SendOutcome.SENT);
             Polling.until("request", () -> {
                 node.pollIngress(collector("node"), 10);
@@ -197,13 +197,13 @@ class NodeTransportTest {
     }
 
     @Test
-    void requestAboveTheLimitIsCountedAndNotHandedOn() {
+    void countsAndDropsOversizedRequest() {
         String endpoint = Polling.freeEndpoint();
-        try (NodeTransport node = NodeTransport.open(config(1, endpoint).withLengths(TERM, TERM, 1024));
+        try (NodeTransport node = NodeTransport.open(config(1, endpoint).withLengths(TERM_LENGTH, TERM_LENGTH, 1024));
                 DriverHandle driver =
                         DriverHandle.forClient(DriverConfig.embedded().withRequiredSpace(0), 5)) {
             PeerPublisher requests = new PeerPublisher(
-                    driver, attempt -> Channels.send(endpoint, TERM), StreamId.INGRESS, System::nanoTime);
+                    driver, attempt -> Channels.publicationUri(endpoint, TERM_LENGTH), StreamId.INGRESS, System::nanoTime);
             Polling.until("sent", () -> requests.offer(buffer, 0, 1025) == SendOutcome.SENT);
             Polling.until("counted", () -> {
                 node.pollIngress(collector("node"), 10);
@@ -215,21 +215,21 @@ class NodeTransportTest {
     }
 
     @Test
-    void takenPortIsRefusedNamingTheEndpointAndWhatToDo() {
+    void portInUseErrorIncludesEndpointAndHint() {
         String endpoint = Polling.freeEndpoint();
-        try (NodeTransport holder = NodeTransport.open(config(1, endpoint))) {
+        try (NodeTransport portOwner = NodeTransport.open(config(1, endpoint))) {
             assertThatThrownBy(() -> NodeTransport.open(config(2, endpoint)))
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.PORT_IN_USE))
                     .hasMessageContaining(endpoint)
                     .hasMessageContaining("ss -lunp");
-            assertThat(holder.isFailed()).isFalse();
-            assertThat(holder.aeronDirectory()).exists();
+            assertThat(portOwner.isFailed()).isFalse();
+            assertThat(portOwner.aeronDirectory()).exists();
         }
     }
 
     @Test
-    void portTakenBehindAnExternalDriverIsTheSameRefusal() throws Exception {
+    void reportsPortInUseWithExternalDriver() throws Exception {
         String endpoint = Polling.freeEndpoint();
         try (DriverHandle driver =
                         DriverHandle.forClient(DriverConfig.embedded().withRequiredSpace(0), 6);
@@ -244,7 +244,7 @@ class NodeTransportTest {
     }
 
     @Test
-    void aNodeWhoseDriverIsLostFailsInsteadOfTalkingToNobody() {
+    void failsNodeWhenDriverIsLost() {
         DriverHandle driver = DriverHandle.forClient(DriverConfig.embedded().withRequiredSpace(0), 7);
         TransportConfig config =
                 config(1, Polling.freeEndpoint()).withDriver(DriverConfig.external(driver.directory()));
@@ -262,26 +262,26 @@ class NodeTransportTest {
     }
 
     @Test
-    void cutLinkLosesWhatLooksSentUntilItIsMended() {
-        String first = Polling.freeEndpoint();
-        String second = Polling.freeEndpoint();
+    void partitionSilentlyDropsMessagesUntilHealed() {
+        String endpoint1 = Polling.freeEndpoint();
+        String endpoint2 = Polling.freeEndpoint();
         SeededLinkFaults faults = new SeededLinkFaults(11, SeededLinkFaults.Rates.NONE);
         long[] nowNs = {0};
-        try (NodeTransport one =
-                        NodeTransport.open(config(1, first, Peer.of(2, second)).withFaults(faults), () -> nowNs[0]);
-                NodeTransport two = NodeTransport.open(config(2, second))) {
-            Polling.until("connected", () -> one.sendToPeer(2, buffer, 0, put("before")) == SendOutcome.SENT);
-            faults.cut(2);
-            assertThat(one.sendToPeer(2, buffer, 0, put("during"))).isEqualTo(SendOutcome.SENT);
-            faults.mend(2);
+        try (NodeTransport node1 =
+                        NodeTransport.open(config(1, endpoint1, Peer.of(2, endpoint2)).withFaults(faults), () -> nowNs[0]);
+                NodeTransport node2 = NodeTransport.open(config(2, endpoint2))) {
+            Polling.until("connected", () -> node1.sendToPeer(2, buffer, 0, put("before")) == SendOutcome.SENT);
+            faults.partition(2);
+            assertThat(node1.sendToPeer(2, buffer, 0, put("during"))).isEqualTo(SendOutcome.SENT);
+            faults.heal(2);
             faults.rates(new SeededLinkFaults.Rates(0, 0, 1000, 1));
-            assertThat(one.sendToPeer(2, buffer, 0, put("delayed"))).isEqualTo(SendOutcome.SENT);
-            assertThat(one.doSendWork()).isZero();
+            assertThat(node1.sendToPeer(2, buffer, 0, put("delayed"))).isEqualTo(SendOutcome.SENT);
+            assertThat(node1.doSendWork()).isZero();
             nowNs[0] = 1;
-            assertThat(one.doSendWork()).isEqualTo(1);
-            assertThat(two.doSendWork()).isZero();
+            assertThat(node1.doSendWork()).isEqualTo(1);
+            assertThat(node2.doSendWork()).isZero();
             Polling.until("both remaining messages received", () -> {
-                two.pollRaft(collector("two"), 10);
+                node2.pollRaft(collector("two"), 10);
                 return received.size() == 2;
             });
             assertThat(received).containsExactly("two before", "two delayed");
@@ -289,7 +289,7 @@ class NodeTransportTest {
     }
 
     @Test
-    void unknownHostIsRefusedBeforeADriverIsStarted() {
+    void rejectsUnusableHostBeforeStartingDriver() {
         assertThatThrownBy(() -> NodeTransport.open(config(1, "no-such-host.invalid:4000")))
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION));

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class PeerPublisherTest {
-    private static final int TERM = 64 * 1024;
-    private static final UnsafeBuffer MESSAGE = new UnsafeBuffer(new byte[TERM]);
+    private static final int TERM_LENGTH = 64 * 1024;
+    private static final UnsafeBuffer MESSAGE = new UnsafeBuffer(new byte[TERM_LENGTH]);
     private static DriverHandle driver;
 
     private long nowNs = Long.MAX_VALUE - 5;
@@ -34,8 +34,8 @@ class PeerPublisherTest {
     }
 
     @Test
-    void offersAreNotConnectedUntilThePeerListensAndAreSentThen() {
-        String channel = Channels.send(Polling.freeEndpoint(), TERM);
+    void offerReturnsNotConnectedUntilPeerSubscribes() {
+        String channel = Channels.publicationUri(Polling.freeEndpoint(), TERM_LENGTH);
         try (PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, 3, System::nanoTime)) {
             assertThat(publisher.offer(MESSAGE, 0, 8)).isEqualTo(SendOutcome.NOT_CONNECTED);
             assertThat(publisher.isConnected()).isFalse();
@@ -56,54 +56,54 @@ class PeerPublisherTest {
     }
 
     @Test
-    void messageAboveAnEighthOfTheTermIsTooLongAndNoneIsCutShort() {
-        String channel = Channels.send(Polling.freeEndpoint(), TERM);
+    void rejectsMessageLongerThanOneEighthOfTerm() {
+        String channel = Channels.publicationUri(Polling.freeEndpoint(), TERM_LENGTH);
         try (PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, 3, System::nanoTime)) {
             Polling.until("publication registered", () -> {
                 publisher.offer(MESSAGE, 0, 8);
-                return publisher.maxMessageLength() == TERM / 8;
+                return publisher.maxMessageLength() == TERM_LENGTH / 8;
             });
-            assertThat(publisher.offer(MESSAGE, 0, TERM / 8 + 1)).isEqualTo(SendOutcome.TOO_LONG);
-            assertThat(publisher.offer(MESSAGE, 0, TERM / 8)).isEqualTo(SendOutcome.NOT_CONNECTED);
+            assertThat(publisher.offer(MESSAGE, 0, TERM_LENGTH / 8 + 1)).isEqualTo(SendOutcome.TOO_LONG);
+            assertThat(publisher.offer(MESSAGE, 0, TERM_LENGTH / 8)).isEqualTo(SendOutcome.NOT_CONNECTED);
         }
     }
 
     @Test
-    void receiverThatDoesNotReadHoldsTheSenderBack() {
-        String channel = "aeron:ipc?term-length=" + TERM;
-        try (Subscription slow = aeron().addSubscription(channel, 31);
+    void slowSubscriberCausesBackPressure() {
+        String channel = "aeron:ipc?term-length=" + TERM_LENGTH;
+        try (Subscription slowSubscriber = aeron().addSubscription(channel, 31);
                 PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, 31, System::nanoTime)) {
             Polling.until("back-pressure", () -> publisher.offer(MESSAGE, 0, 4096) == SendOutcome.BACK_PRESSURED);
             Polling.until("back pressure released", () -> {
-                slow.poll((buffer, offset, length, header) -> {}, 100);
+                slowSubscriber.poll((buffer, offset, length, header) -> {}, 100);
                 return publisher.offer(MESSAGE, 0, 4096) == SendOutcome.SENT;
             });
         }
     }
 
     @Test
-    void theBacklogIsWhatWasAcceptedAndHasNotLeft() {
-        String channel = Channels.send(Polling.freeEndpoint(), TERM);
-        try (Subscription slow = aeron().addSubscription(channel, 3);
+    void backlogCountsAcceptedButUnsentBytes() {
+        String channel = Channels.publicationUri(Polling.freeEndpoint(), TERM_LENGTH);
+        try (Subscription slowSubscriber = aeron().addSubscription(channel, 3);
                 PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, 3, System::nanoTime)) {
             assertThat(publisher.backlogBytes()).isZero();
             Polling.until("backlog accumulated", () -> {
                 publisher.offer(MESSAGE, 0, 1024);
-                return publisher.backlogBytes() > TERM / 4;
+                return publisher.backlogBytes() > TERM_LENGTH / 4;
             });
             Polling.until("backlog drained", () -> {
-                slow.poll((buffer, offset, length, header) -> {}, 100);
+                slowSubscriber.poll((buffer, offset, length, header) -> {}, 100);
                 return publisher.backlogBytes() == 0;
             });
         }
     }
 
     @Test
-    void noMessageIsLeftOutWhereATermEnds() {
-        String channel = "aeron:ipc?term-length=" + TERM;
+    void retriesOfferOnTermRotation() {
+        String channel = "aeron:ipc?term-length=" + TERM_LENGTH;
         try (Subscription peer = aeron().addSubscription(channel, 35);
                 PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, 35, System::nanoTime)) {
-            for (int sent = 0; sent < 5 * TERM / 1000; sent++) {
+            for (int sent = 0; sent < 5 * TERM_LENGTH / 1000; sent++) {
                 Polling.until("sent", () -> {
                     peer.poll((buffer, offset, length, header) -> {}, 10);
                     return publisher.offer(MESSAGE, 0, 1000) == SendOutcome.SENT;
@@ -114,12 +114,12 @@ class PeerPublisherTest {
     }
 
     @Test
-    void streamAtTheEndOfItsPositionsIsOpenedAnew() {
-        String fresh = "aeron:ipc?term-length=" + TERM;
-        String nearlyUsedUp = fresh + "|init-term-id=0|term-id=2147483647|term-offset=" + (TERM - 4096);
+    void reopensPublicationAtMaxPosition() {
+        String freshChannel = "aeron:ipc?term-length=" + TERM_LENGTH;
+        String nearMaxPositionChannel = freshChannel + "|init-term-id=0|term-id=2147483647|term-offset=" + (TERM_LENGTH - 4096);
         try (Subscription peer = aeron().addSubscription("aeron:ipc", 32);
                 PeerPublisher publisher = new PeerPublisher(
-                        driver, attempt -> attempt == 0 ? nearlyUsedUp : fresh, 32, System::nanoTime)) {
+                        driver, attempt -> attempt == 0 ? nearMaxPositionChannel : freshChannel, 32, System::nanoTime)) {
             Polling.until("maximum position reached", () -> {
                 peer.poll((buffer, offset, length, header) -> {}, 10);
                 return publisher.offer(MESSAGE, 0, 1000) == SendOutcome.MAX_POSITION_EXCEEDED;
@@ -135,7 +135,7 @@ class PeerPublisherTest {
     }
 
     @Test
-    void channelThatIsRefusedIsTriedAgainAfterASecondAndNotBefore() {
+    void retriesFailedRegistrationAfterDelay() {
         try (PeerPublisher publisher =
                 new PeerPublisher(driver, attempt -> "aeron:udp?endpoint=localhost:1|mtu=7", 33, () -> nowNs)) {
             Polling.until("first registration attempt", () -> {
@@ -154,7 +154,7 @@ class PeerPublisherTest {
     }
 
     @Test
-    void closedPublisherSaysSoAndOpensNothing() {
+    void closedPublisherReturnsClosedAndDoesNotReopen() {
         PeerPublisher publisher = new PeerPublisher(driver, attempt -> "aeron:ipc", 34, System::nanoTime);
         publisher.offer(MESSAGE, 0, 8);
         publisher.close();

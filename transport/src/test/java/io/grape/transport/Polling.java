@@ -10,38 +10,38 @@ import java.util.function.BooleanSupplier;
 
 /** Test helpers for awaiting conditions and allocating endpoints. */
 public final class Polling {
-    private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(30);
-    private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
     private Polling() {}
 
     /** Polls until the condition is true, failing after 30 seconds. */
-    public static void until(String what, BooleanSupplier condition) {
+    public static void until(String description, BooleanSupplier condition) {
         long startNs = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - startNs > LIMIT_NS) {
-                throw new AssertionError("timed out after 30 s waiting for: " + what);
+            if (System.nanoTime() - startNs > TIMEOUT_NS) {
+                throw new AssertionError("timed out after 30 s waiting for: " + description);
             }
-            LockSupport.parkNanos(PAUSE_NS);
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
         }
     }
 
     /** Subscribes on an ephemeral port and runs the driver until the port is bound. */
-    public static Subscription listening(DriverHandle driver, int streamId) {
-        Subscription in = driver.aeron().addSubscription(Channels.listen("localhost:0"), streamId);
+    public static Subscription subscribeOnEphemeralPort(DriverHandle driver, int streamId) {
+        Subscription subscription = driver.aeron().addSubscription(Channels.subscriptionUri("localhost:0"), streamId);
         until("port bound", () -> {
             driver.doWork();
-            return in.resolvedEndpoint() != null;
+            return subscription.resolvedEndpoint() != null;
         });
-        return in;
+        return subscription;
     }
 
     /** Returns a {@code localhost:port} endpoint with a free port. */
     public static String freeEndpoint() {
         try {
             return "localhost:" + FreePorts.find(1).getFirst();
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

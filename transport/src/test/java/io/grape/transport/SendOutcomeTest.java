@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class SendOutcomeTest {
     @Test
-    void everyResultOfAnOfferHasItsOutcome() {
+    void mapsEveryOfferResult() {
         assertThat(SendOutcome.of(0)).isEqualTo(SendOutcome.SENT);
         assertThat(SendOutcome.of(4096)).isEqualTo(SendOutcome.SENT);
         assertThat(SendOutcome.of(Publication.BACK_PRESSURED)).isEqualTo(SendOutcome.BACK_PRESSURED);
@@ -20,14 +20,14 @@ class SendOutcomeTest {
     }
 
     @Test
-    void onlyBackPressureAndAdminActionPassByThemselves() {
+    void onlyBackPressureAndAdminActionAreTransient() {
         assertThat(SendOutcome.values())
                 .filteredOn(SendOutcome::isTransient)
                 .containsExactly(SendOutcome.BACK_PRESSURED, SendOutcome.ADMIN_ACTION);
     }
 
     @Test
-    void countersTellOutcomesApart() {
+    void countsEachOutcomeSeparately() {
         OutcomeCounters counters = new OutcomeCounters();
         counters.count(SendOutcome.TOO_LONG);
         counters.count(SendOutcome.SENT);
@@ -35,7 +35,7 @@ class SendOutcomeTest {
         assertThat(counters.get(SendOutcome.SENT)).isEqualTo(2);
         assertThat(counters.get(SendOutcome.TOO_LONG)).isEqualTo(1);
         assertThat(counters.get(SendOutcome.CLOSED)).isZero();
-        assertThat(Arrays.stream(SendOutcome.values()).mapToInt(SendOutcome::slot))
+        assertThat(Arrays.stream(SendOutcome.values()).mapToInt(SendOutcome::counterIndex))
                 .containsExactlyElementsOf(
                         IntStream.range(0, SendOutcome.COUNT).boxed().toList());
     }

@@ -12,26 +12,26 @@ import org.junit.jupiter.api.Test;
 
 class SourceAddressTest {
     @Test
-    void whoSpeaksOnlyToThisMachineListensOnLoopback() {
-        assertThat(SourceAddress.towards(List.of("localhost:1", "127.0.0.2:1"))).isEqualTo("localhost");
-        assertThat(SourceAddress.towards(List.of())).isEqualTo("localhost");
+    void usesLocalhostWithoutRemoteEndpoints() {
+        assertThat(SourceAddress.selectFor(List.of("localhost:1", "127.0.0.2:1"))).isEqualTo("localhost");
+        assertThat(SourceAddress.selectFor(List.of())).isEqualTo("localhost");
     }
 
     @Test
-    void theFirstEndpointOnANetworkDecides() throws SocketException {
-        String own = NetworkInterface.networkInterfaces()
+    void usesFirstRoutableNonLoopbackEndpoint() throws SocketException {
+        String localAddress = NetworkInterface.networkInterfaces()
                 .flatMap(NetworkInterface::inetAddresses)
                 .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
                 .map(InetAddress::getHostAddress)
                 .findFirst()
                 .orElseGet(() -> abort("no non-loopback IPv4 interface"));
 
-        assertThat(SourceAddress.towards(List.of("localhost:1", "no port", own + ":1")))
-                .isEqualTo(own);
+        assertThat(SourceAddress.selectFor(List.of("localhost:1", "no port", localAddress + ":1")))
+                .isEqualTo(localAddress);
     }
 
     @Test
-    void anAddressOfIpv6StandsInBrackets() {
-        assertThat(SourceAddress.asHost(InetAddress.ofLiteral("2001:db8::1"))).isEqualTo("[2001:db8:0:0:0:0:0:1]");
+    void enclosesIpv6AddressInBrackets() {
+        assertThat(SourceAddress.formatHost(InetAddress.ofLiteral("2001:db8::1"))).isEqualTo("[2001:db8:0:0:0:0:0:1]");
     }
 }

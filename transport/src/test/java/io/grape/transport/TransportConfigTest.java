@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.transport.driver.DriverConfig;
-import io.grape.transport.driver.DriverThreads;
+import io.grape.transport.driver.DriverThreadingMode;
 import io.grape.transport.driver.IdleMode;
 import io.grape.transport.fault.LinkFaults;
 import io.grape.transport.fault.SeededLinkFaults;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class TransportConfigTest {
     private static final Peer PEER = Peer.of(2, "localhost:9002");
 
-    private static void assertRefused(String key, Runnable construction) {
+    private static void assertRejected(String key, Runnable construction) {
         assertThatThrownBy(construction::run)
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION))
@@ -25,29 +25,29 @@ class TransportConfigTest {
     }
 
     @Test
-    void valuesThatCannotWorkAreRefusedByKey() {
-        TransportConfig good = TransportConfig.of(1, "localhost:9001", List.of(PEER));
-        assertRefused("endpoint", () -> TransportConfig.of(1, "localhost", List.of()));
-        assertRefused("endpoint", () -> TransportConfig.of(1, "localhost:0", List.of()));
-        assertRefused("endpoint", () -> TransportConfig.of(1, "localhost|x=1:90", List.of()));
-        assertRefused("raftEndpoint", () -> good.withPeerEndpoints("x", "localhost:1"));
-        assertRefused("bulkEndpoint", () -> good.withPeerEndpoints("localhost:1", "x"));
-        assertRefused("peers", () -> TransportConfig.of(2, "localhost:9001", List.of(PEER)));
-        assertRefused("peers", () -> TransportConfig.of(1, "localhost:9001", List.of(PEER, PEER)));
-        assertRefused("peers.3", () -> TransportConfig.of(1, "localhost:9001", List.of(Peer.of(3, "nowhere"))));
-        assertRefused("peerTermLength", () -> good.withLengths(100_000, 65_536, 4096));
-        assertRefused("egressTermLength", () -> good.withLengths(65_536, 32_768, 4096));
-        assertRefused("maxMessageLength", () -> good.withLengths(65_536, 65_536, 10));
-        assertRefused(
-                "aeronDirectory", () -> new DriverConfig(null, true, DriverThreads.SHARED, IdleMode.YIELD, 1 << 20, 0));
-        assertRefused(
+    void rejectsInvalidValuesWithSettingName() {
+        TransportConfig valid = TransportConfig.of(1, "localhost:9001", List.of(PEER));
+        assertRejected("endpoint", () -> TransportConfig.of(1, "localhost", List.of()));
+        assertRejected("endpoint", () -> TransportConfig.of(1, "localhost:0", List.of()));
+        assertRejected("endpoint", () -> TransportConfig.of(1, "localhost|x=1:90", List.of()));
+        assertRejected("raftEndpoint", () -> valid.withPeerEndpoints("x", "localhost:1"));
+        assertRejected("bulkEndpoint", () -> valid.withPeerEndpoints("localhost:1", "x"));
+        assertRejected("peers", () -> TransportConfig.of(2, "localhost:9001", List.of(PEER)));
+        assertRejected("peers", () -> TransportConfig.of(1, "localhost:9001", List.of(PEER, PEER)));
+        assertRejected("peers.3", () -> TransportConfig.of(1, "localhost:9001", List.of(Peer.of(3, "nowhere"))));
+        assertRejected("peerTermLength", () -> valid.withLengths(100_000, 65_536, 4096));
+        assertRejected("egressTermLength", () -> valid.withLengths(65_536, 32_768, 4096));
+        assertRejected("maxMessageLength", () -> valid.withLengths(65_536, 65_536, 10));
+        assertRejected(
+                "aeronDirectory", () -> new DriverConfig(null, true, DriverThreadingMode.SHARED, IdleMode.YIELD, 1 << 20, 0));
+        assertRejected(
                 "socketBufferLength",
-                () -> new DriverConfig(null, false, DriverThreads.SHARED, IdleMode.YIELD, 100, 0));
-        assertRefused("requiredSpaceBytes", () -> DriverConfig.embedded().withRequiredSpace(-1));
+                () -> new DriverConfig(null, false, DriverThreadingMode.SHARED, IdleMode.YIELD, 100, 0));
+        assertRejected("requiredSpaceBytes", () -> DriverConfig.embedded().withRequiredSpace(-1));
     }
 
     @Test
-    void eachWithChangesOneValueAndKeepsTheRest() {
+    void withMethodsPreserveOtherSettings() {
         TransportConfig before = TransportConfig.of(1, "localhost:9001", List.of(PEER));
         LinkFaults faults = new SeededLinkFaults(1, SeededLinkFaults.Rates.NONE);
         DriverConfig driver = DriverConfig.embedded()
@@ -69,7 +69,7 @@ class TransportConfigTest {
                         new DriverConfig(
                                 Path.of("/x"),
                                 false,
-                                DriverThreads.SHARED,
+                                DriverThreadingMode.SHARED,
                                 IdleMode.SLEEP,
                                 DriverConfig.DEFAULT_SOCKET_BUFFER_LENGTH,
                                 7),

@@ -1,6 +1,6 @@
 package io.grape.vectors;
 
-import io.grape.platform.file.ExclusiveFile;
+import io.grape.platform.file.LockFile;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
@@ -10,9 +10,9 @@ import java.nio.file.Path;
 /** An exclusive lock on a store directory. Prevents a second store, in this or another process, from opening it. */
 final class DirectoryLock implements AutoCloseable {
     private final Path directory;
-    private final ExclusiveFile file;
+    private final LockFile file;
 
-    private DirectoryLock(Path directory, ExclusiveFile file) {
+    private DirectoryLock(Path directory, LockFile file) {
         this.directory = directory;
         this.file = file;
     }
@@ -20,7 +20,7 @@ final class DirectoryLock implements AutoCloseable {
     static DirectoryLock acquire(Path directory) {
         try {
             Files.createDirectories(directory);
-            ExclusiveFile file = ExclusiveFile.tryTake(directory, "lock");
+            LockFile file = LockFile.tryAcquire(directory, "lock");
             if (file != null) {
                 return new DirectoryLock(directory, file);
             }

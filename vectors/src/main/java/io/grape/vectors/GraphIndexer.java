@@ -1,7 +1,7 @@
 package io.grape.vectors;
 
-import io.grape.vectors.graph.GraphSweep;
-import io.grape.vectors.graph.Linker;
+import io.grape.vectors.graph.GraphMaintenance;
+import io.grape.vectors.graph.GraphInserter;
 import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.segment.ReaderPins;
 import java.util.function.Supplier;
@@ -16,32 +16,32 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each row is inserted as of the sequence number that appended it, and graph maintenance removes nodes as of
  * sequence numbers derived from the rows. The graph therefore does not depend on when the indexer is scheduled. With
- * additional threads ({@link #newHelper}), the edges depend on how the threads interleave.
+ * additional threads ({@link #newWorker}), the edges depend on how the threads interleave.
  */
 public final class GraphIndexer implements AutoCloseable {
     /** Maximum rows quantized between insertion batches. Exceeds the number of rows that can arrive in that time. */
-    private static final int CODED_ROWS = 1 << 10;
+    private static final int QUANTIZE_BATCH_ROWS = 1 << 10;
 
     /**
      * Maximum rows that a search may score exactly and still count as fast. Also the number of insertions after which
      * graph search counts as warmed up.
      */
-    private static final int FEW_ROWS = 1 << 10;
+    private static final int READINESS_THRESHOLD_ROWS = 1 << 10;
 
     private final PointStore store;
-    private final StoreGraph searched;
+    private final StoreGraph storeGraph;
     private final VectorGraph graph;
     private final ReaderPins.Pin pin;
-    private final Linker linker;
-    private final @Nullable GraphSweep sweep;
+    private final GraphInserter inserter;
+    private final @Nullable GraphMaintenance maintenance;
 
     /** Opens a graph and creates its indexer. Holds a reader pin so that the store cannot be unmapped meanwhile. */
-    static GraphIndexer open(PointStore store, Supplier<StoreGraph> opening) {
+    static GraphIndexer open(PointStore store, Supplier<StoreGraph> opener) {
         ReaderPins.Pin pin = store.pins().newPin();
         try {
             store.enter(pin);
             try {
-                return new GraphIndexer(store, opening.get(), true);
+                return new GraphIndexer(store, opener.get(), true);
             } finally {
                 pin.leave();
             }
@@ -50,18 +50,18 @@ public final class GraphIndexer implements AutoCloseable {
         }
     }
 
-    private GraphIndexer(PointStore store, StoreGraph searched, boolean sweeps) {
+    private GraphIndexer(PointStore store, StoreGraph storeGraph, boolean runsMaintenance) {
         this.store = store;
-        this.searched = searched;
-        this.graph = searched.graph();
+        this.storeGraph = storeGraph;
+        this.graph = storeGraph.graph();
         this.pin = store.pins().newPin();
-        this.linker = graph.newLinker();
-        this.sweep = sweeps ? graph.newSweep(linker) : null;
+        this.inserter = graph.newInserter();
+        this.maintenance = runsMaintenance ? graph.newMaintenance(inserter) : null;
     }
 
     /** Creates an insert-only indexer for an additional thread. It must be closed before this indexer. */
-    public GraphIndexer newHelper() {
-        return new GraphIndexer(store, searched, false);
+    public GraphIndexer newWorker() {
+        return new GraphIndexer(store, storeGraph, false);
     }
 
     /**
@@ -75,18 +75,18 @@ public final class GraphIndexer implements AutoCloseable {
     public int buildWork(int limit) {
         store.enter(pin);
         try {
-            if (sweep != null) {
-                searched.tail().work(graph.indexedAcquire(), CODED_ROWS);
+            if (maintenance != null) {
+                storeGraph.unindexedCodes().doWork(graph.indexedAcquire(), QUANTIZE_BATCH_ROWS);
             }
-            int done = 0;
-            while (done < limit) {
-                if (linker.linkNext()) {
-                    done++;
-                } else if (sweep == null || !sweep.passMark()) {
+            int workCount = 0;
+            while (workCount < limit) {
+                if (inserter.insertNext()) {
+                    workCount++;
+                } else if (maintenance == null || !maintenance.tryAdvanceBarrier()) {
                     break;
                 }
             }
-            return sweep == null ? done : done + sweep.work(limit);
+            return maintenance == null ? workCount : workCount + maintenance.doWork(limit);
         } finally {
             pin.leave();
         }
@@ -97,10 +97,10 @@ public final class GraphIndexer implements AutoCloseable {
      *
      * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
      */
-    public void codeTail() {
+    public void quantizeUnindexedRows() {
         store.enter(pin);
         try {
-            searched.tail().work(graph.indexedAcquire(), CODED_ROWS);
+            storeGraph.unindexedCodes().doWork(graph.indexedAcquire(), QUANTIZE_BATCH_ROWS);
         } finally {
             pin.leave();
         }
@@ -130,12 +130,12 @@ public final class GraphIndexer implements AutoCloseable {
      */
     public long backlog() {
         return Math.max(0, store.rows().rowCount() - graph.indexedAcquire())
-                + graph.lostAcquire().count();
+                + graph.unreachableAcquire().count();
     }
 
     /** Enables quantization of a large indexing backlog before the first search arrives. Thread-safe. */
     public void expectSearches() {
-        searched.tail().searched();
+        storeGraph.unindexedCodes().expectSearches();
     }
 
     /**
@@ -144,31 +144,31 @@ public final class GraphIndexer implements AutoCloseable {
      * on a worker indexer.
      */
     public boolean isReadyForSearches() {
-        if (sweep != null && sweep.isOpening()) {
+        if (maintenance != null && maintenance.isVerifying()) {
             return false;
         }
-        int linked = graph.indexedAcquire();
-        int coded = linked < FEW_ROWS ? 0 : searched.tail().coveredEnd(linked) - linked;
-        return backlog() - coded <= FEW_ROWS;
+        int indexedRows = graph.indexedAcquire();
+        int quantizedRows = indexedRows < READINESS_THRESHOLD_ROWS ? 0 : storeGraph.unindexedCodes().coveredEnd(indexedRows) - indexedRows;
+        return backlog() - quantizedRows <= READINESS_THRESHOLD_ROWS;
     }
 
     /** Returns whether a search has scanned a large indexing backlog since the previous call. Indexing thread only. */
-    public boolean takeTailSearched() {
-        return searched.tail().takeScanned();
+    public boolean pollUnindexedRowsSearched() {
+        return storeGraph.unindexedCodes().getAndClearScanned();
     }
 
     /** Returns whether the graph may have changed since its last checkpoint. Thread-safe. */
-    public boolean isChanged() {
-        return graph.isChanged();
+    public boolean isDirty() {
+        return graph.isDirty();
     }
 
     /** Returns the number of rows covered by the graph, including deleted rows. Thread-safe; the value may be stale. */
-    public long indexed() {
+    public long indexedRows() {
         return graph.indexedAcquire();
     }
 
     /** Returns the number of graph nodes. Thread-safe; the value may be stale. */
-    public long nodes() {
+    public long nodeCount() {
         return graph.nodeCount();
     }
 
@@ -176,6 +176,6 @@ public final class GraphIndexer implements AutoCloseable {
     @Override
     public void close() {
         pin.close();
-        linker.close();
+        inserter.close();
     }
 }

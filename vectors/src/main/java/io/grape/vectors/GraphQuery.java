@@ -2,9 +2,9 @@ package io.grape.vectors;
 
 import io.grape.platform.HotPath;
 import io.grape.vectors.graph.GraphSearcher;
-import io.grape.vectors.graph.LostNodes;
+import io.grape.vectors.graph.UnreachableNodes;
 import io.grape.vectors.segment.Segment;
-import io.grape.vectors.unindexed.TailScan;
+import io.grape.vectors.unindexed.UnindexedScanner;
 import java.util.Arrays;
 
 /**
@@ -12,7 +12,7 @@ import java.util.Arrays;
  * best of them at full precision.
  *
  * <p>Candidates are rescored in order of their estimates. Rescoring stops when the next estimate exceeds the current
- * k-th best distance by more than {@value #ERRORS} times the root-mean-square estimation error observed so far. If
+ * k-th best distance by more than {@value #CUTOFF_STANDARD_ERRORS} times the root-mean-square estimation error observed so far. If
  * the error is as large as the differences between candidates, as in a tight cluster far from the quantization
  * centroid, all {@code ef} candidates are rescored.
  *
@@ -20,27 +20,27 @@ import java.util.Arrays;
  */
 final class GraphQuery implements AutoCloseable {
     /** Rescoring stops at this many standard errors above the k-th best distance. */
-    private static final float ERRORS = 3;
+    private static final float CUTOFF_STANDARD_ERRORS = 3;
 
     /** Minimum number of rows to rescore, needed to measure the estimation error. */
-    private static final int LEAST = 8;
+    private static final int MIN_RESCORED_ROWS = 8;
 
     /** Number of rows prefetched as a batch before the first of them is scored. */
-    private static final int ROWS_AHEAD = 16;
+    private static final int PREFETCH_ROWS = 16;
 
-    private static final int FEW_ROWS_AHEAD = 4;
+    private static final int SPECULATIVE_PREFETCH_ROWS = 4;
 
     private final GraphSearcher searcher;
     private final StoreRows rows;
     private final int dimension;
-    private final TailScan tail;
-    private long ahead;
+    private final UnindexedScanner unindexedScan;
+    private long prefetchSink;
     /** Number of candidates from the last graph search that have been prefetched. */
-    private int fetched;
+    private int prefetchedCount;
 
     GraphQuery(StoreGraph graph, StoreRows rows) {
         this.searcher = new GraphSearcher(graph.graph());
-        this.tail = new TailScan(graph.tail(), searcher);
+        this.unindexedScan = new UnindexedScanner(graph.unindexedCodes(), searcher);
         this.rows = rows;
         this.dimension = graph.graph().config().dimension();
     }
@@ -48,9 +48,9 @@ final class GraphQuery implements AutoCloseable {
     /** Starts a search and returns the number of indexed rows it covers. Call before taking the read snapshot. */
     @HotPath
     int begin() {
-        int linked = searcher.begin();
-        tail.begin(linked);
-        return linked;
+        int indexedRows = searcher.begin();
+        unindexedScan.begin(indexedRows);
+        return indexedRows;
     }
 
     /** Returns the number of graph nodes, including those of deleted rows. */
@@ -64,128 +64,128 @@ final class GraphQuery implements AutoCloseable {
      *
      * @param query query vector, normalized to unit length for cosine
      * @param k number of results that the scorer keeps
-     * @param nearest number of candidates that the graph search must find
+     * @param minCandidates number of candidates that the graph search must find
      * @return the number of rows rescored
      */
     @HotPath
-    int search(float[] query, int k, int nearest, int beam, RowScan scan, Segment[] segments, long snapshot) {
+    int search(float[] query, int k, int minCandidates, int ef, ExactScorer scorer, Segment[] segments, long snapshot) {
         float[] vector = searcher.vector();
         System.arraycopy(query, 0, vector, 0, dimension);
         Arrays.fill(vector, dimension, vector.length, 0);
         searcher.prepare();
-        int near = 0;
+        int candidateCount = 0;
         // Usually one pass. If early termination left too few eligible candidates, repeat with the full ef.
-        for (int needed = nearest; ; needed = beam) {
-            near = searcher.search(beam, needed);
-            fetched = 0;
-            if (!searcher.endedEarly() || hasVisible(k, near, scan, segments, snapshot)) {
+        for (int requiredCount = minCandidates; ; requiredCount = ef) {
+            candidateCount = searcher.search(ef, requiredCount);
+            prefetchedCount = 0;
+            if (!searcher.terminatedEarly() || hasEnoughEligible(k, candidateCount, scorer, segments, snapshot)) {
                 break;
             }
         }
-        LostNodes lost = searcher.lost();
-        int least = Math.max(k, LEAST);
-        int scored = 0;
-        float squaredErrors = 0;
-        for (int i = 0; i < near; i++) {
-            if (scored >= least && isBeyond(searcher.estimate(i) - scan.worstDistance(), squaredErrors / scored)) {
+        UnreachableNodes unreachable = searcher.unreachable();
+        int minRescored = Math.max(k, MIN_RESCORED_ROWS);
+        int rescoredCount = 0;
+        float squaredErrorSum = 0;
+        for (int i = 0; i < candidateCount; i++) {
+            if (rescoredCount >= minRescored && exceedsErrorBound(searcher.estimate(i) - scorer.worstDistance(), squaredErrorSum / rescoredCount)) {
                 break;
             }
-            fetchFrom(i, least, near, segments);
+            prefetchFrom(i, minRescored, candidateCount, segments);
             int row = searcher.row(i);
             Segment segment = segments[rows.segment(row)];
             int ordinal = rows.ordinal(row);
-            if (!lost.contains(row) && scan.mayFind(segment, ordinal, snapshot)) {
-                float error = scan.offerExactly(segment, ordinal) - searcher.estimate(i);
-                squaredErrors += error * error;
-                scored++;
+            if (!unreachable.contains(row) && scorer.isEligible(segment, ordinal, snapshot)) {
+                float error = scorer.scoreAndOffer(segment, ordinal) - searcher.estimate(i);
+                squaredErrorSum += error * error;
+                rescoredCount++;
             }
         }
-        return scored;
+        return rescoredCount;
     }
 
     /** Scores the rows of unreachable nodes, which {@link #search} skips. */
     @HotPath
-    void scanLost(RowScan scan, Segment[] segments, long snapshot) {
-        LostNodes lost = searcher.lost();
-        int count = lost.count();
-        for (int first = 0; first < count && !scan.stopIfExpired(); first += ROWS_AHEAD) {
-            int end = Math.min(count, first + ROWS_AHEAD);
-            long read = 0;
+    void scanUnreachable(ExactScorer scorer, Segment[] segments, long snapshot) {
+        UnreachableNodes unreachable = searcher.unreachable();
+        int count = unreachable.count();
+        for (int first = 0; first < count && !scorer.stopIfExpired(); first += PREFETCH_ROWS) {
+            int end = Math.min(count, first + PREFETCH_ROWS);
+            long sink = 0;
             for (int i = first; i < end; i++) {
-                read += rows.touch(lost.row(i));
+                sink += rows.prefetch(unreachable.row(i));
             }
-            ahead = read;
+            prefetchSink = sink;
             for (int i = first; i < end; i++) {
-                offer(lost.row(i), scan, segments, snapshot);
+                offer(unreachable.row(i), scorer, segments, snapshot);
             }
-            scan.countScanned(end - first);
+            scorer.addScanned(end - first);
         }
     }
 
     /**
      * Scores the unindexed rows, pruning by their quantized codes where available. Must follow {@link #search}.
      *
-     * @param linked number of rows covered by the graph search
-     * @param beam candidate list size of the graph search
+     * @param indexedRows number of rows covered by the graph search
+     * @param ef candidate list size of the graph search
      */
     @HotPath
-    void scanTail(int linked, int beam, RowScan scan, Segment[] segments, long snapshot) {
-        int next = linked;
-        if (tail.from() < tail.end()) {
-            scan.scanRange(linked, tail.from(), segments, snapshot);
-            tail.prepare(beam);
-            while (tail.hasNext() && !scan.stopIfExpired()) {
-                offerPicked(tail.pick(scan.worstDistance()), scan, segments, snapshot);
+    void scanUnindexed(int indexedRows, int ef, ExactScorer scorer, Segment[] segments, long snapshot) {
+        int next = indexedRows;
+        if (unindexedScan.from() < unindexedScan.end()) {
+            scorer.scanRange(indexedRows, unindexedScan.from(), segments, snapshot);
+            unindexedScan.prepare(ef);
+            while (unindexedScan.hasNext() && !scorer.stopIfExpired()) {
+                scoreCandidates(unindexedScan.nextCandidates(scorer.worstDistance()), scorer, segments, snapshot);
             }
-            next = tail.end();
+            next = unindexedScan.end();
         }
-        scan.scanRange(next, Integer.MAX_VALUE, segments, snapshot);
+        scorer.scanRange(next, Integer.MAX_VALUE, segments, snapshot);
     }
 
     /** Scores the eligible unindexed rows that survived pruning. */
     @HotPath
-    private void offerPicked(int count, RowScan scan, Segment[] segments, long snapshot) {
-        for (int first = 0; first < count; first += ROWS_AHEAD) {
-            int end = Math.min(count, first + ROWS_AHEAD);
-            long read = 0;
+    private void scoreCandidates(int count, ExactScorer scorer, Segment[] segments, long snapshot) {
+        for (int first = 0; first < count; first += PREFETCH_ROWS) {
+            int end = Math.min(count, first + PREFETCH_ROWS);
+            long sink = 0;
             for (int i = first; i < end; i++) {
-                read += rows.touch(tail.picked(i));
+                sink += rows.prefetch(unindexedScan.candidate(i));
             }
-            ahead = read;
+            prefetchSink = sink;
             for (int i = first; i < end; i++) {
-                offer(tail.picked(i), scan, segments, snapshot);
+                offer(unindexedScan.candidate(i), scorer, segments, snapshot);
             }
         }
-        scan.countScanned(count);
+        scorer.addScanned(count);
     }
 
     @HotPath
-    private void offer(int row, RowScan scan, Segment[] segments, long snapshot) {
+    private void offer(int row, ExactScorer scorer, Segment[] segments, long snapshot) {
         Segment segment = segments[rows.segment(row)];
-        if (scan.mayFind(segment, rows.ordinal(row), snapshot)) {
-            scan.offerExactly(segment, rows.ordinal(row));
+        if (scorer.isEligible(segment, rows.ordinal(row), snapshot)) {
+            scorer.scoreAndOffer(segment, rows.ordinal(row));
         }
     }
 
     /** Returns whether at least k candidates are visible and pass the filters. */
     @HotPath
-    private boolean hasVisible(int k, int near, RowScan scan, Segment[] segments, long snapshot) {
-        LostNodes lost = searcher.lost();
+    private boolean hasEnoughEligible(int k, int candidateCount, ExactScorer scorer, Segment[] segments, long snapshot) {
+        UnreachableNodes unreachable = searcher.unreachable();
         int visible = 0;
-        for (int i = 0; i < near && visible < k; i++) {
-            fetchFrom(i, Math.max(k, LEAST), near, segments);
+        for (int i = 0; i < candidateCount && visible < k; i++) {
+            prefetchFrom(i, Math.max(k, MIN_RESCORED_ROWS), candidateCount, segments);
             int row = searcher.row(i);
-            boolean counts =
-                    !lost.contains(row) && scan.mayFind(segments[rows.segment(row)], rows.ordinal(row), snapshot);
-            visible += counts ? 1 : 0;
+            boolean isEligible =
+                    !unreachable.contains(row) && scorer.isEligible(segments[rows.segment(row)], rows.ordinal(row), snapshot);
+            visible += isEligible ? 1 : 0;
         }
         return visible >= k;
     }
 
     /** Returns whether a distance gap is too large to be explained by estimation error. */
     @HotPath
-    private static boolean isBeyond(float gap, float squaredError) {
-        return gap > 0 && gap * gap > ERRORS * ERRORS * squaredError;
+    private static boolean exceedsErrorBound(float gap, float meanSquaredError) {
+        return gap > 0 && gap * gap > CUTOFF_STANDARD_ERRORS * CUTOFF_STANDARD_ERRORS * meanSquaredError;
     }
 
     /**
@@ -193,28 +193,28 @@ final class GraphQuery implements AutoCloseable {
      * the required count, because those rows may never be scored.
      */
     @HotPath
-    private void fetchFrom(int i, int needed, int near, Segment[] segments) {
-        if (i < fetched) {
+    private void prefetchFrom(int i, int requiredCount, int candidateCount, Segment[] segments) {
+        if (i < prefetchedCount) {
             return;
         }
-        int end = Math.min(near, i < needed ? Math.min(needed, i + ROWS_AHEAD) : i + FEW_ROWS_AHEAD);
-        long read = 0;
+        int end = Math.min(candidateCount, i < requiredCount ? Math.min(requiredCount, i + PREFETCH_ROWS) : i + SPECULATIVE_PREFETCH_ROWS);
+        long sink = 0;
         for (int next = i; next < end; next++) {
             int row = searcher.row(next);
-            read += segments[rows.segment(row)].touch(rows.ordinal(row));
+            sink += segments[rows.segment(row)].prefetch(rows.ordinal(row));
         }
-        ahead = read;
-        fetched = end;
+        prefetchSink = sink;
+        prefetchedCount = end;
     }
 
     /** Exposes the sum of the prefetch reads so that the JIT cannot eliminate them. */
-    long ahead() {
-        return ahead;
+    long prefetchSink() {
+        return prefetchSink;
     }
 
     @Override
     public void close() {
         searcher.close();
-        tail.close();
+        unindexedScan.close();
     }
 }

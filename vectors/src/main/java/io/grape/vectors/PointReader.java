@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class PointReader implements AutoCloseable {
-    private static final long NO_MOMENT = -1;
+    private static final long NO_SNAPSHOT = -1;
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT.withOrder(ByteOrder.LITTLE_ENDIAN);
 
     private final PointStore store;
@@ -36,16 +36,16 @@ public final class PointReader implements AutoCloseable {
     private final UnsafeBuffer vector = new UnsafeBuffer();
     private final ExpandableArrayBuffer payload = new ExpandableArrayBuffer();
     private int payloadLength;
-    private long idMost;
-    private long idLeast;
-    private long moment = NO_MOMENT;
+    private long idHigh;
+    private long idLow;
+    private long snapshotSequence = NO_SNAPSHOT;
     private int nextSegment;
     private int nextRow;
-    private @Nullable RowLists lists;
-    private BitSet wanted = new BitSet();
-    private int list;
-    private int listedRow = RowLists.END;
-    private int unlisted;
+    private @Nullable ShardRowIndex rowIndex;
+    private BitSet selectedLists = new BitSet();
+    private int currentList;
+    private int nextListRow = ShardRowIndex.END;
+    private int firstUnlistedRow;
 
     PointReader(PointStore store) {
         this.store = store;
@@ -59,10 +59,10 @@ public final class PointReader implements AutoCloseable {
      * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
      */
     @HotPath
-    public boolean get(long idMost, long idLeast) {
+    public boolean get(long idHigh, long idLow) {
         store.enter(pin);
         try {
-            if (!find(idMost, idLeast)) {
+            if (!find(idHigh, idLow)) {
                 return false;
             }
             Segment segment = store.rows().segmentsAcquire()[entry.segment()];
@@ -79,11 +79,11 @@ public final class PointReader implements AutoCloseable {
 
     /** Starts an iteration over all points. */
     public void rewind() {
-        moment = NO_MOMENT;
+        snapshotSequence = NO_SNAPSHOT;
         nextSegment = 0;
         nextRow = 0;
-        lists = null;
-        listedRow = RowLists.END;
+        rowIndex = null;
+        nextListRow = ShardRowIndex.END;
     }
 
     /**
@@ -91,45 +91,45 @@ public final class PointReader implements AutoCloseable {
      * that the index does not cover yet are also visited, so the filter passed to {@link #next(int, IdFilter)} must
      * select the same points.
      *
-     * @param of row index of this reader's store
-     * @param which lists to iterate over; must not be modified during the iteration
+     * @param index row index of this reader's store
+     * @param listNumbers lists to iterate over; must not be modified during the iteration
      */
-    public void rewindTo(RowLists of, BitSet which) {
+    public void rewindTo(ShardRowIndex index, BitSet listNumbers) {
         rewind();
-        unlisted = of.followed();
-        nextSegment = store.rowVectors().segment(unlisted);
-        nextRow = store.rowVectors().ordinal(unlisted);
-        lists = of;
-        wanted = which;
-        list = -1;
-        nextListed(of);
+        firstUnlistedRow = index.coveredRows();
+        nextSegment = store.rowVectors().segment(firstUnlistedRow);
+        nextRow = store.rowVectors().ordinal(firstUnlistedRow);
+        rowIndex = index;
+        selectedLists = listNumbers;
+        currentList = -1;
+        advanceListCursor(index);
     }
 
     /**
      * Advances to the next row that was in a selected list when the iteration started. Newer rows are scanned
      * afterwards.
      */
-    private void nextListed(RowLists of) {
+    private void advanceListCursor(ShardRowIndex index) {
         do {
-            listedRow = listedRow == RowLists.END ? RowLists.END : of.before(listedRow);
-            while (listedRow == RowLists.END) {
-                list = wanted.nextSetBit(list + 1);
-                if (list < 0) {
-                    lists = null;
+            nextListRow = nextListRow == ShardRowIndex.END ? ShardRowIndex.END : index.previous(nextListRow);
+            while (nextListRow == ShardRowIndex.END) {
+                currentList = selectedLists.nextSetBit(currentList + 1);
+                if (currentList < 0) {
+                    rowIndex = null;
                     return;
                 }
-                listedRow = of.newest(list);
+                nextListRow = index.head(currentList);
             }
-        } while (listedRow >= unlisted);
+        } while (nextListRow >= firstUnlistedRow);
     }
 
     /**
      * Starts an iteration over a snapshot of all points. Each is returned exactly once, regardless of concurrent
      * writes.
      */
-    public void rewindToNow() {
+    public void rewindToSnapshot() {
         rewind();
-        moment = store.rows().publishedAcquire();
+        snapshotSequence = store.rows().publishedAcquire();
     }
 
     /**
@@ -141,7 +141,7 @@ public final class PointReader implements AutoCloseable {
      * @return whether a point was found, the row limit was reached, or the iteration is complete
      * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
      */
-    public Visit next(int maxRows) {
+    public IterationResult next(int maxRows) {
         return next(maxRows, IdFilter.ALL);
     }
 
@@ -152,18 +152,18 @@ public final class PointReader implements AutoCloseable {
      * @param maxRows maximum number of rows to examine, including skipped rows
      * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
      */
-    public Visit next(int maxRows, IdFilter filter) {
+    public IterationResult next(int maxRows, IdFilter filter) {
         store.enter(pin);
         try {
-            long snapshot = moment == NO_MOMENT ? store.rows().publishedAcquire() : moment;
+            long snapshot = snapshotSequence == NO_SNAPSHOT ? store.rows().publishedAcquire() : snapshotSequence;
             Segment[] segments = store.rows().segmentsAcquire();
-            for (int left = maxRows; left > 0; left--) {
-                if (lists != null) {
-                    int listed = listedRow;
-                    nextListed(lists);
-                    Segment segment = segments[store.rowVectors().segment(listed)];
-                    if (takes(segment, store.rowVectors().ordinal(listed), snapshot, filter)) {
-                        return Visit.POINT;
+            for (int remaining = maxRows; remaining > 0; remaining--) {
+                if (rowIndex != null) {
+                    int row = nextListRow;
+                    advanceListCursor(rowIndex);
+                    Segment segment = segments[store.rowVectors().segment(row)];
+                    if (loadIfAccepted(segment, store.rowVectors().ordinal(row), snapshot, filter)) {
+                        return IterationResult.POINT;
                     }
                     continue;
                 }
@@ -172,23 +172,23 @@ public final class PointReader implements AutoCloseable {
                     nextRow = 0;
                 }
                 if (nextSegment >= segments.length) {
-                    return Visit.END;
+                    return IterationResult.END;
                 }
-                if (takes(segments[nextSegment], nextRow++, snapshot, filter)) {
-                    return Visit.POINT;
+                if (loadIfAccepted(segments[nextSegment], nextRow++, snapshot, filter)) {
+                    return IterationResult.POINT;
                 }
             }
-            return Visit.PAUSE;
+            return IterationResult.PAUSE;
         } finally {
             pin.leave();
         }
     }
 
-    private boolean takes(Segment segment, int row, long snapshot, IdFilter filter) {
+    private boolean loadIfAccepted(Segment segment, int row, long snapshot, IdFilter filter) {
         if (!segment.visibleAt(row, snapshot)) {
-            filter.passedDeleted(segment.idMost(row), segment.idLeast(row));
-        } else if (filter.takes(segment.idMost(row), segment.idLeast(row))) {
-            take(segment, row);
+            filter.onDeletedRow(segment.idHigh(row), segment.idLow(row));
+        } else if (filter.accepts(segment.idHigh(row), segment.idLow(row))) {
+            load(segment, row);
             return true;
         }
         return false;
@@ -198,17 +198,17 @@ public final class PointReader implements AutoCloseable {
     @FunctionalInterface
     public interface IdFilter {
         /** Accepts every point. */
-        IdFilter ALL = (most, least) -> true;
+        IdFilter ALL = (high, low) -> true;
 
         /** Returns whether the iteration should return the point with this id. */
-        boolean takes(long idMost, long idLeast);
+        boolean accepts(long idHigh, long idLow);
 
         /** Called for each skipped row of a deleted or overwritten point. Such rows occupy space until compaction. */
-        default void passedDeleted(long idMost, long idLeast) {}
+        default void onDeletedRow(long idHigh, long idLow) {}
     }
 
     /** The outcome of {@link #next}. */
-    public enum Visit {
+    public enum IterationResult {
         /** The reader is positioned on a point. */
         POINT,
         /** The row limit was reached without a match. Call again to continue. */
@@ -217,9 +217,9 @@ public final class PointReader implements AutoCloseable {
         END
     }
 
-    private void take(Segment segment, int row) {
-        idMost = segment.idMost(row);
-        idLeast = segment.idLeast(row);
+    private void load(Segment segment, int row) {
+        idHigh = segment.idHigh(row);
+        idLow = segment.idLow(row);
         entry.set(segment.index(), row, segment.version(row));
         copyVector(segment, row);
         payloadLength = segment.payloadBytes(row);
@@ -229,35 +229,35 @@ public final class PointReader implements AutoCloseable {
     }
 
     /** Returns the high 64 bits of the id of the point found by {@link #next}. */
-    public long idMost() {
-        return idMost;
+    public long idHigh() {
+        return idHigh;
     }
 
     /** Returns the low 64 bits of the id of the point found by {@link #next}. */
-    public long idLeast() {
-        return idLeast;
+    public long idLow() {
+        return idLow;
     }
 
     @HotPath
-    private boolean find(long idMost, long idLeast) {
+    private boolean find(long idHigh, long idLow) {
         IdMap idMap = store.idMapIfReady();
         if (idMap == null) {
-            return scan(idMost, idLeast);
+            return findByScan(idHigh, idLow);
         }
-        key.set(idMost, idLeast);
+        key.set(idHigh, idLow);
         return idMap.get(key, entry);
     }
 
     /** Finds a point by linear scan while the id map is loading. Takes about 10 ms per million rows. */
     @HotPath
-    private boolean scan(long idMost, long idLeast) {
+    private boolean findByScan(long idHigh, long idLow) {
         long snapshot = store.rows().publishedAcquire();
         Segment[] segments = store.rows().segmentsAcquire();
         for (Segment segment : segments) {
             int rows = segment.rowsAt(snapshot);
             for (int row = 0; row < rows; row++) {
-                if (segment.idLeast(row) == idLeast
-                        && segment.idMost(row) == idMost
+                if (segment.idLow(row) == idLow
+                        && segment.idHigh(row) == idHigh
                         && segment.visibleAt(row, snapshot)) {
                     entry.set(segment.index(), row, segment.version(row));
                     return true;
@@ -270,18 +270,18 @@ public final class PointReader implements AutoCloseable {
     @HotPath
     private void copyVector(Segment segment, int row) {
         if (vector.capacity() == 0) {
-            makeRoomForVectors();
+            allocateVectorBuffer();
         }
         MemorySegment memory = segment.memory();
-        long at = segment.vectorOffset(row);
+        long offset = segment.vectorOffset(row);
         for (int i = 0; i < vector.capacity(); i += Integer.BYTES) {
-            vector.putInt(i, memory.get(INT, at + i), ByteOrder.LITTLE_ENDIAN);
+            vector.putInt(i, memory.get(INT, offset + i), ByteOrder.LITTLE_ENDIAN);
         }
     }
 
     /** The buffer is allocated lazily, because most readers only iterate over ids. */
-    private void makeRoomForVectors() {
-        vector.wrap(new byte[store.shape().vectorBytes()]);
+    private void allocateVectorBuffer() {
+        vector.wrap(new byte[store.params().vectorBytes()]);
     }
 
     /**

@@ -23,13 +23,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class PointScanner implements AutoCloseable {
     /** Requests the latest published snapshot. */
-    public static final long NEWEST = -1;
+    public static final long LATEST_SNAPSHOT = -1;
 
     /** Returned when the store has not yet reached the requested snapshot sequence. */
-    public static final int NOT_REACHED = -1;
+    public static final int SNAPSHOT_NOT_REACHED = -1;
 
     /** Returned when the requested snapshot predates a compaction, which may have dropped rows visible in it. */
-    public static final int OVER = -2;
+    public static final int SNAPSHOT_EXPIRED = -2;
 
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT.withOrder(ByteOrder.LITTLE_ENDIAN);
 
@@ -39,12 +39,12 @@ public final class PointScanner implements AutoCloseable {
     private final ExpandableArrayBuffer payload = new ExpandableArrayBuffer();
     private Segment[] segments = {};
     /** The parallel arrays form a max-heap by id during the scan, and are sorted in ascending order afterwards. */
-    private long[] idMost = {};
+    private long[] idHigh = {};
 
-    private long[] idLeast = {};
+    private long[] idLow = {};
     private long[] rows = {};
     private int count;
-    private long moment;
+    private long snapshotSequence;
     private boolean hasMore;
     private boolean isPinned;
 
@@ -52,64 +52,64 @@ public final class PointScanner implements AutoCloseable {
     public PointScanner(PointStore store) {
         this.store = store;
         this.pin = store.pins().newPin();
-        this.vector = new UnsafeBuffer(ByteBuffer.allocateDirect(store.shape().vectorBytes()));
+        this.vector = new UnsafeBuffer(ByteBuffer.allocateDirect(store.params().vectorBytes()));
     }
 
     /**
      * Reads one page. The caller must call {@link #finish} afterwards, whatever the result.
      *
      * @param fromStart true to start at the lowest id and ignore the lower bound
-     * @param afterMost high 64 bits of the exclusive lower bound
-     * @param afterLeast low 64 bits of the exclusive lower bound
+     * @param afterHigh high 64 bits of the exclusive lower bound
+     * @param afterLow low 64 bits of the exclusive lower bound
      * @param limit maximum number of points, at least 1
-     * @param asked {@link #NEWEST}, or the {@link #moment} of the previous page
-     * @return the number of points in the page, {@link #NOT_REACHED} or {@link #OVER}
+     * @param requestedSnapshot {@link #LATEST_SNAPSHOT}, or the {@link #snapshotSequence} of the previous page
+     * @return the number of points in the page, {@link #SNAPSHOT_NOT_REACHED} or {@link #SNAPSHOT_EXPIRED}
      * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
      */
-    public int scan(boolean fromStart, long afterMost, long afterLeast, int limit, long asked) {
+    public int scan(boolean fromStart, long afterHigh, long afterLow, int limit, long requestedSnapshot) {
         store.enter(pin);
         isPinned = true;
         long published = store.rows().publishedAcquire();
         count = 0;
         hasMore = false;
-        moment = asked == NEWEST ? published : asked;
-        if (moment > published) {
-            return NOT_REACHED;
+        snapshotSequence = requestedSnapshot == LATEST_SNAPSHOT ? published : requestedSnapshot;
+        if (snapshotSequence > published) {
+            return SNAPSHOT_NOT_REACHED;
         }
-        if (moment < store.rows().oldest()) {
-            return OVER;
+        if (snapshotSequence < store.rows().oldestSequence()) {
+            return SNAPSHOT_EXPIRED;
         }
         if (rows.length < limit) {
-            idMost = new long[limit];
-            idLeast = new long[limit];
+            idHigh = new long[limit];
+            idLow = new long[limit];
             rows = new long[limit];
         }
         segments = store.rows().segmentsAcquire();
         for (int s = 0; s < segments.length; s++) {
-            scan(segments[s], s, fromStart, afterMost, afterLeast, limit);
+            scan(segments[s], s, fromStart, afterHigh, afterLow, limit);
         }
         sort();
         return count;
     }
 
     @HotPath
-    private void scan(Segment segment, int number, boolean fromStart, long afterMost, long afterLeast, int limit) {
-        int end = segment.rowsAt(moment);
+    private void scan(Segment segment, int segmentIndex, boolean fromStart, long afterHigh, long afterLow, int limit) {
+        int end = segment.rowsAt(snapshotSequence);
         for (int row = 0; row < end; row++) {
-            long most = segment.idMost(row);
-            long least = segment.idLeast(row);
-            if (!fromStart && compare(most, least, afterMost, afterLeast) <= 0) {
+            long high = segment.idHigh(row);
+            long low = segment.idLow(row);
+            if (!fromStart && compare(high, low, afterHigh, afterLow) <= 0) {
                 continue;
             }
-            if (count == limit && compare(most, least, idMost[0], idLeast[0]) >= 0) {
-                hasMore |= segment.visibleAt(row, moment);
-            } else if (segment.visibleAt(row, moment)) {
+            if (count == limit && compare(high, low, idHigh[0], idLow[0]) >= 0) {
+                hasMore |= segment.visibleAt(row, snapshotSequence);
+            } else if (segment.visibleAt(row, snapshotSequence)) {
                 if (count == limit) {
                     hasMore = true;
-                    put(0, most, least, at(number, row));
+                    put(0, high, low, packLocation(segmentIndex, row));
                     siftDown(0, limit);
                 } else {
-                    put(count, most, least, at(number, row));
+                    put(count, high, low, packLocation(segmentIndex, row));
                     siftUp(count++);
                 }
             }
@@ -117,65 +117,65 @@ public final class PointScanner implements AutoCloseable {
     }
 
     @HotPath
-    private static long at(int segment, int row) {
+    private static long packLocation(int segment, int row) {
         return (long) segment << Integer.SIZE | row;
     }
 
     @HotPath
-    private static int compare(long most, long least, long otherMost, long otherLeast) {
-        return most == otherMost ? Long.compareUnsigned(least, otherLeast) : Long.compareUnsigned(most, otherMost);
+    private static int compare(long high, long low, long otherHigh, long otherLow) {
+        return high == otherHigh ? Long.compareUnsigned(low, otherLow) : Long.compareUnsigned(high, otherHigh);
     }
 
     @HotPath
-    private void put(int place, long most, long least, long row) {
-        idMost[place] = most;
-        idLeast[place] = least;
-        rows[place] = row;
+    private void put(int index, long high, long low, long row) {
+        idHigh[index] = high;
+        idLow[index] = low;
+        rows[index] = row;
     }
 
     @HotPath
-    private boolean isBelow(int place, int other) {
-        return compare(idMost[place], idLeast[place], idMost[other], idLeast[other]) < 0;
+    private boolean lessThan(int index, int other) {
+        return compare(idHigh[index], idLow[index], idHigh[other], idLow[other]) < 0;
     }
 
     @HotPath
-    private void swap(int place, int other) {
-        long most = idMost[place];
-        long least = idLeast[place];
-        long row = rows[place];
-        put(place, idMost[other], idLeast[other], rows[other]);
-        put(other, most, least, row);
+    private void swap(int index, int other) {
+        long high = idHigh[index];
+        long low = idLow[index];
+        long row = rows[index];
+        put(index, idHigh[other], idLow[other], rows[other]);
+        put(other, high, low, row);
     }
 
     @HotPath
-    private void siftUp(int from) {
-        int place = from;
-        while (place > 0) {
-            int parent = (place - 1) >>> 1;
-            if (!isBelow(parent, place)) {
+    private void siftUp(int start) {
+        int index = start;
+        while (index > 0) {
+            int parent = (index - 1) >>> 1;
+            if (!lessThan(parent, index)) {
                 return;
             }
-            swap(parent, place);
-            place = parent;
+            swap(parent, index);
+            index = parent;
         }
     }
 
     @HotPath
-    private void siftDown(int from, int size) {
-        int place = from;
+    private void siftDown(int start, int size) {
+        int index = start;
         while (true) {
-            int child = 2 * place + 1;
+            int child = 2 * index + 1;
             if (child >= size) {
                 return;
             }
-            if (child + 1 < size && isBelow(child, child + 1)) {
+            if (child + 1 < size && lessThan(child, child + 1)) {
                 child++;
             }
-            if (!isBelow(place, child)) {
+            if (!lessThan(index, child)) {
                 return;
             }
-            swap(place, child);
-            place = child;
+            swap(index, child);
+            index = child;
         }
     }
 
@@ -188,8 +188,8 @@ public final class PointScanner implements AutoCloseable {
     }
 
     /** Returns the snapshot sequence of the current page. */
-    public long moment() {
-        return moment;
+    public long snapshotSequence() {
+        return snapshotSequence;
     }
 
     /** Returns whether more points follow the current page. */
@@ -198,13 +198,13 @@ public final class PointScanner implements AutoCloseable {
     }
 
     /** Returns the high 64 bits of the id of point {@code i} in the page. */
-    public long idMost(int i) {
-        return idMost[i];
+    public long idHigh(int i) {
+        return idHigh[i];
     }
 
     /** Returns the low 64 bits of the id of point {@code i} in the page. */
-    public long idLeast(int i) {
-        return idLeast[i];
+    public long idLow(int i) {
+        return idLow[i];
     }
 
     /** Returns the version of point {@code i} in the page. */
@@ -215,9 +215,9 @@ public final class PointScanner implements AutoCloseable {
     /** Returns the vector of point {@code i} in the page. The buffer is valid until the next call. */
     public DirectBuffer vector(int i) {
         MemorySegment memory = segment(i).memory();
-        long from = segment(i).vectorOffset((int) rows[i]);
-        for (int at = 0; at < vector.capacity(); at += Integer.BYTES) {
-            vector.putInt(at, memory.get(INT, from + at), ByteOrder.LITTLE_ENDIAN);
+        long start = segment(i).vectorOffset((int) rows[i]);
+        for (int offset = 0; offset < vector.capacity(); offset += Integer.BYTES) {
+            vector.putInt(offset, memory.get(INT, start + offset), ByteOrder.LITTLE_ENDIAN);
         }
         return vector;
     }

@@ -11,8 +11,8 @@ import io.grape.vectors.id.RowEntry;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorCheck;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorValidator;
+import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.segment.ReaderPins;
@@ -20,7 +20,7 @@ import io.grape.vectors.segment.RowTable;
 import io.grape.vectors.segment.Segment;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
-import io.grape.vectors.unindexed.TailCodes;
+import io.grape.vectors.unindexed.UnindexedCodes;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -48,52 +48,52 @@ import org.jspecify.annotations.Nullable;
  * <h2>Space reclamation</h2>
  *
  * <p>Rows of overwritten and deleted points continue to occupy space. {@link PointStoreStats} reports their number,
- * and {@link StoreRenewal} reclaims the space by copying the live rows to a new store.
+ * and {@link StoreCompaction} reclaims the space by copying the live rows to a new store.
  */
 public final class PointStore implements AutoCloseable {
     /** Maximum payload size of a point, in bytes. */
     public static final int MAX_PAYLOAD_BYTES = 1 << 16;
 
     private final PointStoreConfig config;
-    private final VectorShape shape;
+    private final VectorParams params;
     private final DirectoryLock lock;
     private final DiskBudget budget;
     private final ReaderPins pins = new ReaderPins();
     private final RowTable rows;
     private final StoreRows rowVectors;
     private final IdMapOpener idMapOpener;
-    private final IdMapLoading ids;
-    private final VectorCheck check = new VectorCheck();
+    private final IdMapLoader idMapLoader;
+    private final VectorValidator validator = new VectorValidator();
     private final PointKey key = new PointKey();
     private final RowEntry entry = new RowEntry();
-    private final RowEntry before = new RowEntry();
+    private final RowEntry previousEntry = new RowEntry();
 
     private volatile @Nullable StoreGraph graph;
-    private volatile long live;
+    private volatile long liveCount;
     private volatile long stateHash;
     private volatile boolean closed;
     private long sequence;
     private long checkpointPosition;
 
-    private PointStore(PointStoreConfig config, DirectoryLock lock, DiskBudget budget, RowTable rows, Opening opening) {
-        StoreManifest at = opening.at();
+    private PointStore(PointStoreConfig config, DirectoryLock lock, DiskBudget budget, RowTable rows, OpenOptions options) {
+        StoreManifest manifest = options.manifest();
         this.config = config;
-        this.shape = config.shape();
+        this.params = config.params();
         this.lock = lock;
         this.budget = budget;
         this.rows = rows;
         this.rowVectors = new StoreRows(rows, config);
-        this.live = at.live();
-        this.stateHash = at.stateHash();
-        this.sequence = at.sequence();
-        this.checkpointPosition = at.position();
+        this.liveCount = manifest.liveCount();
+        this.stateHash = manifest.stateHash();
+        this.sequence = manifest.sequence();
+        this.checkpointPosition = manifest.position();
         this.idMapOpener =
-                new IdMapOpener(config.directory(), budget, pins, new RowNumbers(rows, config.segmentRows()));
-        this.ids = new IdMapLoading(
-                () -> idMapOpener.open(at.sequence(), at.live(), config.initialIdEntries()), opening.idMapMaker());
+                new IdMapOpener(config.directory(), budget, pins, new LiveRowsView(rows, config.segmentRows()));
+        this.idMapLoader = new IdMapLoader(
+                () -> idMapOpener.open(manifest.sequence(), manifest.liveCount(), config.initialIdEntries()), options.idMapExecutor());
     }
 
-    private record Opening(StoreManifest at, @Nullable Executor idMapMaker) {}
+    private record OpenOptions(StoreManifest manifest, @Nullable Executor idMapExecutor) {}
 
     /**
      * Opens the store in the configured directory at its last checkpoint, or creates an empty store.
@@ -102,11 +102,11 @@ public final class PointStore implements AutoCloseable {
      *     DISK_FULL or IO_FAILED
      */
     public static PointStore open(PointStoreConfig config) {
-        return open(config, () -> new Opening(StoreManifest.readOrCreate(config.directory(), config.sizes(0)), null));
+        return open(config, () -> new OpenOptions(StoreManifest.readOrCreate(config.directory(), config.sizes(0)), null));
     }
 
     /**
-     * Opens the store at a state that was captured by {@link #image} and then synced, discarding all later changes.
+     * Opens the store at a state that was captured by {@link #captureManifest} and then synced, discarding all later changes.
      * The manifest file written by {@link #checkpoint} is ignored.
      *
      * <p>Searches work immediately, while the executor opens or rebuilds the id map. Until the map is ready, lookups
@@ -115,19 +115,19 @@ public final class PointStore implements AutoCloseable {
      * @throws VectorsException as for {@link #open(PointStoreConfig)}, except that id map failures are thrown by the
      *     first write
      */
-    public static PointStore open(PointStoreConfig config, StoreManifest image, Executor background) {
-        return open(config, () -> new Opening(image, background));
+    public static PointStore open(PointStoreConfig config, StoreManifest manifest, Executor background) {
+        return open(config, () -> new OpenOptions(manifest, background));
     }
 
-    private static PointStore open(PointStoreConfig config, Supplier<Opening> opening) {
+    private static PointStore open(PointStoreConfig config, Supplier<OpenOptions> optionsSupplier) {
         DirectoryLock lock = DirectoryLock.acquire(config.directory());
         RowTable rows = null;
         try {
             DiskBudget budget = new DiskBudget(config.budgetBytes(), config.diskSpace());
-            rows = new RowTable(config.directory(), config.layout(), config.payloadExtentBytes(), budget, config.helper());
-            Opening how = opening.get();
-            rows.open(how.at());
-            return new PointStore(config, lock, budget, rows, how);
+            rows = new RowTable(config.directory(), config.layout(), config.payloadExtentBytes(), budget, config.preallocator());
+            OpenOptions options = optionsSupplier.get();
+            rows.open(options.manifest());
+            return new PointStore(config, lock, budget, rows, options);
         } catch (RuntimeException e) {
             if (rows != null) {
                 rows.close();
@@ -148,8 +148,8 @@ public final class PointStore implements AutoCloseable {
      */
     @HotPath
     public void upsert(
-            long idMost,
-            long idLeast,
+            long idHigh,
+            long idLow,
             long version,
             DirectBuffer vectors,
             int offset,
@@ -157,35 +157,35 @@ public final class PointStore implements AutoCloseable {
             int payloadOffset,
             int payloadLength) {
         requireOpen();
-        int ahead = rows.nextAhead();
-        float inverseNorm = check.inverseNorm(vectors, offset, shape);
-        requirePayload(payloadLength);
-        IdMap idMap = ids.map();
+        int prewrittenRow = rows.nextPrewrittenRow();
+        float inverseNorm = validator.inverseNorm(vectors, offset, params);
+        checkPayloadLength(payloadLength);
+        IdMap idMap = idMapLoader.map();
         housekeeping(idMap);
-        idMap.requireRoom(live);
-        Segment segment = rows.openSegment();
+        idMap.ensureCapacity(liveCount);
+        Segment segment = rows.segmentForAppend();
         long payloadRef = rows.appendPayload(payload, payloadOffset, payloadLength);
 
-        long now = sequence + 1;
+        long writeSequence = sequence + 1;
         int row = segment.rowsAcquire();
-        segment.writePoint(row, idMost, idLeast, version, now);
+        segment.writePoint(row, idHigh, idLow, version, writeSequence);
         segment.writePayloadRef(row, payloadRef, payloadLength);
         segment.writeInverseNorm(row, inverseNorm);
-        if (ahead != row) {
+        if (prewrittenRow != row) {
             segment.writeVector(row, vectors, offset);
         }
 
-        key.set(idMost, idLeast);
-        boolean replaces = idMap.replace(key, entry.set(segment.index(), row, version), before);
-        long hash = stateHash + RowHash.of(idMost, idLeast, version, vectors, offset, segment.layout());
-        if (replaces) {
-            hash -= end(before.segment(), before.ordinal(), now);
+        key.set(idHigh, idLow);
+        boolean isOverwrite = idMap.replace(key, entry.set(segment.index(), row, version), previousEntry);
+        long hash = stateHash + RowHash.of(idHigh, idLow, version, vectors, offset, segment.layout());
+        if (isOverwrite) {
+            hash -= markDeleted(previousEntry.segment(), previousEntry.ordinal(), writeSequence);
         } else {
-            live = size() + 1;
+            liveCount = size() + 1;
         }
         stateHash = hash;
         segment.rowsRelease(row + 1);
-        follow(now);
+        publish(writeSequence);
     }
 
     /**
@@ -196,9 +196,9 @@ public final class PointStore implements AutoCloseable {
      * @throws VectorsException as for {@link #upsert}
      */
     @HotPath
-    public void announce(int count, DirectBuffer vectors, int offset) {
+    public void prewriteVectors(int count, DirectBuffer vectors, int offset) {
         requireOpen();
-        rows.writeAhead(count, vectors, offset);
+        rows.prewriteVectors(count, vectors, offset);
     }
 
     /**
@@ -208,14 +208,14 @@ public final class PointStore implements AutoCloseable {
      * @return whether the point existed
      */
     @HotPath
-    public boolean delete(long idMost, long idLeast, long version) {
+    public boolean delete(long idHigh, long idLow, long version) {
         requireOpen();
-        housekeeping(ids.map());
-        long now = sequence + 1;
-        if (!end(idMost, idLeast, now)) {
+        housekeeping(idMapLoader.map());
+        long writeSequence = sequence + 1;
+        if (!markDeleted(idHigh, idLow, writeSequence)) {
             return false;
         }
-        follow(now);
+        publish(writeSequence);
         return true;
     }
 
@@ -225,36 +225,36 @@ public final class PointStore implements AutoCloseable {
      * @return whether the point existed
      */
     @HotPath
-    boolean end(long idMost, long idLeast, long now) {
-        IdMap idMap = ids.map();
-        key.set(idMost, idLeast);
+    boolean markDeleted(long idHigh, long idLow, long writeSequence) {
+        IdMap idMap = idMapLoader.map();
+        key.set(idHigh, idLow);
         if (!idMap.get(key, entry)) {
             return false;
         }
         idMap.remove(key);
-        long hash = stateHash - end(entry.segment(), entry.ordinal(), now);
+        long hash = stateHash - markDeleted(entry.segment(), entry.ordinal(), writeSequence);
         stateHash = hash;
-        live = size() - 1;
+        liveCount = size() - 1;
         return true;
     }
 
     /** Sets the current sequence number and makes all operations up to it visible to readers. Writer thread only. */
     @HotPath
-    void follow(long operation) {
-        sequence = operation;
-        rows.publish(operation);
+    void publish(long newSequence) {
+        sequence = newSequence;
+        rows.publish(newSequence);
     }
 
     @HotPath
-    private long end(int segmentIndex, int row, long now) {
+    private long markDeleted(int segmentIndex, int row, long writeSequence) {
         Segment segment = rows.segmentsAcquire()[segmentIndex];
-        segment.deletedAtRelease(row, now);
+        segment.deletedAtRelease(row, writeSequence);
         return RowHash.of(segment, row);
     }
 
     @HotPath
     private void housekeeping(IdMap idMap) {
-        idMap.advance(live);
+        idMap.advanceResize(liveCount);
         if (pins.hasRetired()) {
             pins.reclaim();
         }
@@ -270,9 +270,9 @@ public final class PointStore implements AutoCloseable {
      * Returns whether {@code points} additional points with a total of {@code payloadBytes} of payload fit within the
      * budget. Lets a leader reject a batch before appending it to the log. Thread-safe.
      */
-    public boolean admits(long points, long payloadBytes) {
-        StoreGraph linked = graph;
-        long graphBytes = linked == null ? 0 : linked.graph().newFileBytes(rows.rowCount() + points);
+    public boolean hasCapacityFor(long points, long payloadBytes) {
+        StoreGraph storeGraph = graph;
+        long graphBytes = storeGraph == null ? 0 : storeGraph.graph().newFileBytes(rows.rowCount() + points);
         return budget.fits(newFileBytes(points, payloadBytes) + graphBytes);
     }
 
@@ -282,7 +282,7 @@ public final class PointStore implements AutoCloseable {
      */
     @HotPath
     public long newFileBytes(long points, long payloadBytes) {
-        return rows.newFileBytes(points, payloadBytes) + ids.newFileBytes(live + points);
+        return rows.newFileBytes(points, payloadBytes) + idMapLoader.newFileBytes(liveCount + points);
     }
 
     /** Returns the total size of all files, including the id map. Thread-safe. */
@@ -293,7 +293,7 @@ public final class PointStore implements AutoCloseable {
 
     /** Creates a searcher for use by one thread. The caller must close it. */
     public Searcher newSearcher() {
-        return new Searcher(this, Kernels.chosen());
+        return new Searcher(this, Kernels.distanceKernel());
     }
 
     /** Creates a searcher that uses the given kernel, for tests and benchmarks. */
@@ -317,14 +317,14 @@ public final class PointStore implements AutoCloseable {
      */
     public GraphIndexer newIndexer(GraphConfig graphConfig) {
         requireOpen();
-        if (graph != null || graphConfig.dimension() != shape.dimension()) {
-            throw new IllegalStateException("a store supports one graph with a matching dimension: hasGraph=" + (graph != null) + " graphDimension=" + graphConfig.dimension() + " storeDimension=" + shape.dimension());
+        if (graph != null || graphConfig.dimension() != params.dimension()) {
+            throw new IllegalStateException("a store supports one graph with a matching dimension: hasGraph=" + (graph != null) + " graphDimension=" + graphConfig.dimension() + " storeDimension=" + params.dimension());
         }
         return GraphIndexer.open(this, () -> {
-            VectorGraph opened = VectorGraph.open(config.directory(), graphConfig, rowVectors, budget);
-            StoreGraph made = new StoreGraph(opened, new TailCodes(opened, rowVectors));
-            graph = made;
-            return made;
+            VectorGraph vectorGraph = VectorGraph.open(config.directory(), graphConfig, rowVectors, budget);
+            StoreGraph storeGraph = new StoreGraph(vectorGraph, new UnindexedCodes(vectorGraph, rowVectors));
+            graph = storeGraph;
+            return storeGraph;
         });
     }
 
@@ -334,8 +334,8 @@ public final class PointStore implements AutoCloseable {
     }
 
     /** Returns the dimension and metric. */
-    public VectorShape shape() {
-        return shape;
+    public VectorParams params() {
+        return params;
     }
 
     /** Returns the number of rows, including deleted rows. Thread-safe. */
@@ -345,7 +345,7 @@ public final class PointStore implements AutoCloseable {
 
     /** Returns the number of live points. Thread-safe. */
     public long size() {
-        return live;
+        return liveCount;
     }
 
     /**
@@ -358,7 +358,7 @@ public final class PointStore implements AutoCloseable {
 
     /** Returns the store's statistics. Thread-safe; the values are not read atomically. */
     public PointStoreStats stats() {
-        long livePoints = live;
+        long livePoints = liveCount;
         return new PointStoreStats(
                 livePoints,
                 Math.max(0, rows.rowCount() - livePoints),
@@ -366,7 +366,7 @@ public final class PointStore implements AutoCloseable {
                 rows.extentCount(),
                 budget.reservedBytes(),
                 budget.limitBytes(),
-                ids.entries(),
+                idMapLoader.entries(),
                 rows.publishedAcquire());
     }
 
@@ -376,27 +376,27 @@ public final class PointStore implements AutoCloseable {
      */
     public void checkpoint(long position) {
         requireOpen();
-        rows.force();
-        image(position).write(config.directory());
+        rows.sync();
+        captureManifest(position).write(config.directory());
         checkpointPosition = position;
-        StoreGraph linked = graph;
-        if (linked != null) {
-            linked.graph().checkpoint();
+        StoreGraph storeGraph = graph;
+        if (storeGraph != null) {
+            storeGraph.graph().checkpoint();
         }
     }
 
     /**
-     * Returns a manifest of the current state without syncing any files. Once {@link StoreImage#force} has returned,
+     * Returns a manifest of the current state without syncing any files. Once {@link StoreImage#sync} has returned,
      * the manifest can be passed to {@link #open(PointStoreConfig, StoreManifest, Executor)} for as long as the files
      * exist. Writer thread only; does not block.
      *
      * @param position the caller's log position
      */
-    public StoreManifest image(long position) {
+    public StoreManifest captureManifest(long position) {
         requireOpen();
         StoreManifest.Sizes sizes = config.sizes(rows.segmentsAcquire().length);
         return new StoreManifest(
-                position, sequence, live, stateHash, rows.rowCount(), sizes, rows.oldest(), rows.extentUsed());
+                position, sequence, liveCount, stateHash, rows.rowCount(), sizes, rows.oldestSequence(), rows.extentUsed());
     }
 
     /** Returns the log position of the last checkpoint, or 0 for a new store. Writer thread only. */
@@ -411,7 +411,7 @@ public final class PointStore implements AutoCloseable {
     @Override
     public void close() {
         // The clean-shutdown marker records the sequence number. Opening at any other sequence rebuilds the id map.
-        shut(idMap -> idMapOpener.closeAndVouch(idMap, sequence)).run();
+        beginClose(idMap -> idMapOpener.closeAndMarkClean(idMap, sequence)).run();
     }
 
     /**
@@ -422,20 +422,20 @@ public final class PointStore implements AutoCloseable {
      *     thread, before deleting them
      */
     public Runnable beginDiscard() {
-        return shut(IdMap::close);
+        return beginClose(IdMap::close);
     }
 
-    private Runnable shut(Consumer<IdMap> closingIds) {
+    private Runnable beginClose(Consumer<IdMap> idMapCloser) {
         if (!closed) {
             closed = true;
-            pins.retire(() -> closeFiles(closingIds));
+            pins.retire(() -> closeFiles(idMapCloser));
             return pins::reclaimAll;
         }
         return () -> {};
     }
 
-    private void closeFiles(Consumer<IdMap> closingIds) {
-        ids.close(closingIds);
+    private void closeFiles(Consumer<IdMap> idMapCloser) {
+        idMapLoader.close(idMapCloser);
         if (graph != null) {
             graph.graph().close();
         }
@@ -463,7 +463,7 @@ public final class PointStore implements AutoCloseable {
 
     @Nullable
     IdMap idMapIfReady() {
-        return ids.ifReady();
+        return idMapLoader.mapIfReady();
     }
 
     /** Enters a reader pin, or throws if the store is closed. */
@@ -476,7 +476,7 @@ public final class PointStore implements AutoCloseable {
         }
     }
 
-    private static void requirePayload(int length) {
+    private static void checkPayloadLength(int length) {
         if (length < 0 || length > MAX_PAYLOAD_BYTES) {
             throw new VectorsException(
                     Reason.PAYLOAD_TOO_LARGE,
@@ -485,7 +485,7 @@ public final class PointStore implements AutoCloseable {
     }
 
     /** Gives the id map access to rows by store-wide row number. Thread-safe while the store is open. */
-    private record RowNumbers(RowTable rows, int segmentRows) implements LiveRows {
+    private record LiveRowsView(RowTable rows, int segmentRows) implements LiveRows {
         @Override
         public long rowCount() {
             return rows.rowCount();
@@ -498,14 +498,14 @@ public final class PointStore implements AutoCloseable {
         }
 
         @Override
-        public boolean read(long number, PointKey into, RowEntry intoEntry) {
-            Segment segment = rows.segmentsAcquire()[(int) (number / segmentRows)];
-            int row = (int) (number % segmentRows);
+        public boolean read(long rowNumber, PointKey keyOut, RowEntry entryOut) {
+            Segment segment = rows.segmentsAcquire()[(int) (rowNumber / segmentRows)];
+            int row = (int) (rowNumber % segmentRows);
             if (segment.deletedAtAcquire(row) != 0) {
                 return false;
             }
-            into.set(segment.idMost(row), segment.idLeast(row));
-            intoEntry.set(segment.index(), row, segment.version(row));
+            keyOut.set(segment.idHigh(row), segment.idLow(row));
+            entryOut.set(segment.index(), row, segment.version(row));
             return true;
         }
     }

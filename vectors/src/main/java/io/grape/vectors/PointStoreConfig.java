@@ -3,7 +3,7 @@ package io.grape.vectors;
 import io.grape.platform.file.DiskSpace;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.SegmentLayout;
 import io.grape.vectors.segment.StoreManifest;
@@ -15,24 +15,24 @@ import java.util.concurrent.Executor;
  * Configuration of a {@link PointStore}.
  *
  * @param directory directory for the store's files; created if missing
- * @param shape dimension and metric
+ * @param params dimension and metric
  * @param segmentRows rows per segment file, a multiple of 16; fixed when the store is created
  * @param payloadExtentBytes size of each payload file; fixed when the store is created
  * @param budgetBytes maximum total size of all files, which also bounds mapped memory
  * @param initialIdEntries initial capacity of the id map
  * @param diskSpace reports the free space of the file system
- * @param helper preallocates file pages ahead of the writer, which does the work itself if a task runs late or never;
+ * @param preallocator preallocates file pages ahead of the writer, which does the work itself if a task runs late or never;
  *     must not reject tasks
  */
 public record PointStoreConfig(
         Path directory,
-        VectorShape shape,
+        VectorParams params,
         int segmentRows,
         long payloadExtentBytes,
         long budgetBytes,
         long initialIdEntries,
         DiskSpace diskSpace,
-        Executor helper) {
+        Executor preallocator) {
     private static final long SEGMENT_TARGET_BYTES = 64L << 20;
     private static final int MIN_SEGMENT_ROWS = 1 << 12;
     private static final int MAX_SEGMENT_ROWS = 1 << 20;
@@ -42,13 +42,13 @@ public record PointStoreConfig(
     private static final long DEFAULT_EXTENT_BYTES = 16L << 20;
     private static final long DEFAULT_ID_ENTRIES = 1L << 15;
     private static final long MIN_ID_ENTRIES = 1L << 10;
-    private static final int SEGMENTS_OF_A_BUDGET = 16;
-    private static final int EXTENTS_OF_A_BUDGET = 64;
-    private static final int BUDGET_OF_AN_ID = 1 << 12;
+    private static final int SEGMENTS_PER_BUDGET = 16;
+    private static final int EXTENTS_PER_BUDGET = 64;
+    private static final int BUDGET_BYTES_PER_ID = 1 << 12;
 
     public PointStoreConfig {
         require(segmentRows > 0 && segmentRows % SegmentLayout.ROW_MULTIPLE == 0, "segmentRows", segmentRows);
-        long stride = DistanceKernel.strideBytes(shape.dimension());
+        long stride = DistanceKernel.strideBytes(params.dimension());
         require(segmentRows * stride <= MAX_SEGMENT_BYTES, "segmentRows", segmentRows);
         require(
                 payloadExtentBytes >= MIN_EXTENT_BYTES && payloadExtentBytes <= MAX_EXTENT_BYTES,
@@ -61,13 +61,13 @@ public record PointStoreConfig(
     /** Creates a configuration without background page preallocation. */
     public PointStoreConfig(
             Path directory,
-            VectorShape shape,
+            VectorParams params,
             int segmentRows,
             long payloadExtentBytes,
             long budgetBytes,
             long initialIdEntries,
             DiskSpace diskSpace) {
-        this(directory, shape, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, diskSpace, _ -> {});
+        this(directory, params, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, diskSpace, _ -> {});
     }
 
     /**
@@ -75,31 +75,31 @@ public record PointStoreConfig(
      * capacity of 32,768 points. For budgets below 1 GiB, such as one group's share of a collection's budget, the
      * sizes are scaled down so that the first files do not exhaust the budget.
      */
-    public static PointStoreConfig of(Path directory, VectorShape shape, long budgetBytes) {
-        long segmentBytes = Math.min(SEGMENT_TARGET_BYTES, budgetBytes / SEGMENTS_OF_A_BUDGET);
-        long rows = segmentBytes / (DistanceKernel.strideBytes(shape.dimension()) + SegmentLayout.COLUMN_BYTES);
+    public static PointStoreConfig of(Path directory, VectorParams params, long budgetBytes) {
+        long segmentBytes = Math.min(SEGMENT_TARGET_BYTES, budgetBytes / SEGMENTS_PER_BUDGET);
+        long rows = segmentBytes / (DistanceKernel.strideBytes(params.dimension()) + SegmentLayout.COLUMN_BYTES);
         int segmentRows = (int) Math.max(MIN_SEGMENT_ROWS, Math.min(MAX_SEGMENT_ROWS, Long.highestOneBit(rows)));
         return new PointStoreConfig(
                 directory,
-                shape,
+                params,
                 segmentRows,
                 Math.clamp(
-                        Long.highestOneBit(budgetBytes / EXTENTS_OF_A_BUDGET), MIN_EXTENT_BYTES, DEFAULT_EXTENT_BYTES),
+                        Long.highestOneBit(budgetBytes / EXTENTS_PER_BUDGET), MIN_EXTENT_BYTES, DEFAULT_EXTENT_BYTES),
                 budgetBytes,
-                Math.clamp(budgetBytes / BUDGET_OF_AN_ID, MIN_ID_ENTRIES, DEFAULT_ID_ENTRIES),
+                Math.clamp(budgetBytes / BUDGET_BYTES_PER_ID, MIN_ID_ENTRIES, DEFAULT_ID_ENTRIES),
                 path -> Files.getFileStore(path).getUsableSpace());
     }
 
     /** Returns a copy that preallocates pages on the given executor. */
-    public PointStoreConfig helpedBy(Executor other) {
+    public PointStoreConfig withPreallocator(Executor executor) {
         return new PointStoreConfig(
-                directory, shape, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, diskSpace, other);
+                directory, params, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, diskSpace, executor);
     }
 
     /** Returns a copy that uses the given source of free disk space. */
-    public PointStoreConfig on(DiskSpace other) {
+    public PointStoreConfig withDiskSpace(DiskSpace newDiskSpace) {
         return new PointStoreConfig(
-                directory, shape, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, other, helper);
+                directory, params, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, newDiskSpace, preallocator);
     }
 
     StoreManifest.Sizes sizes(int segments) {
@@ -108,7 +108,7 @@ public record PointStoreConfig(
 
     SegmentLayout layout() {
         return new SegmentLayout(
-                shape.metric().code(), shape.dimension(), DistanceKernel.strideBytes(shape.dimension()), segmentRows);
+                params.metric().code(), params.dimension(), DistanceKernel.strideBytes(params.dimension()), segmentRows);
     }
 
     private static void require(boolean condition, String name, long value) {

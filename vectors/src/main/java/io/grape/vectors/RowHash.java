@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
  */
 final class RowHash {
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG.withOrder(ByteOrder.LITTLE_ENDIAN);
-    private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+    private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
 
     private RowHash() {}
 
@@ -25,14 +25,14 @@ final class RowHash {
      */
     @HotPath
     static long of(Segment segment, int row) {
-        long hash = mix(segment.idMost(row) + GOLDEN);
-        hash = mix(hash ^ segment.idLeast(row));
+        long hash = mix(segment.idHigh(row) + GOLDEN_GAMMA);
+        hash = mix(hash ^ segment.idLow(row));
         hash = mix(hash ^ segment.version(row));
         MemorySegment memory = segment.memory();
-        long at = segment.vectorOffset(row);
-        long end = at + segment.layout().strideBytes();
-        for (; at < end; at += Long.BYTES) {
-            hash = step(hash, memory.get(LONG, at));
+        long position = segment.vectorOffset(row);
+        long end = position + segment.layout().strideBytes();
+        for (; position < end; position += Long.BYTES) {
+            hash = step(hash, memory.get(LONG, position));
         }
         return mix(hash);
     }
@@ -42,18 +42,18 @@ final class RowHash {
      * file.
      */
     @HotPath
-    static long of(long idMost, long idLeast, long version, DirectBuffer vector, int offset, SegmentLayout layout) {
-        long hash = mix(idMost + GOLDEN);
-        hash = mix(hash ^ idLeast);
+    static long of(long idHigh, long idLow, long version, DirectBuffer vector, int offset, SegmentLayout layout) {
+        long hash = mix(idHigh + GOLDEN_GAMMA);
+        hash = mix(hash ^ idLow);
         hash = mix(hash ^ version);
         int end = offset + layout.dimension() * Float.BYTES;
-        int at = offset;
-        for (; at + Long.BYTES <= end; at += Long.BYTES) {
-            hash = step(hash, vector.getLong(at, ByteOrder.LITTLE_ENDIAN));
+        int position = offset;
+        for (; position + Long.BYTES <= end; position += Long.BYTES) {
+            hash = step(hash, vector.getLong(position, ByteOrder.LITTLE_ENDIAN));
         }
-        int padding = layout.strideBytes() - (at - offset);
-        if (at < end) {
-            hash = step(hash, vector.getInt(at, ByteOrder.LITTLE_ENDIAN) & 0xFFFF_FFFFL);
+        int padding = layout.strideBytes() - (position - offset);
+        if (position < end) {
+            hash = step(hash, vector.getInt(position, ByteOrder.LITTLE_ENDIAN) & 0xFFFF_FFFFL);
             padding -= Long.BYTES;
         }
         for (; padding > 0; padding -= Long.BYTES) {
@@ -62,8 +62,8 @@ final class RowHash {
         return mix(hash);
     }
 
-    private static long step(long hash, long bytes) {
-        return Long.rotateLeft(hash ^ bytes * GOLDEN, 29) * 0xBF58476D1CE4E5B9L + GOLDEN;
+    private static long step(long hash, long word) {
+        return Long.rotateLeft(hash ^ word * GOLDEN_GAMMA, 29) * 0xBF58476D1CE4E5B9L + GOLDEN_GAMMA;
     }
 
     private static long mix(long value) {

@@ -5,8 +5,8 @@ import io.grape.vectors.id.IdMap;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorCheck;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorValidator;
+import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.query.SearchParameters;
 import io.grape.vectors.segment.ReaderPins;
@@ -32,39 +32,39 @@ public final class Searcher implements AutoCloseable {
     public static final int MAX_K = 1 << 14;
 
     /** Default candidate list size. Twice k is used if that is larger. */
-    public static final int DEFAULT_BEAM = 128;
+    public static final int DEFAULT_EF = 128;
 
     /**
      * Maximum factor by which {@code ef} grows to compensate for deleted nodes. Graph maintenance keeps their share
      * low.
      */
-    private static final int MOST_WIDENED = 2;
+    private static final int MAX_EF_EXPANSION = 2;
 
     /** Cost model: the number of rows that can be scored exactly for the cost of one unit of {@code ef}. */
-    private static final int ROWS_A_STEP = 6;
+    private static final int SCANNED_ROWS_PER_EF = 6;
 
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-    private final VectorCheck check = new VectorCheck();
+    private final VectorValidator validator = new VectorValidator();
     private final PointStore store;
-    private final VectorShape shape;
+    private final VectorParams vectorParams;
     private final ReaderPins.Pin pin;
     private final Arena arena = Arena.ofShared();
     private final MemorySegment query;
-    private final float[] components;
-    private final RowScan scan;
-    private final SearchParameters usual = new SearchParameters();
+    private final float[] queryValues;
+    private final ExactScorer scorer;
+    private final SearchParameters defaultParams = new SearchParameters();
     private @Nullable GraphQuery graphQuery;
     private boolean exact;
-    private int beamUsed;
+    private int effectiveEf;
 
     Searcher(PointStore store, DistanceKernel kernel) {
         this.store = store;
-        this.shape = store.shape();
+        this.vectorParams = store.params();
         this.pin = store.pins().newPin();
-        this.query = arena.allocate(DistanceKernel.strideBytes(shape.dimension()), DistanceKernel.ROW_ALIGNMENT_BYTES);
-        this.components = new float[shape.dimension()];
-        this.scan = new RowScan(store.rowVectors(), shape, kernel, query);
+        this.query = arena.allocate(DistanceKernel.strideBytes(vectorParams.dimension()), DistanceKernel.ROW_ALIGNMENT_BYTES);
+        this.queryValues = new float[vectorParams.dimension()];
+        this.scorer = new ExactScorer(store.rowVectors(), vectorParams, kernel, query);
     }
 
     /**
@@ -77,20 +77,20 @@ public final class Searcher implements AutoCloseable {
      */
     @HotPath
     public int search(DirectBuffer vector, int offset, int k) {
-        return search(vector, offset, k, usual.reset().exact(true));
+        return search(vector, offset, k, defaultParams.reset().exact(true));
     }
 
     /**
      * Finds the approximate k nearest points by searching the graph and scanning the unindexed rows. Falls back to
-     * exact search if there is no graph or it yields too few results; see {@link #exact}.
+     * exact search if there is no graph or it yields too few results; see {@link #isExact}.
      *
-     * @param beam candidate list size, raised to k if smaller; larger values trade speed for recall
+     * @param ef candidate list size, raised to k if smaller; larger values trade speed for recall
      * @return the number of results, also available from {@link #count}
      * @throws VectorsException with INVALID_K, INVALID_EF, INVALID_VECTOR or STORE_CLOSED
      */
     @HotPath
-    public int search(DirectBuffer vector, int offset, int k, int beam) {
-        return search(vector, offset, k, usual.reset().beam(beam));
+    public int search(DirectBuffer vector, int offset, int k, int ef) {
+        return search(vector, offset, k, defaultParams.reset().ef(ef));
     }
 
     /**
@@ -100,69 +100,69 @@ public final class Searcher implements AutoCloseable {
      * <p>A search with an id allowlist reads the latest version of each point. All other searches read a single
      * snapshot.
      *
-     * @param how search options; not modified, and reusable once this method returns
+     * @param searchParams search options; not modified, and reusable once this method returns
      * @return the number of results, also available from {@link #count}
      * @throws VectorsException with INVALID_K, INVALID_EF, INVALID_VECTOR or STORE_CLOSED
      */
     @HotPath
-    public int search(DirectBuffer vector, int offset, int k, SearchParameters how) {
-        requireK(k);
-        requireBeam(how.beam());
+    public int search(DirectBuffer vector, int offset, int k, SearchParameters searchParams) {
+        checkK(k);
+        checkEf(searchParams.ef());
         prepareQuery(vector, offset);
-        scan.begin(k, how);
+        scorer.begin(k, searchParams);
         exact = true;
-        beamUsed = 0;
+        effectiveEf = 0;
         store.enter(pin);
         try {
-            find(k, how);
+            execute(k, searchParams);
         } finally {
             pin.leave();
         }
-        scan.best().sort();
-        return scan.best().count();
+        scorer.topK().sort();
+        return scorer.topK().count();
     }
 
     @HotPath
-    private void find(int k, SearchParameters how) {
-        IdMap ids = how.idsMean() == SearchParameters.Ids.ALLOWED ? store.idMapIfReady() : null;
+    private void execute(int k, SearchParameters searchParams) {
+        IdMap ids = searchParams.idFilterMode() == SearchParameters.IdFilterMode.ALLOWED ? store.idMapIfReady() : null;
         if (ids != null) {
-            scan.lookUp(ids, store.rows().segmentsAcquire());
+            scorer.scoreAllowedIds(ids, store.rows().segmentsAcquire());
             return;
         }
-        GraphQuery graph = how.isExact() || how.idsMean() == SearchParameters.Ids.ALLOWED ? null : graphQuery();
-        int linked = graph == null ? 0 : graph.begin();
+        GraphQuery graph = searchParams.isExact() || searchParams.idFilterMode() == SearchParameters.IdFilterMode.ALLOWED ? null : graphQuery();
+        int indexedRows = graph == null ? 0 : graph.begin();
         long snapshot = store.rows().publishedAcquire();
         Segment[] segments = store.rows().segmentsAcquire();
-        RoaringBitmap allowed = how.rows();
-        long among = allowed == null ? store.rows().rowCount() : allowed.getLongCardinality();
-        int width = graph == null || linked == 0 ? 0 : width(k, how);
-        int beam = graph == null || linked == 0
+        RoaringBitmap allowed = searchParams.rows();
+        long candidateCount = allowed == null ? store.rows().rowCount() : allowed.getLongCardinality();
+        int baseEf = graph == null || indexedRows == 0 ? 0 : baseEf(k, searchParams);
+        int ef = graph == null || indexedRows == 0
                 ? 0
-                : filteredBeam(amongLive(width, graph.nodeCount(), linked), allowed, among);
-        if (graph == null || beam == 0) {
-            scan.scanAll(segments, snapshot, allowed, among);
+                : expandEfForFilter(expandEfForDeletions(baseEf, graph.nodeCount(), indexedRows), allowed, candidateCount);
+        if (graph == null || ef == 0) {
+            scorer.scanAll(segments, snapshot, allowed, candidateCount);
             return;
         }
         exact = false;
-        beamUsed = beam;
+        effectiveEf = ef;
         // Oversample by the number of candidates that the filters are expected to reject.
-        int nearest = (int) Math.min(MAX_K, (long) k * beam / width + how.ids().size());
-        int found = scan.stopIfExpired() ? 0 : graph.search(components, k, nearest, beam, scan, segments, snapshot);
+        int minCandidates = (int) Math.min(MAX_K, (long) k * ef / baseEf + searchParams.ids().size());
+        int found = scorer.stopIfExpired() ? 0 : graph.search(queryValues, k, minCandidates, ef, scorer, segments, snapshot);
         // Scan after the graph search, whose results provide the bound for pruning unindexed rows.
-        graph.scanTail(linked, beam, scan, segments, snapshot);
-        graph.scanLost(scan, segments, snapshot);
-        if (scan.isComplete() && lacks(k, found, how, among)) {
-            scan.beginAgain(k);
-            scan.scanAll(segments, snapshot, allowed, among);
+        graph.scanUnindexed(indexedRows, ef, scorer, segments, snapshot);
+        graph.scanUnreachable(scorer, segments, snapshot);
+        if (scorer.isComplete() && hasTooFewResults(k, found, searchParams, candidateCount)) {
+            scorer.restart(k);
+            scorer.scanAll(segments, snapshot, allowed, candidateCount);
             exact = true;
         }
     }
 
     @HotPath
-    private static int width(int k, SearchParameters how) {
-        return how.beam() == SearchParameters.DEFAULT_BEAM
-                ? Math.min(MAX_K, Math.max(DEFAULT_BEAM, 2 * k))
-                : Math.max(k, how.beam());
+    private static int baseEf(int k, SearchParameters searchParams) {
+        return searchParams.ef() == SearchParameters.DEFAULT_EF
+                ? Math.min(MAX_K, Math.max(DEFAULT_EF, 2 * k))
+                : Math.max(k, searchParams.ef());
     }
 
     /**
@@ -170,17 +170,17 @@ public final class Searcher implements AutoCloseable {
      * because they may not exist in the store.
      */
     @HotPath
-    private boolean lacks(int k, int found, SearchParameters how, long among) {
-        long exist = Math.min(store.size(), how.rows() == null ? Long.MAX_VALUE : among);
-        return Math.max(found, scan.best().count()) < Math.min(k, exist);
+    private boolean hasTooFewResults(int k, int found, SearchParameters searchParams, long candidateCount) {
+        long availablePoints = Math.min(store.size(), searchParams.rows() == null ? Long.MAX_VALUE : candidateCount);
+        return Math.max(found, scorer.topK().count()) < Math.min(k, availablePoints);
     }
 
     /** Scales {@code ef} so that the candidate list holds as many live nodes as it would without deletions. */
     @HotPath
-    private int amongLive(int beam, long nodes, int linked) {
-        long tail = Math.max(0, store.rowCount() - linked);
-        long live = Math.max(1, store.size() - tail);
-        return (int) Math.clamp((beam * nodes + live - 1) / live, beam, Math.min(MAX_K, MOST_WIDENED * (long) beam));
+    private int expandEfForDeletions(int ef, long nodes, int indexedRows) {
+        long unindexedRows = Math.max(0, store.rowCount() - indexedRows);
+        long live = Math.max(1, store.size() - unindexedRows);
+        return (int) Math.clamp((ef * nodes + live - 1) / live, ef, Math.min(MAX_K, MAX_EF_EXPANSION * (long) ef));
     }
 
     /**
@@ -188,12 +188,12 @@ public final class Searcher implements AutoCloseable {
      * Returns 0 if scoring the allowed rows exactly is cheaper.
      */
     @HotPath
-    private int filteredBeam(int beam, @Nullable RoaringBitmap allowed, long among) {
+    private int expandEfForFilter(int ef, @Nullable RoaringBitmap allowed, long candidateCount) {
         if (allowed == null) {
-            return beam;
+            return ef;
         }
-        long widened = among == 0 ? MAX_K + 1 : (beam * store.rows().rowCount() + among - 1) / among;
-        return widened > MAX_K || among <= widened * ROWS_A_STEP ? 0 : (int) widened;
+        long expandedEf = candidateCount == 0 ? MAX_K + 1 : (ef * store.rows().rowCount() + candidateCount - 1) / candidateCount;
+        return expandedEf > MAX_K || candidateCount <= expandedEf * SCANNED_ROWS_PER_EF ? 0 : (int) expandedEf;
     }
 
     private @Nullable GraphQuery graphQuery() {
@@ -210,84 +210,84 @@ public final class Searcher implements AutoCloseable {
      */
     @HotPath
     private void prepareQuery(DirectBuffer vector, int offset) {
-        double squaredNorm = check.squaredNorm(vector, offset, shape.dimension());
-        VectorCheck.Verdict verdict = VectorCheck.verdict(squaredNorm, shape.metric());
-        if (verdict != VectorCheck.Verdict.OK) {
-            refuseVector(verdict);
+        double squaredNorm = validator.squaredNorm(vector, offset, vectorParams.dimension());
+        VectorValidator.Result result = VectorValidator.classify(squaredNorm, vectorParams.metric());
+        if (result != VectorValidator.Result.OK) {
+            rejectVector(result);
         }
-        float scale = shape.metric() == Metric.COSINE ? (float) (1.0 / Math.sqrt(squaredNorm)) : 1;
-        for (int i = 0; i < components.length; i++) {
-            components[i] = vector.getFloat(offset + (i << 2), ByteOrder.LITTLE_ENDIAN) * scale;
+        float scale = vectorParams.metric() == Metric.COSINE ? (float) (1.0 / Math.sqrt(squaredNorm)) : 1;
+        for (int i = 0; i < queryValues.length; i++) {
+            queryValues[i] = vector.getFloat(offset + (i << 2), ByteOrder.LITTLE_ENDIAN) * scale;
         }
-        MemorySegment.copy(components, 0, query, FLOAT, 0, components.length);
+        MemorySegment.copy(queryValues, 0, query, FLOAT, 0, queryValues.length);
     }
 
-    private static void refuseVector(VectorCheck.Verdict verdict) {
-        throw new VectorsException(Reason.INVALID_VECTOR, "invalid query vector: " + verdict);
+    private static void rejectVector(VectorValidator.Result result) {
+        throw new VectorsException(Reason.INVALID_VECTOR, "invalid query vector: " + result);
     }
 
-    private static void requireK(int k) {
+    private static void checkK(int k) {
         if (k < 1 || k > MAX_K) {
             throw new VectorsException(Reason.INVALID_K, "k must be between 1 and " + MAX_K + ", but was " + k);
         }
     }
 
-    private static void requireBeam(int beam) {
-        if (beam < 0 || beam > MAX_K) {
-            throw new VectorsException(Reason.INVALID_BEAM, "ef must be between 0 and " + MAX_K + ", but was " + beam);
+    private static void checkEf(int ef) {
+        if (ef < 0 || ef > MAX_K) {
+            throw new VectorsException(Reason.INVALID_EF, "ef must be between 0 and " + MAX_K + ", but was " + ef);
         }
     }
 
     /** Returns the number of results of the last search. */
     public int count() {
-        return scan.best().count();
+        return scorer.topK().count();
     }
 
     /** Returns the high 64 bits of the id of result {@code i}. */
-    public long idMost(int i) {
-        return scan.best().idMost(Objects.checkIndex(i, count()));
+    public long idHigh(int i) {
+        return scorer.topK().idHigh(Objects.checkIndex(i, count()));
     }
 
     /** Returns the low 64 bits of the id of result {@code i}. */
-    public long idLeast(int i) {
-        return scan.best().idLeast(Objects.checkIndex(i, count()));
+    public long idLow(int i) {
+        return scorer.topK().idLow(Objects.checkIndex(i, count()));
     }
 
     /** Returns the version of result {@code i}. */
     public long version(int i) {
-        return scan.best().version(Objects.checkIndex(i, count()));
+        return scorer.topK().version(Objects.checkIndex(i, count()));
     }
 
     /** Returns the score of result {@code i}, as defined by the store's {@link Metric}. */
     public float score(int i) {
-        float key = scan.best().key(Objects.checkIndex(i, count()));
-        return shape.metric() == Metric.EUCLIDEAN ? (float) Math.sqrt(key) : 0 - key;
+        float key = scorer.topK().key(Objects.checkIndex(i, count()));
+        return vectorParams.metric() == Metric.EUCLIDEAN ? (float) Math.sqrt(key) : 0 - key;
     }
 
     /** Returns whether the last search is guaranteed to have found the k nearest points that pass its filters. */
-    public boolean exact() {
-        return exact && scan.isComplete();
+    public boolean isExact() {
+        return exact && scorer.isComplete();
     }
 
     /** Returns whether the last search finished before its deadline. */
-    public boolean complete() {
-        return scan.isComplete();
+    public boolean isComplete() {
+        return scorer.isComplete();
     }
 
     /**
      * Returns the {@code ef} of the last search after scaling for deletions and filters, or 0 if the graph was not
      * used.
      */
-    public int beam() {
-        return beamUsed;
+    public int ef() {
+        return effectiveEf;
     }
 
     /**
      * Returns the number of rows that the last search scanned, including deleted rows but excluding visited graph
      * nodes.
      */
-    public long scanned() {
-        return scan.scanned();
+    public long scannedRows() {
+        return scorer.scanned();
     }
 
     /** Frees the query buffer and releases the reader pin. */

@@ -25,7 +25,7 @@ final class StoreRows implements RowVectors {
         this.capacity = config.segmentRows();
         this.shift = Integer.bitCount(capacity) == 1 ? Integer.numberOfTrailingZeros(capacity) : NO_SHIFT;
         this.strideBytes = config.layout().strideBytes();
-        this.metric = config.shape().metric();
+        this.metric = config.params().metric();
     }
 
     /** Returns the number of rows per segment. */
@@ -62,7 +62,7 @@ final class StoreRows implements RowVectors {
     }
 
     @HotPath
-    private Segment of(int row) {
+    private Segment segmentFor(int row) {
         return rows.segmentsAcquire()[segment(row)];
     }
 
@@ -80,22 +80,22 @@ final class StoreRows implements RowVectors {
     @HotPath
     @Override
     public long address(int row) {
-        return of(row).vectorAddress(ordinal(row));
+        return segmentFor(row).vectorAddress(ordinal(row));
     }
 
     @HotPath
     @Override
-    public long touch(int row) {
-        return of(row).touch(ordinal(row));
+    public long prefetch(int row) {
+        return segmentFor(row).prefetch(ordinal(row));
     }
 
     @HotPath
     @Override
     public float scale(int row) {
         if (metric == Metric.COSINE) {
-            return of(row).inverseNorm(ordinal(row));
+            return segmentFor(row).inverseNorm(ordinal(row));
         }
-        return areInverted() ? RowDistance.inverting(address(row), strideBytes) : 1;
+        return areInverted() ? RowDistance.inversionScale(address(row), strideBytes) : 1;
     }
 
     @HotPath
@@ -117,24 +117,24 @@ final class StoreRows implements RowVectors {
     @HotPath
     @Override
     public boolean isLiveAt(int row, long sequence) {
-        return of(row).visibleAt(ordinal(row), sequence);
+        return segmentFor(row).visibleAt(ordinal(row), sequence);
     }
 
     @Override
-    public long endedAt(int row) {
-        long deletedAt = of(row).deletedAtAcquire(ordinal(row));
-        return deletedAt == 0 ? NOW : deletedAt;
+    public long deletedAt(int row) {
+        long deletedAt = segmentFor(row).deletedAtAcquire(ordinal(row));
+        return deletedAt == 0 ? LATEST : deletedAt;
     }
 
     @HotPath
     @Override
     public long createdAt(int row) {
-        return of(row).createdAt(ordinal(row));
+        return segmentFor(row).createdAt(ordinal(row));
     }
 
     @Override
     public long fingerprint(int row) {
-        Segment segment = of(row);
+        Segment segment = segmentFor(row);
         return RowHash.of(segment, ordinal(row)) ^ segment.createdAt(ordinal(row));
     }
 }

@@ -10,24 +10,24 @@ import io.grape.platform.HotPath;
  */
 final class TopK {
     private float[] keys = {};
-    private long[] mosts = {};
-    private long[] leasts = {};
+    private long[] idHighs = {};
+    private long[] idLows = {};
     private long[] versions = {};
     private int limit;
     private int count;
-    private float worst = Float.POSITIVE_INFINITY;
+    private float initialThreshold = Float.POSITIVE_INFINITY;
 
     /**
      * Clears the heap and sets its size limit. Allocates only if k exceeds the current capacity.
      *
-     * @param worstKey largest acceptable key
+     * @param maxKey largest acceptable key
      */
-    void reset(int k, float worstKey) {
-        worst = worstKey;
+    void reset(int k, float maxKey) {
+        initialThreshold = maxKey;
         if (keys.length < k) {
             keys = new float[k];
-            mosts = new long[k];
-            leasts = new long[k];
+            idHighs = new long[k];
+            idLows = new long[k];
             versions = new long[k];
         }
         limit = k;
@@ -37,25 +37,25 @@ final class TopK {
     /** Returns the largest key that is still competitive. */
     @HotPath
     float threshold() {
-        return count < limit ? worst : keys[0];
+        return count < limit ? initialThreshold : keys[0];
     }
 
     /** Offers a row whose key does not exceed {@link #threshold}. If the heap is full, the worst row is dropped. */
     @HotPath
-    void offer(float key, long idMost, long idLeast, long version) {
+    void offer(float key, long idHigh, long idLow, long version) {
         if (count < limit) {
             int child = count++;
             while (child > 0) {
                 int parent = (child - 1) >>> 1;
-                if (!worse(key, idMost, idLeast, parent)) {
+                if (!isWorse(key, idHigh, idLow, parent)) {
                     break;
                 }
                 move(parent, child);
                 child = parent;
             }
-            set(child, key, idMost, idLeast, version);
-        } else if (!worse(key, idMost, idLeast, 0)) {
-            siftDown(key, idMost, idLeast, version, count);
+            set(child, key, idHigh, idLow, version);
+        } else if (!isWorse(key, idHigh, idLow, 0)) {
+            siftDown(key, idHigh, idLow, version, count);
         }
     }
 
@@ -64,54 +64,54 @@ final class TopK {
     void sort() {
         for (int end = count - 1; end > 0; end--) {
             float key = keys[end];
-            long most = mosts[end];
-            long least = leasts[end];
+            long high = idHighs[end];
+            long low = idLows[end];
             long version = versions[end];
             move(0, end);
-            siftDown(key, most, least, version, end);
+            siftDown(key, high, low, version, end);
         }
     }
 
     @HotPath
-    private void siftDown(float key, long most, long least, long version, int size) {
+    private void siftDown(float key, long high, long low, long version, int size) {
         int parent = 0;
         for (; ; ) {
             int child = 2 * parent + 1;
             if (child >= size) {
                 break;
             }
-            if (child + 1 < size && worse(keys[child + 1], mosts[child + 1], leasts[child + 1], child)) {
+            if (child + 1 < size && isWorse(keys[child + 1], idHighs[child + 1], idLows[child + 1], child)) {
                 child++;
             }
-            if (worse(key, most, least, child)) {
+            if (isWorse(key, high, low, child)) {
                 break;
             }
             move(child, parent);
             parent = child;
         }
-        set(parent, key, most, least, version);
+        set(parent, key, high, low, version);
     }
 
     /** Returns whether the given key and id rank after the row at {@code index}. */
     @HotPath
-    private boolean worse(float key, long most, long least, int index) {
+    private boolean isWorse(float key, long high, long low, int index) {
         if (key != keys[index]) {
             return key > keys[index];
         }
-        int order = Long.compareUnsigned(most, mosts[index]);
-        return order != 0 ? order > 0 : Long.compareUnsigned(least, leasts[index]) > 0;
+        int order = Long.compareUnsigned(high, idHighs[index]);
+        return order != 0 ? order > 0 : Long.compareUnsigned(low, idLows[index]) > 0;
     }
 
     @HotPath
     private void move(int from, int to) {
-        set(to, keys[from], mosts[from], leasts[from], versions[from]);
+        set(to, keys[from], idHighs[from], idLows[from], versions[from]);
     }
 
     @HotPath
-    private void set(int index, float key, long most, long least, long version) {
+    private void set(int index, float key, long high, long low, long version) {
         keys[index] = key;
-        mosts[index] = most;
-        leasts[index] = least;
+        idHighs[index] = high;
+        idLows[index] = low;
         versions[index] = version;
     }
 
@@ -123,12 +123,12 @@ final class TopK {
         return keys[index];
     }
 
-    long idMost(int index) {
-        return mosts[index];
+    long idHigh(int index) {
+        return idHighs[index];
     }
 
-    long idLeast(int index) {
-        return leasts[index];
+    long idLow(int index) {
+        return idLows[index];
     }
 
     long version(int index) {

@@ -4,7 +4,7 @@ import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.id.IdMap;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteOrder;
@@ -54,16 +54,16 @@ public final class VectorsWarmup implements Runnable {
 
     /** Deletes temporary directories left by processes killed during warm-up. Call before starting a warm-up. */
     public static void removeLeftovers(Path parent) throws IOException {
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, PREFIX + "*")) {
-            for (Path directory : found) {
+        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(parent, PREFIX + "*")) {
+            for (Path directory : leftovers) {
                 IoUtil.delete(directory.toFile(), false);
             }
         }
     }
 
     /** Configures Chronicle Map. Call it before the first store is opened. */
-    public static void begin() {
-        IdMap.prepareProcess();
+    public static void initialize() {
+        IdMap.registerShutdownHook();
     }
 
     /**
@@ -74,21 +74,21 @@ public final class VectorsWarmup implements Runnable {
      * @param isStopped  ends the warm-up early
      */
     public void warmUpKernels(boolean withGraphs, BooleanSupplier isStopped) {
-        if (Kernels.usesVectors() && KERNELS_WARMED.compareAndSet(false, true)) {
+        if (Kernels.isSimdEnabled() && KERNELS_WARMED.compareAndSet(false, true)) {
             long deadlineNs = System.nanoTime() + MAX_DURATION_NS;
-            BooleanSupplier isOver = () -> isStopped.getAsBoolean() || System.nanoTime() - deadlineNs > 0;
-            inDirectory(directory -> indexAndSearch(config(directory), withGraphs, isOver));
+            BooleanSupplier shouldStop = () -> isStopped.getAsBoolean() || System.nanoTime() - deadlineNs > 0;
+            withTempDirectory(directory -> indexAndSearch(config(directory), withGraphs, shouldStop));
         }
         LOGGER.info("Kernel warm-up finished");
     }
 
-    private static void indexAndSearch(PointStoreConfig config, boolean withGraphs, BooleanSupplier isOver) {
+    private static void indexAndSearch(PointStoreConfig config, boolean withGraphs, BooleanSupplier shouldStop) {
         SplittableRandom random = new SplittableRandom(1);
-        UnsafeBuffer vector = new UnsafeBuffer(new byte[config.shape().vectorBytes()]);
+        UnsafeBuffer vector = new UnsafeBuffer(new byte[config.params().vectorBytes()]);
         try (PointStore store = PointStore.open(config);
                 GraphIndexer indexer = store.newIndexer(GraphConfig.of(DIMENSION));
                 Searcher searcher = store.newSearcher()) {
-            for (int id = 0; id < SEGMENT_ROWS && !isOver.getAsBoolean(); id++) {
+            for (int id = 0; id < SEGMENT_ROWS && !shouldStop.getAsBoolean(); id++) {
                 for (int i = 0; i < DIMENSION; i++) {
                     vector.putFloat(i * Float.BYTES, random.nextFloat(-1, 1), ByteOrder.LITTLE_ENDIAN);
                 }
@@ -96,7 +96,7 @@ public final class VectorsWarmup implements Runnable {
                 if (withGraphs) {
                     indexer.buildWork(2);
                 }
-                searcher.search(vector, 0, K, Searcher.DEFAULT_BEAM);
+                searcher.search(vector, 0, K, Searcher.DEFAULT_EF);
             }
         }
     }
@@ -104,15 +104,15 @@ public final class VectorsWarmup implements Runnable {
     /** Creates, fills, searches, closes and reopens a small store, and removes it. */
     @Override
     public void run() {
-        inDirectory(directory -> exercise(config(directory)));
+        withTempDirectory(directory -> exercise(config(directory)));
         LOGGER.info("Store warm-up finished");
     }
 
-    private void inDirectory(Consumer<Path> work) {
+    private void withTempDirectory(Consumer<Path> action) {
         try {
             Path directory = Files.createTempDirectory(parent, PREFIX);
             try {
-                work.accept(directory);
+                action.accept(directory);
             } finally {
                 IoUtil.delete(directory.toFile(), false);
             }
@@ -124,7 +124,7 @@ public final class VectorsWarmup implements Runnable {
     private static PointStoreConfig config(Path directory) {
         return new PointStoreConfig(
                 directory,
-                new VectorShape(DIMENSION, Metric.COSINE),
+                new VectorParams(DIMENSION, Metric.COSINE),
                 SEGMENT_ROWS,
                 EXTENT_BYTES,
                 BUDGET_BYTES,
@@ -133,7 +133,7 @@ public final class VectorsWarmup implements Runnable {
     }
 
     private static void exercise(PointStoreConfig config) {
-        UnsafeBuffer vector = new UnsafeBuffer(new byte[config.shape().vectorBytes()]);
+        UnsafeBuffer vector = new UnsafeBuffer(new byte[config.params().vectorBytes()]);
         vector.putFloat(0, 1, ByteOrder.LITTLE_ENDIAN);
         for (int round = 0; round < 2; round++) {
             try (PointStore store = PointStore.open(config);

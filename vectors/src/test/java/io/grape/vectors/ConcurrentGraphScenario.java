@@ -28,13 +28,13 @@ class ConcurrentGraphScenario {
     Path directory;
 
     @Test
-    void searchesStayRightWhileRowsArriveChangeAndAreLinked() throws Exception {
+    void searchesStayCorrectDuringWritesAndIndexing() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
         try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN));
                 GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
                 ExecutorService threads = Executors.newFixedThreadPool(2)) {
-            Future<Integer> built = threads.submit(() -> build(indexer, done));
-            Future<Integer> searched = threads.submit(() -> search(store, done));
+            Future<Integer> indexTask = threads.submit(() -> build(indexer, done));
+            Future<Integer> searchTask = threads.submit(() -> search(store, done));
             Random random = new Random(8);
             try {
                 for (int version = 1; version <= OPERATIONS; version++) {
@@ -51,8 +51,8 @@ class ConcurrentGraphScenario {
             } finally {
                 done.set(true);
             }
-            assertThat(searched.get()).isPositive();
-            assertThat(built.get()).isPositive();
+            assertThat(searchTask.get()).isPositive();
+            assertThat(indexTask.get()).isPositive();
             GraphSearchTest.drain(indexer);
             assertThat(indexer.backlog()).isZero();
         }
@@ -80,9 +80,9 @@ class ConcurrentGraphScenario {
                 searcher.search(TestVectors.buffer(query), 0, 20, 40);
                 seen.clear();
                 for (int i = 0; i < searcher.count(); i++) {
-                    assertThat(seen.add(searcher.idLeast(i))).isTrue();
-                    float[] own = vector(searcher.idLeast(i), searcher.version(i));
-                    double expected = TestVectors.score(Metric.EUCLIDEAN, query, own);
+                    assertThat(seen.add(searcher.idLow(i))).isTrue();
+                    float[] storedVector = vector(searcher.idLow(i), searcher.version(i));
+                    double expected = TestVectors.score(Metric.EUCLIDEAN, query, storedVector);
                     assertThat(Math.abs(searcher.score(i) - expected)).isLessThan(1e-3);
                 }
                 rounds++;

@@ -27,14 +27,14 @@ import org.junit.jupiter.api.io.TempDir;
 class ConcurrentSearchScenario {
     private static final int DIMENSION = 19;
     private static final int PERMANENT = 150;
-    private static final int PASSING = 50;
+    private static final int TRANSIENT = 50;
     private static final int OPERATIONS = 6_000;
 
     @TempDir
     Path directory;
 
     @Test
-    void everySearchSeesEachPermanentPointOnceAndWithItsOwnDistance() throws Exception {
+    void everySearchReturnsEachPermanentPointOnceWithCorrectScore() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
         try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.DOT));
                 ExecutorService threads = Executors.newFixedThreadPool(2)) {
@@ -51,7 +51,7 @@ class ConcurrentSearchScenario {
             Random random = new Random(11);
             try {
                 for (int version = 1; version <= OPERATIONS; version++) {
-                    int id = random.nextInt(PERMANENT + PASSING);
+                    int id = random.nextInt(PERMANENT + TRANSIENT);
                     if (id >= PERMANENT && random.nextBoolean()) {
                         store.delete(0, id, version);
                     } else {
@@ -76,14 +76,14 @@ class ConcurrentSearchScenario {
         float[] query = TestVectors.random(random, DIMENSION);
         UnsafeBuffer queryBuffer = buffer(query);
         float[] vector = new float[DIMENSION];
-        int[] seen = new int[PERMANENT + PASSING];
+        int[] seen = new int[PERMANENT + TRANSIENT];
         try (Searcher searcher = store.newSearcher();
                 PointReader reader = store.newReader()) {
             do {
                 int found = searcher.search(queryBuffer, 0, 1000);
                 java.util.Arrays.fill(seen, 0);
                 for (int i = 0; i < found; i++) {
-                    int id = (int) searcher.idLeast(i);
+                    int id = (int) searcher.idLow(i);
                     seen[id]++;
                     fill(vector, id, searcher.version(i));
                     double exact = TestVectors.score(Metric.DOT, query, vector);
@@ -97,7 +97,7 @@ class ConcurrentSearchScenario {
                 int id = random.nextInt(PERMANENT);
                 assertThat(reader.get(0, id)).isTrue();
                 fill(vector, id, reader.version());
-                check(reader.vector(), vector);
+                assertVectorEquals(reader.vector(), vector);
                 assertThat(reader.payload().getLong(0)).isEqualTo(reader.version());
                 rounds++;
             } while (!done.get());
@@ -105,7 +105,7 @@ class ConcurrentSearchScenario {
         return rounds;
     }
 
-    private static void check(DirectBuffer actual, float[] expected) {
+    private static void assertVectorEquals(DirectBuffer actual, float[] expected) {
         for (int i = 0; i < expected.length; i++) {
             assertThat(actual.getFloat(i * Float.BYTES, ByteOrder.LITTLE_ENDIAN))
                     .isEqualTo(expected[i]);

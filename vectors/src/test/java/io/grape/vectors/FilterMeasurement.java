@@ -5,7 +5,7 @@ import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.query.SearchParameters;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -32,10 +32,10 @@ final class FilterMeasurement {
     public static void main(String[] arguments) throws Exception {
         int rows = Integer.parseInt(arguments[0]);
         int dimension = Integer.parseInt(arguments[1]);
-        int beam = Integer.parseInt(arguments[2]);
+        int ef = Integer.parseInt(arguments[2]);
         Path directory = Files.createTempDirectory("filter");
         PointStoreConfig config =
-                PointStoreConfig.of(directory, new VectorShape(dimension, Metric.EUCLIDEAN), 16L << 30);
+                PointStoreConfig.of(directory, new VectorParams(dimension, Metric.EUCLIDEAN), 16L << 30);
         IndexConfig index = new IndexConfig(true, 1, Long.MAX_VALUE, GraphConfig.of(dimension));
         try (VectorCollection collection = VectorCollection.open(config, index);
                 Searcher searcher = collection.newSearcher()) {
@@ -43,13 +43,13 @@ final class FilterMeasurement {
             for (int row = 0; row < rows; row++) {
                 collection.add(0, row, 1, clustered(random, dimension), 0, TestVectors.NO_PAYLOAD, 0, 0);
             }
-            long linked = 1;
-            while (linked > 0) {
-                linked = collection.buildWork(1_000);
+            long workCount = 1;
+            while (workCount > 0) {
+                workCount = collection.buildWork(1_000);
             }
-            System.out.printf("%d rows, %d dimensions, ef %d%n", rows, dimension, beam);
-            for (double part : new double[] {1, 0.5, 0.3, 0.2, 0.1, 0.07, 0.05, 0.03, 0.02, 0.01, 0.005, 0.001}) {
-                measure(searcher, part, rows, dimension, beam);
+            System.out.printf("%d rows, %d dimensions, ef %d%n", rows, dimension, ef);
+            for (double selectivity : new double[] {1, 0.5, 0.3, 0.2, 0.1, 0.07, 0.05, 0.03, 0.02, 0.01, 0.005, 0.001}) {
+                measure(searcher, selectivity, rows, dimension, ef);
             }
         }
         try (var files = Files.list(directory)) {
@@ -60,55 +60,55 @@ final class FilterMeasurement {
         Files.delete(directory);
     }
 
-    private static void measure(Searcher searcher, double part, int rows, int dimension, int beam) {
+    private static void measure(Searcher searcher, double selectivity, int rows, int dimension, int ef) {
         Random random = new Random(2);
         RoaringBitmap allowed = new RoaringBitmap();
         for (int row = 0; row < rows; row++) {
-            if (random.nextDouble() < part) {
+            if (random.nextDouble() < selectivity) {
                 allowed.add(row);
             }
         }
-        SearchParameters how = new SearchParameters();
-        long nearNs = Long.MAX_VALUE;
-        long exactNs = Long.MAX_VALUE;
+        SearchParameters searchParams = new SearchParameters();
+        long bestDefaultNs = Long.MAX_VALUE;
+        long bestExactNs = Long.MAX_VALUE;
         int hits = 0;
-        int graphs = 0;
+        int graphSearches = 0;
         for (int round = 0; round < 4; round++) {
             Random queries = new Random(3);
-            long near = 0;
-            long exact = 0;
+            long defaultTotalNs = 0;
+            long exactTotalNs = 0;
             hits = 0;
-            graphs = 0;
+            graphSearches = 0;
             for (int query = 0; query < QUERIES; query++) {
                 UnsafeBuffer vector = clustered(queries, dimension);
                 long start = THREADS.getCurrentThreadCpuTime();
-                searcher.search(vector, 0, K, how.reset().rows(allowed).beam(beam));
-                near += THREADS.getCurrentThreadCpuTime() - start;
-                graphs += searcher.exact() ? 0 : 1;
+                searcher.search(vector, 0, K, searchParams.reset().rows(allowed).ef(ef));
+                defaultTotalNs += THREADS.getCurrentThreadCpuTime() - start;
+                graphSearches += searcher.isExact() ? 0 : 1;
                 Set<Long> found = new HashSet<>();
                 for (int i = 0; i < searcher.count(); i++) {
-                    found.add(searcher.idLeast(i));
+                    found.add(searcher.idLow(i));
                 }
                 start = THREADS.getCurrentThreadCpuTime();
-                searcher.search(vector, 0, K, how.exact(true));
-                exact += THREADS.getCurrentThreadCpuTime() - start;
+                searcher.search(vector, 0, K, searchParams.exact(true));
+                exactTotalNs += THREADS.getCurrentThreadCpuTime() - start;
                 for (int i = 0; i < searcher.count(); i++) {
-                    hits += found.contains(searcher.idLeast(i)) ? 1 : 0;
+                    hits += found.contains(searcher.idLow(i)) ? 1 : 0;
                 }
             }
-            nearNs = Math.min(nearNs, near);
-            exactNs = Math.min(exactNs, exact);
+            bestDefaultNs = Math.min(bestDefaultNs, defaultTotalNs);
+            bestExactNs = Math.min(bestExactNs, exactTotalNs);
         }
         System.out.printf(
                 "selectivity %.3f: default %.1f us (graph used in %d of %d), recall@10 %.4f; exact %.1f us%n",
-                part, nearNs / 1e3 / QUERIES, graphs, QUERIES, hits / (double) (K * QUERIES), exactNs / 1e3 / QUERIES);
+                selectivity, bestDefaultNs / 1e3 / QUERIES, graphSearches, QUERIES, hits / (double) (K * QUERIES), bestExactNs / 1e3 / QUERIES);
     }
 
     private static UnsafeBuffer clustered(Random random, int dimension) {
-        Random centre = new Random(random.nextInt(200));
+        Random centroid = new Random(random.nextInt(200));
         float[] vector = new float[dimension];
         for (int i = 0; i < dimension; i++) {
-            vector[i] = (float) (centre.nextGaussian() + 0.7 * random.nextGaussian());
+            vector[i] = (float) (centroid.nextGaussian() + 0.7 * random.nextGaussian());
         }
         return TestVectors.buffer(vector);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
@@ -49,8 +49,8 @@ class FullDiskTest {
     }
 
     @Test
-    void anIdMapThatFindsNoRoomIsRefusedAndTheStoreOpensWhenThereIsSome() throws IOException {
-        Path filler = fill(1);
+    void openFailsWithoutSpaceForIdMapAndSucceedsOnceSpaceIsFreed() throws IOException {
+        Path filler = fillDisk(1);
         PointStoreConfig config = config(1 << 16);
         assertThatThrownBy(() -> PointStore.open(config))
                 .isInstanceOfSatisfying(
@@ -63,37 +63,37 @@ class FullDiskTest {
     }
 
     @Test
-    void aRowThatFindsNoRoomChangesNothingAndTheNextOneWorksWhenThereIsSome() throws IOException {
+    void upsertOnFullDiskChangesNothingAndSucceedsOnceSpaceIsFreed() throws IOException {
         try (PointStore store = PointStore.open(config(1 << 15))) {
             put(store, 0);
-            Path filler = fill(0);
+            Path filler = fillDisk(0);
             long stored = 1;
-            VectorsException refused = null;
-            while (refused == null) {
+            VectorsException failure = null;
+            while (failure == null) {
                 try {
                     put(store, stored);
                     stored++;
                 } catch (VectorsException ex) {
-                    refused = ex;
+                    failure = ex;
                 }
             }
-            assertThat(refused.reason()).isEqualTo(Reason.DISK_FULL);
+            assertThat(failure.reason()).isEqualTo(Reason.DISK_FULL);
             assertThat(store.size()).isEqualTo(stored);
             Files.delete(filler);
             put(store, stored);
-            StoreManifest image = store.image(1);
-            assertThat(image.live()).isEqualTo(stored + 1);
+            StoreManifest manifest = store.captureManifest(1);
+            assertThat(manifest.liveCount()).isEqualTo(stored + 1);
             store.checkpoint(1);
         }
-        try (PointStore again = PointStore.open(config(1 << 15))) {
-            assertThat(again.checkpointPosition()).isEqualTo(1);
+        try (PointStore reopened = PointStore.open(config(1 << 15))) {
+            assertThat(reopened.checkpointPosition()).isEqualTo(1);
         }
     }
 
     private PointStoreConfig config(int idEntries) {
         return new PointStoreConfig(
                 disk.resolve("store"),
-                new VectorShape(DIMENSION, Metric.EUCLIDEAN),
+                new VectorParams(DIMENSION, Metric.EUCLIDEAN),
                 1 << 14,
                 1 << 20,
                 1L << 30,
@@ -108,13 +108,13 @@ class FullDiskTest {
     }
 
     /** Creates a file that fills the disk except for the given free space. */
-    private Path fill(int leftMib) throws IOException {
+    private Path fillDisk(int freeMib) throws IOException {
         Path filler = disk.resolve("filler");
-        long bytes = Files.getFileStore(disk).getUsableSpace() - ((long) leftMib << 20);
-        byte[] piece = new byte[4096];
+        long bytes = Files.getFileStore(disk).getUsableSpace() - ((long) freeMib << 20);
+        byte[] block = new byte[4096];
         try (var out = Files.newOutputStream(filler)) {
-            for (long at = 0; at + piece.length <= bytes; at += piece.length) {
-                out.write(piece);
+            for (long offset = 0; offset + block.length <= bytes; offset += block.length) {
+                out.write(block);
             }
         }
         return filler;

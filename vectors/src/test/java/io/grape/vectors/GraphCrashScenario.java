@@ -30,22 +30,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class GraphCrashScenario {
     static final int DIMENSION = 8;
-    private static final int DEATHS = 2;
+    private static final int CRASHES = 2;
     private static final int K = 10;
-    private static final String BEGUN = "checkpoint started ";
-    private static final String DONE = "checkpoint finished ";
+    private static final String CHECKPOINT_STARTED = "checkpoint started ";
+    private static final String CHECKPOINT_FINISHED = "checkpoint finished ";
 
     @TempDir
     Path directory;
 
     @ParameterizedTest(name = "{1}, killed during {0}")
     @CsvSource({"checkpoint, EUCLIDEAN", "indexing, EUCLIDEAN", "indexing, DOT"})
-    void whatADeadProcessLeftIsRightAndGoesOn(String when, Metric metric) throws Exception {
-        long reached = 0;
-        for (int death = 1; death <= DEATHS; death++) {
-            reached = killWhen(when.equals("checkpoint") ? BEGUN : DONE, 2 + death, reached, metric);
-            long opened = check(death, metric);
-            assertThat(opened).isGreaterThanOrEqualTo(reached);
+    void storeAndGraphRecoverAfterKill(String phase, Metric metric) throws Exception {
+        long durablePosition = 0;
+        for (int crash = 1; crash <= CRASHES; crash++) {
+            durablePosition = runChildAndKill(phase.equals("checkpoint") ? CHECKPOINT_STARTED : CHECKPOINT_FINISHED, 2 + crash, durablePosition, metric);
+            long recoveredPosition = verifyRecovery(crash, metric);
+            assertThat(recoveredPosition).isGreaterThanOrEqualTo(durablePosition);
         }
     }
 
@@ -53,7 +53,7 @@ class GraphCrashScenario {
      * Kills the child after it prints the trigger the given number of times. Returns the last checkpoint position
      * that it reported durable.
      */
-    private long killWhen(String line, int times, long before, Metric metric) throws IOException, InterruptedException {
+    private long runChildAndKill(String triggerPrefix, int occurrences, long previousPosition, Metric metric) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
@@ -62,36 +62,36 @@ class GraphCrashScenario {
             }
         }
         command.addAll(List.of("-Xmx256m", "-cp", System.getProperty("java.class.path"), Child.class.getName()));
-        command.addAll(List.of(store().toString(), metric.name()));
+        command.addAll(List.of(storeDirectory().toString(), metric.name()));
         Process process = new ProcessBuilder(command)
                 .redirectError(directory.resolve("child.log").toFile())
                 .start();
-        long done = before;
+        long durablePosition = previousPosition;
         try (BufferedReader lines = process.inputReader()) {
             int seen = 0;
             for (String text = lines.readLine(); text != null; text = lines.readLine()) {
-                if (text.startsWith(DONE)) {
-                    done = Long.parseLong(text.substring(DONE.length()));
+                if (text.startsWith(CHECKPOINT_FINISHED)) {
+                    durablePosition = Long.parseLong(text.substring(CHECKPOINT_FINISHED.length()));
                 }
-                if (text.startsWith(line) && ++seen == times) {
+                if (text.startsWith(triggerPrefix) && ++seen == occurrences) {
                     break;
                 }
             }
-            assertThat(seen).as("trigger lines printed by the child process").isEqualTo(times);
+            assertThat(seen).as("trigger lines printed by the child process").isEqualTo(occurrences);
         } finally {
             process.destroyForcibly().waitFor();
         }
-        return done;
+        return durablePosition;
     }
 
-    private Path store() {
+    private Path storeDirectory() {
         return directory.resolve("store");
     }
 
     /** Reopens and verifies the store, and returns the recovered checkpoint position. */
-    private long check(int death, Metric metric) {
-        try (VectorCollection collection = open(store(), metric);
-                Searcher near = collection.newSearcher();
+    private long verifyRecovery(int crash, Metric metric) {
+        try (VectorCollection collection = open(storeDirectory(), metric);
+                Searcher approximate = collection.newSearcher();
                 Searcher exact = collection.newSearcher()) {
             long position = collection.points().checkpointPosition();
             Map<Long, Long> model = Operations.model(position);
@@ -99,42 +99,42 @@ class GraphCrashScenario {
             assertThat(collection.stats().indexedRows())
                     .as("indexed rows after recovery")
                     .isPositive();
-            compare(near, exact, model, death, metric);
-            int turns = 0;
+            assertRecall(approximate, exact, model, crash, metric);
+            int cycles = 0;
             while (collection.buildWork(200) > 0) {
-                assertThat(++turns).isLessThan(100_000);
+                assertThat(++cycles).isLessThan(100_000);
             }
-            assertThat(collection.tailRows()).isZero();
-            compare(near, exact, model, death + 100, metric);
+            assertThat(collection.backlogRows()).isZero();
+            assertRecall(approximate, exact, model, crash + 100, metric);
             return position;
         }
     }
 
-    private static void compare(Searcher near, Searcher exact, Map<Long, Long> model, int seed, Metric metric) {
+    private static void assertRecall(Searcher approximate, Searcher exact, Map<Long, Long> model, int seed, Metric metric) {
         // Recall is about 0.99 with graph recovery and about 0.87 without it.
-        assertThat(recall(near, exact, model, seed, metric)).isGreaterThan(0.95);
+        assertThat(recall(approximate, exact, model, seed, metric)).isGreaterThan(0.95);
     }
 
     /** Validates every result against the model and returns the recall. */
-    static double recall(Searcher near, Searcher exact, Map<Long, Long> model, int seed, Metric metric) {
+    static double recall(Searcher approximate, Searcher exact, Map<Long, Long> model, int seed, Metric metric) {
         Random random = new Random(seed);
         int hits = 0;
         int queries = 200;
         for (int query = 0; query < queries; query++) {
             float[] vector = TestVectors.random(random, DIMENSION);
             exact.search(buffer(vector), 0, K);
-            near.search(buffer(vector), 0, K, 64);
+            approximate.search(buffer(vector), 0, K, 64);
             Set<Long> nearest = new HashSet<>();
             for (int i = 0; i < K; i++) {
-                nearest.add(exact.idLeast(i));
+                nearest.add(exact.idLow(i));
             }
             Set<Long> seen = new HashSet<>();
-            for (int i = 0; i < near.count(); i++) {
-                long id = near.idLeast(i);
+            for (int i = 0; i < approximate.count(); i++) {
+                long id = approximate.idLow(i);
                 assertThat(seen.add(id)).isTrue();
-                assertThat(near.version(i)).isEqualTo(model.get(id));
-                double own = TestVectors.score(metric, vector, Operations.vector(id, near.version(i)));
-                assertThat(Math.abs(near.score(i) - own)).isLessThan(1e-4);
+                assertThat(approximate.version(i)).isEqualTo(model.get(id));
+                double expectedScore = TestVectors.score(metric, vector, Operations.vector(id, approximate.version(i)));
+                assertThat(Math.abs(approximate.score(i) - expectedScore)).isLessThan(1e-4);
                 hits += nearest.contains(id) ? 1 : 0;
             }
         }
@@ -143,7 +143,7 @@ class GraphCrashScenario {
 
     static VectorCollection open(Path directory, Metric metric) {
         return VectorCollection.open(
-                config(directory, DIMENSION, metric), VectorCollectionTest.index(DIMENSION, 100, 10_000));
+                config(directory, DIMENSION, metric), VectorCollectionTest.indexConfig(DIMENSION, 100, 10_000));
     }
 
     /** A deterministic workload: operation n is the same in every process. */
@@ -152,7 +152,7 @@ class GraphCrashScenario {
 
         private Operations() {}
 
-        static boolean isRemoval(long n) {
+        static boolean isDelete(long n) {
             return n % 6 == 5;
         }
 
@@ -165,7 +165,7 @@ class GraphCrashScenario {
         }
 
         static void apply(VectorCollection collection, long n) {
-            if (isRemoval(n)) {
+            if (isDelete(n)) {
                 collection.remove(0, id(n), n);
             } else {
                 collection.add(0, id(n), n, buffer(vector(id(n), n)), 0, TestVectors.NO_PAYLOAD, 0, 0);
@@ -175,7 +175,7 @@ class GraphCrashScenario {
         static Map<Long, Long> model(long upTo) {
             Map<Long, Long> versions = new java.util.HashMap<>();
             for (long n = 1; n <= upTo; n++) {
-                if (isRemoval(n)) {
+                if (isDelete(n)) {
                     versions.remove(id(n));
                 } else {
                     versions.put(id(n), n);
@@ -187,7 +187,7 @@ class GraphCrashScenario {
 
     /** Entry point of the child process that the test kills. */
     static final class Child {
-        private static final int OPERATIONS_A_CHECKPOINT = 400;
+        private static final int OPERATIONS_PER_CHECKPOINT = 400;
 
         private Child() {}
 
@@ -195,7 +195,7 @@ class GraphCrashScenario {
             IndexBuilder builder = new IndexBuilder();
             VectorCollection collection = open(Path.of(arguments[0]), Metric.valueOf(arguments[1]));
             builder.add(collection);
-            long n = linkedFromTheBeginning(collection, builder);
+            long n = buildInitialGraph(collection, builder);
             Thread thread = new Thread(() -> {
                 for (; ; ) {
                     if (builder.doWork() == 0) {
@@ -206,20 +206,20 @@ class GraphCrashScenario {
             thread.setDaemon(true);
             thread.start();
             for (; ; ) {
-                for (int i = 0; i < OPERATIONS_A_CHECKPOINT; i++) {
+                for (int i = 0; i < OPERATIONS_PER_CHECKPOINT; i++) {
                     Operations.apply(collection, ++n);
                 }
-                System.out.println(BEGUN + n);
+                System.out.println(CHECKPOINT_STARTED + n);
                 collection.requestIndexCheckpoint();
                 collection.checkpoint(n);
-                System.out.println(DONE + n);
+                System.out.println(CHECKPOINT_FINISHED + n);
             }
         }
 
         /** Ensures that a graph exists at the time of the crash, however little the indexing thread runs afterwards. */
-        private static long linkedFromTheBeginning(VectorCollection collection, IndexBuilder builder) {
+        private static long buildInitialGraph(VectorCollection collection, IndexBuilder builder) {
             long n = collection.points().checkpointPosition();
-            for (int i = 0; i < OPERATIONS_A_CHECKPOINT; i++) {
+            for (int i = 0; i < OPERATIONS_PER_CHECKPOINT; i++) {
                 Operations.apply(collection, ++n);
             }
             collection.requestIndexCheckpoint();

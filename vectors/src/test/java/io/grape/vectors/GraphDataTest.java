@@ -26,14 +26,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class GraphDataTest {
     private static final int K = 10;
-    private static final int BEAM = 80;
+    private static final int EF = 80;
     private static final int QUERIES = 12;
 
     @TempDir
     Path directory;
 
     /** Data distributions, each with its minimum recall. */
-    enum Kind {
+    enum Distribution {
         RANDOM(0.9) {
             @Override
             void fill(float[] vector, int row, Random random) {
@@ -44,7 +44,7 @@ class GraphDataTest {
             @Override
             void fill(float[] vector, int row, Random random) {
                 gaussian(vector, new Random(row % 7), 1);
-                add(vector, random, 0.05f);
+                addNoise(vector, random, 0.05f);
             }
         },
         MANY_DUPLICATES(0.9) {
@@ -76,7 +76,7 @@ class GraphDataTest {
             @Override
             void fill(float[] vector, int row, Random random) {
                 java.util.Arrays.fill(vector, row < 120 ? -100 : 100);
-                add(vector, random, 1);
+                addNoise(vector, random, 1);
             }
         },
         GROWING_EXPONENTIALLY(0) {
@@ -92,10 +92,10 @@ class GraphDataTest {
             }
         };
 
-        private final double recall;
+        private final double minRecall;
 
-        Kind(double recall) {
-            this.recall = recall;
+        Distribution(double minRecall) {
+            this.minRecall = minRecall;
         }
 
         abstract void fill(float[] vector, int row, Random random);
@@ -112,77 +112,77 @@ class GraphDataTest {
             }
         }
 
-        static void add(float[] vector, Random random, float scale) {
+        static void addNoise(float[] vector, Random random, float scale) {
             for (int i = 0; i < vector.length; i++) {
                 vector[i] += (float) random.nextGaussian() * scale;
             }
         }
     }
 
-    static Stream<Arguments> everyKindInSomeDimensions() {
+    static Stream<Arguments> testCases() {
         int[] dimensions = {1, 2, 3, 5, 17, 31, 64, 100, 113, 129, 255, 384, 768, 1023, 4095, 4096};
-        List<Arguments> all = new ArrayList<>();
+        List<Arguments> cases = new ArrayList<>();
         int next = 0;
-        for (Kind kind : Kind.values()) {
+        for (Distribution distribution : Distribution.values()) {
             for (int i = 0; i < 4; i++) {
                 int dimension = dimensions[next++ % dimensions.length];
-                all.add(Arguments.of(kind, dimension, i % 2 == 0 ? Metric.EUCLIDEAN : Metric.COSINE));
-                if (i % 2 == kind.ordinal() % 2) {
-                    all.add(Arguments.of(kind, dimension, Metric.DOT));
+                cases.add(Arguments.of(distribution, dimension, i % 2 == 0 ? Metric.EUCLIDEAN : Metric.COSINE));
+                if (i % 2 == distribution.ordinal() % 2) {
+                    cases.add(Arguments.of(distribution, dimension, Metric.DOT));
                 }
             }
         }
         for (int dimension : new int[] {1, 4096}) {
-            all.add(Arguments.of(Kind.RANDOM, dimension, Metric.EUCLIDEAN));
-            all.add(Arguments.of(Kind.MANY_DUPLICATES, dimension, Metric.COSINE));
+            cases.add(Arguments.of(Distribution.RANDOM, dimension, Metric.EUCLIDEAN));
+            cases.add(Arguments.of(Distribution.MANY_DUPLICATES, dimension, Metric.COSINE));
         }
-        return all.stream();
+        return cases.stream();
     }
 
     @ParameterizedTest(name = "{0}, {1} dimensions, {2}")
-    @MethodSource("everyKindInSomeDimensions")
-    void everyResultIsRightAndNearlyAllAreTheNearest(Kind kind, int dimension, Metric metric) {
+    @MethodSource("testCases")
+    void resultsAreValidAndMeetMinimumRecall(Distribution distribution, int dimension, Metric metric) {
         int rows = dimension > 1_000 ? 120 : 240;
-        Random random = new Random(31L * dimension + kind.ordinal());
+        Random random = new Random(31L * dimension + distribution.ordinal());
         try (PointStore store = PointStore.open(config(directory, dimension, metric));
                 GraphIndexer indexer = store.newIndexer(new GraphConfig(dimension, 256, 48, 16, 1));
-                Searcher near = store.newSearcher();
+                Searcher approximate = store.newSearcher();
                 Searcher exact = store.newSearcher()) {
             for (int row = 0; row < rows; row++) {
-                put(store, row, 1, kind.vector(dimension, row, random));
+                put(store, row, 1, distribution.vector(dimension, row, random));
             }
             for (int id = 0; id < rows; id += 9) {
                 store.delete(0, id, 2);
             }
             GraphSearchTest.drain(indexer);
-            int asNear = 0;
+            int hits = 0;
             for (int query = 0; query < QUERIES; query++) {
-                asNear += asNear(near, exact, kind.vector(dimension, 5 + 17 * query, random));
+                hits += countHits(approximate, exact, distribution.vector(dimension, 5 + 17 * query, random));
             }
-            assertThat(asNear / (double) (QUERIES * K)).isGreaterThanOrEqualTo(kind.recall);
+            assertThat(hits / (double) (QUERIES * K)).isGreaterThanOrEqualTo(distribution.minRecall);
         }
     }
 
-    private static int asNear(Searcher near, Searcher exact, float[] query) {
+    private static int countHits(Searcher approximate, Searcher exact, float[] query) {
         int rows = exact.search(buffer(query), 0, 300);
-        assertThat(near.search(buffer(query), 0, K, BEAM)).isEqualTo(Math.min(K, rows));
-        float worst = exact.score(K - 1);
-        boolean larger = exact.score(0) > worst;
+        assertThat(approximate.search(buffer(query), 0, K, EF)).isEqualTo(Math.min(K, rows));
+        float kthScore = exact.score(K - 1);
+        boolean largerIsNearer = exact.score(0) > kthScore;
         Set<Long> seen = new HashSet<>();
-        int asNear = 0;
+        int hits = 0;
         for (int i = 0; i < K; i++) {
-            assertThat(seen.add(near.idLeast(i))).isTrue();
-            int rank = rankOf(exact, near.idLeast(i));
-            assertThat(near.score(i)).isEqualTo(exact.score(rank));
-            float score = near.score(i);
-            asNear += score == worst || larger == score > worst ? 1 : 0;
+            assertThat(seen.add(approximate.idLow(i))).isTrue();
+            int rank = rankOf(exact, approximate.idLow(i));
+            assertThat(approximate.score(i)).isEqualTo(exact.score(rank));
+            float score = approximate.score(i);
+            hits += score == kthScore || largerIsNearer == score > kthScore ? 1 : 0;
         }
-        return asNear;
+        return hits;
     }
 
     private static int rankOf(Searcher exact, long id) {
         for (int i = 0; i < exact.count(); i++) {
-            if (exact.idLeast(i) == id) {
+            if (exact.idLow(i) == id) {
                 return i;
             }
         }

@@ -40,14 +40,14 @@ class GraphFilesTest {
     @TempDir
     Path directory;
 
-    private Path whole;
-    private Path broken;
+    private Path intactDir;
+    private Path corruptDir;
 
     @BeforeEach
-    void makeAWholeOne() {
-        whole = directory.resolve("intact");
-        broken = directory.resolve("corrupt");
-        try (PointStore store = PointStore.open(config(whole, DIMENSION, Metric.EUCLIDEAN));
+    void createIntactStore() {
+        intactDir = directory.resolve("intact");
+        corruptDir = directory.resolve("corrupt");
+        try (PointStore store = PointStore.open(config(intactDir, DIMENSION, Metric.EUCLIDEAN));
                 GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION))) {
             for (int id = 0; id < POINTS; id++) {
                 put(store, id, 1, vector(id));
@@ -58,51 +58,51 @@ class GraphFilesTest {
     }
 
     @Test
-    void aWholeOneIsTakenAsItIs() throws IOException {
-        copy();
+    void intactGraphIsReused() throws IOException {
+        copyIntactStore();
         assertThat(openAndSearch()).isEqualTo(POINTS);
     }
 
     @Test
-    void anyByteOfTheManifestMayBeWrong() throws IOException {
-        long length = Files.size(whole.resolve("graph.manifest"));
-        for (long at = 0; at < length; at += 5 + at / 20) {
-            copy();
-            flip("graph.manifest", at);
-            assertThat(openAndSearch()).as("byte %d", at).isZero();
+    void corruptManifestTriggersRebuild() throws IOException {
+        long length = Files.size(intactDir.resolve("graph.manifest"));
+        for (long offset = 0; offset < length; offset += 5 + offset / 20) {
+            copyIntactStore();
+            corruptByte("graph.manifest", offset);
+            assertThat(openAndSearch()).as("byte %d", offset).isZero();
         }
     }
 
     @Test
-    void anyByteOfANodeFilesHeaderMayBeWrong() throws IOException {
-        for (int at = 0; at < HEADER_BYTES; at += 7) {
-            copy();
-            flip("graph-0", at);
-            assertThat(openAndSearch()).as("byte %d", at).isZero();
+    void corruptNodeFileHeaderTriggersRebuild() throws IOException {
+        for (int offset = 0; offset < HEADER_BYTES; offset += 7) {
+            copyIntactStore();
+            corruptByte("graph-0", offset);
+            assertThat(openAndSearch()).as("byte %d", offset).isZero();
         }
     }
 
     @Test
-    void filesMayBeCutOrMissing() throws IOException {
+    void truncatedOrMissingFileTriggersRebuild() throws IOException {
         for (String name : List.of("graph.manifest", "graph-0", "graph-1")) {
-            long length = Files.size(whole.resolve(name));
-            for (long kept : new long[] {0, 3, length / 2, length - 1}) {
-                copy();
-                try (FileChannel channel = FileChannel.open(broken.resolve(name), StandardOpenOption.WRITE)) {
-                    channel.truncate(kept);
+            long length = Files.size(intactDir.resolve(name));
+            for (long truncatedLength : new long[] {0, 3, length / 2, length - 1}) {
+                copyIntactStore();
+                try (FileChannel channel = FileChannel.open(corruptDir.resolve(name), StandardOpenOption.WRITE)) {
+                    channel.truncate(truncatedLength);
                 }
-                assertThat(openAndSearch()).as("%s truncated to %d bytes", name, kept).isZero();
+                assertThat(openAndSearch()).as("%s truncated to %d bytes", name, truncatedLength).isZero();
             }
-            copy();
-            Files.delete(broken.resolve(name));
+            copyIntactStore();
+            Files.delete(corruptDir.resolve(name));
             assertThat(openAndSearch()).as("%s is missing", name).isZero();
         }
     }
 
     @Test
-    void anotherFormatVersionIsNotRead() throws IOException {
-        copy();
-        Path manifest = broken.resolve("graph.manifest");
+    void unsupportedFormatVersionTriggersRebuild() throws IOException {
+        copyIntactStore();
+        Path manifest = corruptDir.resolve("graph.manifest");
         byte[] bytes = Files.readAllBytes(manifest);
         ByteBuffer content = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         content.putInt(8, 99);
@@ -114,13 +114,13 @@ class GraphFilesTest {
     }
 
     @Test
-    void damagedEdgesAndCodesCostRecallAtMost() throws IOException {
+    void corruptEdgesAndCodesAffectOnlyRecall() throws IOException {
         for (int seed = 0; seed < 6; seed++) {
-            copy();
+            copyIntactStore();
             Random random = new Random(seed);
-            long length = Files.size(broken.resolve("graph-0"));
+            long length = Files.size(corruptDir.resolve("graph-0"));
             for (int i = 0; i < 200; i++) {
-                flip("graph-0", HEADER_BYTES + (long) (random.nextDouble() * (length - HEADER_BYTES)));
+                corruptByte("graph-0", HEADER_BYTES + (long) (random.nextDouble() * (length - HEADER_BYTES)));
             }
             assertThat(openAndSearch()).isEqualTo(POINTS);
         }
@@ -128,27 +128,27 @@ class GraphFilesTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aManifestThatTheDiskDoesNotGiveIsAsGoodAsNone() throws IOException {
-        copy();
-        Files.delete(broken.resolve("graph.manifest"));
+    void unreadableManifestIsTreatedAsMissing() throws IOException {
+        copyIntactStore();
+        Files.delete(corruptDir.resolve("graph.manifest"));
         // Address 0 is never mapped, so reading it fails with EIO, like a bad block.
-        Files.createSymbolicLink(broken.resolve("graph.manifest"), Path.of("/proc/self/mem"));
+        Files.createSymbolicLink(corruptDir.resolve("graph.manifest"), Path.of("/proc/self/mem"));
         assertThat(openAndSearch()).isZero();
     }
 
     /** Accessing a mapping beyond the end of the file raises the same signal (SIGBUS) as an unreadable page. */
     @Test
-    void aPageOfNodesThatTheDiskDoesNotGiveIsFoundAndTheNextOpeningBuildsAgain() throws IOException {
-        copy();
-        try (PointStore store = PointStore.open(config(broken, DIMENSION, Metric.EUCLIDEAN));
+    void unreadableNodePageIsDetectedAndTriggersRebuildOnReopen() throws IOException {
+        copyIntactStore();
+        try (PointStore store = PointStore.open(config(corruptDir, DIMENSION, Metric.EUCLIDEAN));
                 GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
-                FileChannel channel = FileChannel.open(broken.resolve("graph-0"), StandardOpenOption.WRITE)) {
+                FileChannel channel = FileChannel.open(corruptDir.resolve("graph-0"), StandardOpenOption.WRITE)) {
             long length = channel.size();
             channel.truncate(4096);
             assertThatThrownBy(() -> GraphSearchTest.drain(indexer))
                     .isInstanceOfSatisfying(
                             VectorsException.class,
-                            damage -> assertThat(damage.reason()).isEqualTo(Reason.CORRUPT_FILE))
+                            failure -> assertThat(failure.reason()).isEqualTo(Reason.CORRUPT_FILE))
                     .hasMessageContainingAll("graph-0", "offset", "rebuilt on restart");
             channel.write(ByteBuffer.allocate(1), length - 1);
         }
@@ -156,17 +156,17 @@ class GraphFilesTest {
     }
 
     @Test
-    void damagedCodesAreMadeAgainFromTheirRows() throws IOException {
+    void corruptCodesAreRequantizedFromRows() throws IOException {
         // With 6 dimensions, a code takes one cache line. The first file holds 256 codes and the second holds 44.
         for (String name : List.of("graph-0", "graph-1")) {
-            copy();
+            copyIntactStore();
             int nodes = name.equals("graph-0") ? 256 : POINTS - 256;
             for (int node = 3; node < nodes; node += 10) {
-                flip(name, HEADER_BYTES + 64L * node + node % 3);
+                corruptByte(name, HEADER_BYTES + 64L * node + node % 3);
             }
-            assertThat(codes(broken, name, nodes)).isNotEqualTo(codes(whole, name, nodes));
+            assertThat(codes(corruptDir, name, nodes)).isNotEqualTo(codes(intactDir, name, nodes));
             assertThat(openAndSearch()).isEqualTo(POINTS);
-            assertThat(codes(broken, name, nodes)).isEqualTo(codes(whole, name, nodes));
+            assertThat(codes(corruptDir, name, nodes)).isEqualTo(codes(intactDir, name, nodes));
         }
     }
 
@@ -177,51 +177,51 @@ class GraphFilesTest {
 
     /** Validates search results before and after indexing, and returns the number of rows that were indexed on open. */
     private long openAndSearch() {
-        try (PointStore store = PointStore.open(config(broken, DIMENSION, Metric.EUCLIDEAN));
+        try (PointStore store = PointStore.open(config(corruptDir, DIMENSION, Metric.EUCLIDEAN));
                 GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
                 Searcher searcher = store.newSearcher()) {
-            long kept = indexer.indexed();
-            check(searcher);
+            long recoveredRows = indexer.indexedRows();
+            assertValidResults(searcher);
             GraphSearchTest.drain(indexer);
             assertThat(indexer.backlog()).isZero();
-            check(searcher);
-            return kept;
+            assertValidResults(searcher);
+            return recoveredRows;
         }
     }
 
-    private static void check(Searcher searcher) {
+    private static void assertValidResults(Searcher searcher) {
         for (int query = 0; query < 3; query++) {
             float[] vector = vector(-1 - query);
             searcher.search(buffer(vector), 0, 10, 60);
             assertThat(searcher.count()).isEqualTo(10);
             for (int i = 0; i < searcher.count(); i++) {
-                double own = TestVectors.score(Metric.EUCLIDEAN, vector, vector((int) searcher.idLeast(i)));
-                assertThat(Math.abs(searcher.score(i) - own)).isLessThan(1e-4);
+                double expectedScore = TestVectors.score(Metric.EUCLIDEAN, vector, vector((int) searcher.idLow(i)));
+                assertThat(Math.abs(searcher.score(i) - expectedScore)).isLessThan(1e-4);
             }
         }
     }
 
-    private void copy() throws IOException {
-        Files.createDirectories(broken);
-        try (Stream<Path> old = Files.list(broken)) {
-            for (Path file : old.toList()) {
+    private void copyIntactStore() throws IOException {
+        Files.createDirectories(corruptDir);
+        try (Stream<Path> staleFiles = Files.list(corruptDir)) {
+            for (Path file : staleFiles.toList()) {
                 Files.delete(file);
             }
         }
-        try (Stream<Path> files = Files.list(whole)) {
+        try (Stream<Path> files = Files.list(intactDir)) {
             for (Path file : files.toList()) {
-                Files.copy(file, broken.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+                Files.copy(file, corruptDir.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
             }
         }
     }
 
-    private void flip(String name, long at) throws IOException {
+    private void corruptByte(String name, long offset) throws IOException {
         try (FileChannel channel =
-                FileChannel.open(broken.resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            ByteBuffer one = ByteBuffer.allocate(1);
-            channel.read(one, at);
-            one.put(0, (byte) (one.get(0) ^ 0x41)).flip();
-            channel.write(one, at);
+                FileChannel.open(corruptDir.resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            ByteBuffer singleByte = ByteBuffer.allocate(1);
+            channel.read(singleByte, offset);
+            singleByte.put(0, (byte) (singleByte.get(0) ^ 0x41)).flip();
+            channel.write(singleByte, offset);
         }
     }
 

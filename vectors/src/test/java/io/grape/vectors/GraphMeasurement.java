@@ -3,7 +3,7 @@ package io.grape.vectors;
 import com.sun.management.ThreadMXBean;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
@@ -24,7 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class GraphMeasurement {
     private static final int K = 10;
-    private static final int TRUTH = 100;
+    private static final int GROUND_TRUTH_K = 100;
     private static final int ROUNDS = 4;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -32,18 +32,18 @@ final class GraphMeasurement {
 
     public static void main(String[] arguments) throws Exception {
         int dimension = Integer.parseInt(arguments[3]);
-        VectorShape shape = new VectorShape(dimension, Metric.valueOf(arguments[4]));
-        GraphConfig usual = GraphConfig.of(dimension);
+        VectorParams params = new VectorParams(dimension, Metric.valueOf(arguments[4]));
+        GraphConfig defaults = GraphConfig.of(dimension);
         GraphConfig config = new GraphConfig(
-                dimension, usual.nodesPerFile(), Integer.parseInt(arguments[5]), usual.firstRows(), usual.seed());
+                dimension, defaults.nodesPerFile(), Integer.parseInt(arguments[5]), defaults.trainingRows(), defaults.seed());
         FloatBuffer base = map(arguments[0]).asFloatBuffer();
         FloatBuffer queries = map(arguments[1]).asFloatBuffer();
-        IntBuffer truth = map(arguments[2]).asIntBuffer();
+        IntBuffer groundTruth = map(arguments[2]).asIntBuffer();
         Path directory = Files.createTempDirectory("graph");
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, shape, 16L << 30));
+        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, params, 16L << 30));
                 GraphIndexer indexer = store.newIndexer(config);
                 Searcher searcher = store.newSearcher()) {
-            UnsafeBuffer vector = new UnsafeBuffer(new byte[shape.vectorBytes()]);
+            UnsafeBuffer vector = new UnsafeBuffer(new byte[params.vectorBytes()]);
             int rows = base.capacity() / dimension;
             for (int row = 0; row < rows; row++) {
                 fill(vector, base, row, dimension);
@@ -51,15 +51,15 @@ final class GraphMeasurement {
             }
             build(indexer, Integer.parseInt(arguments[6]), rows);
             System.out.printf("total file size %d MiB%n", store.stats().fileBytes() >> 20);
-            for (int beam : new int[] {20, 30, 40, 60, 80, 100, 140, 200, 300, 400, 500, 600, 800, 1200}) {
-                measure(searcher, queries, truth, dimension, beam);
+            for (int ef : new int[] {20, 30, 40, 60, 80, 100, 140, 200, 300, 400, 500, 600, 800, 1200}) {
+                measure(searcher, queries, groundTruth, dimension, ef);
             }
             long start = System.nanoTime();
             store.checkpoint(1);
             System.out.printf("checkpoint %.0f ms%n", (System.nanoTime() - start) / 1e6);
         }
         long start = System.nanoTime();
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, shape, 16L << 30));
+        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, params, 16L << 30));
                 GraphIndexer indexer = store.newIndexer(config)) {
             System.out.printf("open %.1f ms, backlog %d%n", (System.nanoTime() - start) / 1e6, indexer.backlog());
         }
@@ -72,26 +72,26 @@ final class GraphMeasurement {
     }
 
     private static void build(GraphIndexer indexer, int threads, int rows) throws Exception {
-        long[] cpu = new long[threads];
-        List<Thread> helpers = new ArrayList<>();
-        long wall = System.nanoTime();
+        long[] cpuNs = new long[threads];
+        List<Thread> workers = new ArrayList<>();
+        long startNs = System.nanoTime();
         for (int i = 1; i < threads; i++) {
-            int number = i;
-            GraphIndexer helper = indexer.newHelper();
-            helpers.add(Thread.ofPlatform().start(() -> {
-                cpu[number] = drain(helper);
-                helper.close();
+            int workerIndex = i;
+            GraphIndexer worker = indexer.newWorker();
+            workers.add(Thread.ofPlatform().start(() -> {
+                cpuNs[workerIndex] = drain(worker);
+                worker.close();
             }));
         }
-        cpu[0] = drain(indexer);
-        long sum = cpu[0];
+        cpuNs[0] = drain(indexer);
+        long totalCpuNs = cpuNs[0];
         for (int i = 1; i < threads; i++) {
-            helpers.get(i - 1).join();
-            sum += cpu[i];
+            workers.get(i - 1).join();
+            totalCpuNs += cpuNs[i];
         }
         System.out.printf(
                 "build %d rows, %d threads: total CPU %.1f s, wall %.1f s%n",
-                rows, threads, sum / 1e9, (System.nanoTime() - wall) / 1e9);
+                rows, threads, totalCpuNs / 1e9, (System.nanoTime() - startNs) / 1e9);
     }
 
     private static long drain(GraphIndexer indexer) {
@@ -103,10 +103,10 @@ final class GraphMeasurement {
         return rows == 0 ? 0 : THREADS.getCurrentThreadCpuTime() - start;
     }
 
-    private static void measure(Searcher searcher, FloatBuffer queries, IntBuffer truth, int dimension, int beam) {
-        int count = truth.capacity() / TRUTH;
+    private static void measure(Searcher searcher, FloatBuffer queries, IntBuffer groundTruth, int dimension, int ef) {
+        int count = groundTruth.capacity() / GROUND_TRUTH_K;
         UnsafeBuffer vector = new UnsafeBuffer(new byte[dimension * Float.BYTES]);
-        long best = Long.MAX_VALUE;
+        long bestNs = Long.MAX_VALUE;
         long allocated = 0;
         int hits = 0;
         for (int round = 0; round < ROUNDS; round++) {
@@ -115,19 +115,19 @@ final class GraphMeasurement {
             long start = THREADS.getCurrentThreadCpuTime();
             for (int q = 0; q < count; q++) {
                 fill(vector, queries, q, dimension);
-                searcher.search(vector, 0, K, beam);
+                searcher.search(vector, 0, K, ef);
                 for (int i = 0; i < searcher.count(); i++) {
                     for (int j = 0; j < K; j++) {
-                        hits += truth.get(q * TRUTH + j) == searcher.idLeast(i) ? 1 : 0;
+                        hits += groundTruth.get(q * GROUND_TRUTH_K + j) == searcher.idLow(i) ? 1 : 0;
                     }
                 }
             }
-            best = Math.min(best, THREADS.getCurrentThreadCpuTime() - start);
+            bestNs = Math.min(bestNs, THREADS.getCurrentThreadCpuTime() - start);
             allocated = THREADS.getCurrentThreadAllocatedBytes() - allocated;
         }
         System.out.printf(
                 "ef %d: recall@10 %.4f, %.0f queries per CPU second, %.1f B allocated per query%n",
-                beam, hits / (double) (K * count), count * 1e9 / best, allocated / (double) count);
+                ef, hits / (double) (K * count), count * 1e9 / bestNs, allocated / (double) count);
     }
 
     private static void fill(UnsafeBuffer vector, FloatBuffer rows, int row, int dimension) {

@@ -25,18 +25,18 @@ class GraphReplicasTest {
     Path directory;
 
     @Test
-    void whateverTheBuildersTurnsPointsThatWereOnlyAddedAreAnsweredAlike() {
-        long everyRow = hash("a", new Random(1), 1, false);
-        assertThat(hash("b", new Random(2), 40, false)).isEqualTo(everyRow);
-        assertThat(hash("c", new Random(3), POINTS, false)).isEqualTo(everyRow);
+    void resultsAfterInsertsDoNotDependOnIndexingSchedule() {
+        long expectedHash = resultHash("a", new Random(1), 1, false);
+        assertThat(resultHash("b", new Random(2), 40, false)).isEqualTo(expectedHash);
+        assertThat(resultHash("c", new Random(3), POINTS, false)).isEqualTo(expectedHash);
     }
 
     @Test
-    void withReplacementsAndDeletionsTooWhateverTheTurns() {
-        long everyRow = hash("a", new Random(4), 1, true);
-        assertThat(hash("b", new Random(5), 25, true)).isEqualTo(everyRow);
-        assertThat(hash("c", new Random(6), 200, true)).isEqualTo(everyRow);
-        assertThat(hash("d", new Random(7), 10 * POINTS, true)).isEqualTo(everyRow);
+    void resultsAfterOverwritesAndDeletesDoNotDependOnIndexingSchedule() {
+        long expectedHash = resultHash("a", new Random(4), 1, true);
+        assertThat(resultHash("b", new Random(5), 25, true)).isEqualTo(expectedHash);
+        assertThat(resultHash("c", new Random(6), 200, true)).isEqualTo(expectedHash);
+        assertThat(resultHash("d", new Random(7), 10 * POINTS, true)).isEqualTo(expectedHash);
     }
 
     /**
@@ -44,11 +44,11 @@ class GraphReplicasTest {
      * SIMD and scalar arithmetic.
      */
     @Test
-    void whateverRowWasTheFirstToBeLinkedWithVectors() throws IOException {
-        byte[] withVectors = graphOfCoarse("a");
+    void simdAndScalarKernelsBuildIdenticalGraphs() throws IOException {
+        byte[] simdGraph = buildGraphOnGrid("a");
         Kernels.useScalarLoops(true);
         try {
-            assertThat(Arrays.mismatch(graphOfCoarse("b"), withVectors))
+            assertThat(Arrays.mismatch(buildGraphOnGrid("b"), simdGraph))
                     .as("first byte that differs")
                     .isEqualTo(-1);
         } finally {
@@ -59,7 +59,7 @@ class GraphReplicasTest {
     /**
      * Indexes points whose coordinates are multiples of 0.1, and returns the codes and edges in the first node file.
      */
-    private byte[] graphOfCoarse(String name) throws IOException {
+    private byte[] buildGraphOnGrid(String name) throws IOException {
         Random data = new Random(19);
         float[] vector = new float[DIMENSION];
         try (PointStore store = PointStore.open(config(directory.resolve(name), DIMENSION, Metric.EUCLIDEAN));
@@ -75,28 +75,28 @@ class GraphReplicasTest {
         }
     }
 
-    private long hash(String name, Random turns, int between, boolean changes) {
+    private long resultHash(String name, Random schedule, int meanIndexInterval, boolean withUpdates) {
         Random data = new Random(17);
         try (PointStore store = PointStore.open(config(directory.resolve(name), DIMENSION, Metric.EUCLIDEAN));
                 GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
                 Searcher searcher = store.newSearcher()) {
             for (int i = 0; i < POINTS; i++) {
-                put(store, changes ? i % 1_200 : i, i, TestVectors.random(data, DIMENSION));
-                if (changes && i % 7 == 0) {
+                put(store, withUpdates ? i % 1_200 : i, i, TestVectors.random(data, DIMENSION));
+                if (withUpdates && i % 7 == 0) {
                     store.delete(0, i * 37L % 1_200, i);
                 }
-                if (turns.nextInt(between) == 0) {
-                    indexer.buildWork(1 + turns.nextInt(30));
+                if (schedule.nextInt(meanIndexInterval) == 0) {
+                    indexer.buildWork(1 + schedule.nextInt(30));
                 }
             }
             GraphSearchTest.drain(indexer);
             long hash = 0;
             for (int query = 0; query < 50; query++) {
                 searcher.search(buffer(TestVectors.random(data, DIMENSION)), 0, 10, 32);
-                assertThat(searcher.exact()).isFalse();
+                assertThat(searcher.isExact()).isFalse();
                 for (int i = 0; i < searcher.count(); i++) {
                     hash = 31 * hash
-                            + searcher.idLeast(i) * 7
+                            + searcher.idLow(i) * 7
                             + searcher.version(i)
                             + Float.floatToIntBits(searcher.score(i));
                 }

@@ -26,14 +26,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class GraphSearchTest {
     private static final int K = 10;
-    private static final int BEAM = 96;
+    private static final int EF = 96;
 
     @TempDir
     Path directory;
 
     @ParameterizedTest
     @EnumSource(names = {"COSINE", "EUCLIDEAN"})
-    void theGraphFindsNearlyAllTrueNeighboursWithTheirExactScores(Metric metric) {
+    void graphSearchHasHighRecallAndExactScores(Metric metric) {
         int dimension = 24;
         Random random = new Random(2);
         try (PointStore store = PointStore.open(config(directory, dimension, metric));
@@ -50,7 +50,7 @@ class GraphSearchTest {
 
     /** The smaller outlier is detectable only after the larger one has been excluded. */
     @Test
-    void hugeVectorsAmongTheFirstDoNotKeepTheOthersFromBeingFound() {
+    void earlyOutliersDoNotReduceRecall() {
         int dimension = 24;
         Random random = new Random(2);
         try (PointStore store = PointStore.open(config(directory, dimension, Metric.EUCLIDEAN));
@@ -69,10 +69,10 @@ class GraphSearchTest {
     }
 
     @Test
-    void realWordVectorsAreFoundToo() throws IOException {
+    void recallIsHighOnWordEmbeddings() throws IOException {
         int rows = 800;
         int dimension = 100;
-        float[][] words = words(rows + 40, dimension);
+        float[][] words = readWordVectors(rows + 40, dimension);
         try (PointStore store = PointStore.open(config(directory, dimension, Metric.COSINE));
                 GraphIndexer indexer = store.newIndexer(graphConfig(dimension));
                 Searcher approximate = store.newSearcher();
@@ -83,14 +83,14 @@ class GraphSearchTest {
             drain(indexer);
             int hits = 0;
             for (int query = rows; query < words.length; query++) {
-                hits += hits(approximate, exact, buffer(words[query]), BEAM);
+                hits += countHits(approximate, exact, buffer(words[query]), EF);
             }
             assertThat(hits / (double) (K * 40)).isGreaterThan(0.98);
         }
     }
 
     @Test
-    void unlinkedRowsAreScannedAndDeadOnesNeverReturned() {
+    void scansUnindexedRowsAndSkipsDeletedRows() {
         int dimension = 8;
         Random random = new Random(4);
         try (PointStore store = PointStore.open(config(directory, dimension, Metric.EUCLIDEAN));
@@ -104,28 +104,28 @@ class GraphSearchTest {
             float[] target = TestVectors.random(random, dimension);
             put(store, 1_000, 1, target);
             assertThat(searcher.search(buffer(target), 0, 3, 64)).isEqualTo(3);
-            assertThat(searcher.exact()).isFalse();
-            assertThat(searcher.idLeast(0)).isEqualTo(1_000);
-            assertThat(searcher.scanned()).isEqualTo(101);
+            assertThat(searcher.isExact()).isFalse();
+            assertThat(searcher.idLow(0)).isEqualTo(1_000);
+            assertThat(searcher.scannedRows()).isEqualTo(101);
             drain(indexer);
             searcher.search(buffer(target), 0, 3, 64);
-            assertThat(searcher.idLeast(0)).isEqualTo(1_000);
-            assertThat(searcher.scanned()).isZero();
+            assertThat(searcher.idLow(0)).isEqualTo(1_000);
+            assertThat(searcher.scannedRows()).isZero();
             put(store, 1_000, 2, TestVectors.random(random, dimension));
-            store.delete(0, searcher.idLeast(1), 3);
-            long deleted = searcher.idLeast(1);
+            store.delete(0, searcher.idLow(1), 3);
+            long deleted = searcher.idLow(1);
             searcher.search(buffer(target), 0, 400, 500);
             Set<Long> seen = new HashSet<>();
             for (int i = 0; i < searcher.count(); i++) {
-                assertThat(seen.add(searcher.idLeast(i))).isTrue();
-                assertThat(searcher.idLeast(i)).isNotEqualTo(deleted);
-                assertThat(searcher.version(i)).isEqualTo(searcher.idLeast(i) == 1_000 ? 2 : 1);
+                assertThat(seen.add(searcher.idLow(i))).isTrue();
+                assertThat(searcher.idLow(i)).isNotEqualTo(deleted);
+                assertThat(searcher.version(i)).isEqualTo(searcher.idLow(i) == 1_000 ? 2 : 1);
             }
         }
     }
 
     @Test
-    void whenTooFewAreFoundTheSearchBecomesExact() {
+    void fallsBackToExactSearchWhenGraphYieldsTooFewResults() {
         try (PointStore store = PointStore.open(config(directory, 2, Metric.EUCLIDEAN));
                 GraphIndexer indexer = store.newIndexer(graphConfig(2));
                 Searcher searcher = store.newSearcher()) {
@@ -137,13 +137,13 @@ class GraphSearchTest {
                 store.delete(0, id, 2);
             }
             assertThat(searcher.search(buffer(0, 0), 0, 50, 50)).isEqualTo(50);
-            assertThat(searcher.idLeast(0)).isEqualTo(250);
-            assertThat(searcher.exact()).isTrue();
+            assertThat(searcher.idLow(0)).isEqualTo(250);
+            assertThat(searcher.isExact()).isTrue();
         }
     }
 
     @Test
-    void equalVectorsAndZeroVectorsDoNotConfuseTheBuilder() {
+    void indexesDuplicateAndZeroVectors() {
         try (PointStore store = PointStore.open(config(directory, 3, Metric.EUCLIDEAN));
                 GraphIndexer indexer = store.newIndexer(graphConfig(3));
                 Searcher searcher = store.newSearcher()) {
@@ -158,17 +158,17 @@ class GraphSearchTest {
     }
 
     @Test
-    void withoutAGraphTheSearchIsExact() {
+    void searchIsExactWithoutGraph() {
         try (PointStore store = PointStore.open(config(directory, 2, Metric.DOT));
                 Searcher searcher = store.newSearcher()) {
             put(store, 1, 1, 1, 1);
             assertThat(searcher.search(buffer(1, 1), 0, 1, 10)).isEqualTo(1);
-            assertThat(searcher.exact()).isTrue();
+            assertThat(searcher.isExact()).isTrue();
         }
     }
 
     @Test
-    void aGraphThatDoesNotFitTheBudgetIsRefusedAndSearchesGoOn() {
+    void searchStillWorksWhenGraphExceedsBudget() {
         try (PointStore store = PointStore.open(config(directory, 8, Metric.EUCLIDEAN, 300_000));
                 GraphIndexer indexer = store.newIndexer(new GraphConfig(8, 1 << 14, 64, 1, 1));
                 Searcher searcher = store.newSearcher()) {
@@ -194,19 +194,19 @@ class GraphSearchTest {
         int hits = 0;
         int queries = 30;
         for (int i = 0; i < queries; i++) {
-            hits += hits(approximate, exact, buffer(clustered(random, dimension, i % 20)), BEAM);
+            hits += countHits(approximate, exact, buffer(clustered(random, dimension, i % 20)), EF);
         }
         return hits / (double) (K * queries);
     }
 
-    private static int hits(Searcher approximate, Searcher exact, UnsafeBuffer query, int beam) {
+    private static int countHits(Searcher approximate, Searcher exact, UnsafeBuffer query, int ef) {
         exact.search(query, 0, K);
-        approximate.search(query, 0, K, beam);
-        assertThat(approximate.exact()).isFalse();
+        approximate.search(query, 0, K, ef);
+        assertThat(approximate.isExact()).isFalse();
         int hits = 0;
         for (int i = 0; i < K; i++) {
             for (int j = 0; j < K; j++) {
-                if (exact.idLeast(i) == approximate.idLeast(j)) {
+                if (exact.idLow(i) == approximate.idLow(j)) {
                     hits++;
                     assertThat(approximate.score(j)).isEqualTo(exact.score(i));
                 }
@@ -216,10 +216,10 @@ class GraphSearchTest {
     }
 
     private static float[] clustered(Random random, int dimension, int cluster) {
-        Random centre = new Random(cluster);
+        Random centroid = new Random(cluster);
         float[] vector = new float[dimension];
         for (int i = 0; i < dimension; i++) {
-            vector[i] = (float) (centre.nextGaussian() + 0.5 * random.nextGaussian());
+            vector[i] = (float) (centroid.nextGaussian() + 0.5 * random.nextGaussian());
         }
         return vector;
     }
@@ -228,16 +228,16 @@ class GraphSearchTest {
      * Reads data/glove-20k.gvec. After a 64-byte header, each row is a float32 scale followed by signed 16-bit
      * values.
      */
-    private static float[][] words(int rows, int dimension) throws IOException {
+    private static float[][] readWordVectors(int rows, int dimension) throws IOException {
         ByteBuffer file = ByteBuffer.wrap(Files.readAllBytes(Path.of("../data/glove-20k.gvec")))
                 .order(ByteOrder.LITTLE_ENDIAN);
         int length = Float.BYTES + Short.BYTES * dimension;
         float[][] words = new float[rows][dimension];
         for (int row = 0; row < rows; row++) {
-            int at = 64 + row * length;
-            float scale = file.getFloat(at);
+            int offset = 64 + row * length;
+            float scale = file.getFloat(offset);
             for (int i = 0; i < dimension; i++) {
-                words[row][i] = scale * file.getShort(at + Float.BYTES + Short.BYTES * i);
+                words[row][i] = scale * file.getShort(offset + Float.BYTES + Short.BYTES * i);
             }
         }
         return words;

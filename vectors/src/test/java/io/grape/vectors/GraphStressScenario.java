@@ -35,31 +35,31 @@ class GraphStressScenario {
     Path directory;
 
     /** Version of the last completed write for each id, negated for a delete. */
-    private final AtomicLongArray done = new AtomicLongArray(IDS);
+    private final AtomicLongArray completedVersions = new AtomicLongArray(IDS);
 
     /** Version of the last started write for each id, negated for a delete. */
-    private final AtomicLongArray begun = new AtomicLongArray(IDS);
+    private final AtomicLongArray startedVersions = new AtomicLongArray(IDS);
 
-    private final AtomicBoolean ended = new AtomicBoolean();
+    private final AtomicBoolean stopped = new AtomicBoolean();
 
     @Test
-    void everyResultIsAlivePointWithItsDistanceWhateverGoesOn() throws Exception {
+    void resultsAreLivePointsWithCorrectScoresUnderConcurrency() throws Exception {
         try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN, 4L << 30));
                 GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
-                GraphIndexer helper = indexer.newHelper();
+                GraphIndexer worker = indexer.newWorker();
                 ExecutorService threads = Executors.newFixedThreadPool(4)) {
-            List<Future<Integer>> running = new ArrayList<>();
-            running.add(threads.submit(() -> build(indexer)));
-            running.add(threads.submit(() -> build(helper)));
-            running.add(threads.submit(() -> search(store, 1)));
-            running.add(threads.submit(() -> search(store, 2)));
+            List<Future<Integer>> tasks = new ArrayList<>();
+            tasks.add(threads.submit(() -> build(indexer)));
+            tasks.add(threads.submit(() -> build(worker)));
+            tasks.add(threads.submit(() -> search(store, 1)));
+            tasks.add(threads.submit(() -> search(store, 2)));
             try {
                 write(store);
             } finally {
-                ended.set(true);
+                stopped.set(true);
             }
-            for (Future<Integer> each : running) {
-                assertThat(each.get()).isPositive();
+            for (Future<Integer> task : tasks) {
+                assertThat(task.get()).isPositive();
             }
             GraphSearchTest.drain(indexer);
             assertThat(indexer.backlog()).isZero();
@@ -70,14 +70,14 @@ class GraphStressScenario {
         Random random = new Random(3);
         for (int version = 1; version <= OPERATIONS; version++) {
             int id = random.nextInt(IDS);
-            boolean removes = random.nextInt(8) == 0;
-            begun.set(id, removes ? -version : version);
-            if (removes) {
+            boolean isDelete = random.nextInt(8) == 0;
+            startedVersions.set(id, isDelete ? -version : version);
+            if (isDelete) {
                 store.delete(0, id, version);
             } else {
                 TestVectors.put(store, id, version, vector(id, version));
             }
-            done.set(id, removes ? -version : version);
+            completedVersions.set(id, isDelete ? -version : version);
             if (version % 500 == 0) {
                 store.checkpoint(version);
             }
@@ -89,12 +89,12 @@ class GraphStressScenario {
 
     private int build(GraphIndexer indexer) {
         int rows = 0;
-        while (!ended.get() || rows == 0) {
+        while (!stopped.get() || rows == 0) {
             int work = indexer.buildWork(8);
             rows += work;
             if (work == 0) {
                 Thread.yield();
-                rows += ended.get() ? 1 : 0;
+                rows += stopped.get() ? 1 : 0;
             }
         }
         return rows;
@@ -102,54 +102,54 @@ class GraphStressScenario {
 
     private int search(PointStore store, int seed) {
         Random random = new Random(seed);
-        SearchParameters how = new SearchParameters();
-        long[] before = new long[IDS];
+        SearchParameters searchParams = new SearchParameters();
+        long[] versionsBefore = new long[IDS];
         int rounds = 0;
         try (Searcher searcher = store.newSearcher()) {
             do {
                 for (int id = 0; id < IDS; id++) {
-                    before[id] = done.get(id);
+                    versionsBefore[id] = completedVersions.get(id);
                 }
                 float[] query = vector(random.nextInt(IDS), -1);
-                int kind = random.nextInt(4);
-                how.reset().beam(60).exact(kind == 1);
-                long named = random.nextInt(IDS);
-                if (kind > 1) {
-                    how.idsMean(kind == 2 ? SearchParameters.Ids.ALLOWED : SearchParameters.Ids.DENIED);
-                    how.ids().add(0, named);
+                int searchType = random.nextInt(4);
+                searchParams.reset().ef(60).exact(searchType == 1);
+                long filterId = random.nextInt(IDS);
+                if (searchType > 1) {
+                    searchParams.idFilterMode(searchType == 2 ? SearchParameters.IdFilterMode.ALLOWED : SearchParameters.IdFilterMode.DENIED);
+                    searchParams.ids().add(0, filterId);
                 }
-                searcher.search(buffer(query), 0, kind == 1 ? IDS : 15, how);
-                Set<Long> seen = check(searcher, query, before);
-                if (kind == 2) {
-                    assertThat(seen).isSubsetOf(named);
-                } else if (kind == 3) {
-                    assertThat(seen).doesNotContain(named);
+                searcher.search(buffer(query), 0, searchType == 1 ? IDS : 15, searchParams);
+                Set<Long> seen = verifyResults(searcher, query, versionsBefore);
+                if (searchType == 2) {
+                    assertThat(seen).isSubsetOf(filterId);
+                } else if (searchType == 3) {
+                    assertThat(seen).doesNotContain(filterId);
                 }
-                for (int id = 0; id < IDS && kind == 1; id++) {
-                    if (before[id] > 0 && begun.get(id) == before[id]) {
+                for (int id = 0; id < IDS && searchType == 1; id++) {
+                    if (versionsBefore[id] > 0 && startedVersions.get(id) == versionsBefore[id]) {
                         assertThat(seen).contains((long) id);
                     }
                 }
-                if (kind == 2 && before[(int) named] > 0 && begun.get((int) named) == before[(int) named]) {
-                    assertThat(seen).contains(named);
+                if (searchType == 2 && versionsBefore[(int) filterId] > 0 && startedVersions.get((int) filterId) == versionsBefore[(int) filterId]) {
+                    assertThat(seen).contains(filterId);
                 }
                 rounds++;
-            } while (!ended.get());
+            } while (!stopped.get());
         }
         return rounds;
     }
 
-    private Set<Long> check(Searcher searcher, float[] query, long[] before) {
+    private Set<Long> verifyResults(Searcher searcher, float[] query, long[] versionsBefore) {
         Set<Long> seen = new HashSet<>();
         for (int i = 0; i < searcher.count(); i++) {
-            long id = searcher.idLeast(i);
+            long id = searcher.idLow(i);
             long version = searcher.version(i);
             assertThat(seen.add(id)).isTrue();
-            long was = before[(int) id];
-            assertThat(version).isGreaterThanOrEqualTo(was > 0 ? was : 1 - was);
-            assertThat(version).isLessThanOrEqualTo(Math.abs(begun.get((int) id)));
-            double own = TestVectors.score(Metric.EUCLIDEAN, query, vector(id, version));
-            assertThat(Math.abs(searcher.score(i) - own)).isLessThan(1e-3);
+            long versionBefore = versionsBefore[(int) id];
+            assertThat(version).isGreaterThanOrEqualTo(versionBefore > 0 ? versionBefore : 1 - versionBefore);
+            assertThat(version).isLessThanOrEqualTo(Math.abs(startedVersions.get((int) id)));
+            double expectedScore = TestVectors.score(Metric.EUCLIDEAN, query, vector(id, version));
+            assertThat(Math.abs(searcher.score(i) - expectedScore)).isLessThan(1e-3);
         }
         return seen;
     }

@@ -25,25 +25,25 @@ class IdMapGrowthTest {
     Path directory;
 
     @Test
-    void theMapGrowsThroughUpdatesAndDeletionsAndStaysRight() throws IOException {
+    void mapStaysCorrectWhileGrowingUnderUpdatesAndDeletes() throws IOException {
         PointStoreConfig config = config(directory, 2, Metric.DOT);
         Random random = new Random(5);
         Map<Long, Long> versions = new HashMap<>();
         try (PointStore store = PointStore.open(config)) {
             for (long version = 1; version <= 6_000; version++) {
-                change(store, versions, random.nextInt(4_000), version, random.nextInt(5) == 0);
+                applyWrite(store, versions, random.nextInt(4_000), version, random.nextInt(5) == 0);
             }
             assertThat(store.stats().idMapEntries()).isGreaterThan(config.initialIdEntries());
-            check(store, versions);
+            assertContents(store, versions);
             store.checkpoint(6_000);
         }
-        Path map = onlyMap();
+        Path map = singleMapFile();
         assertThat(directory.resolve("ids.clean")).exists();
         try (PointStore store = PointStore.open(config)) {
             assertThat(directory.resolve("ids.clean")).doesNotExist();
-            check(store, versions);
+            assertContents(store, versions);
         }
-        assertThat(onlyMap()).as("map file is reused").isEqualTo(map).isNotEqualTo(directory.resolve("ids-0"));
+        assertThat(singleMapFile()).as("map file is reused").isEqualTo(map).isNotEqualTo(directory.resolve("ids-0"));
     }
 
     /**
@@ -52,7 +52,7 @@ class IdMapGrowthTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    void whatChangesWhileALargerMapIsFilledIsInIt(int seed) {
+    void writesDuringResizeAreReflectedInNewMap(int seed) {
         PointStoreConfig config = config(directory, 2, Metric.DOT);
         Random random = new Random(seed);
         Map<Long, Long> versions = new HashMap<>();
@@ -63,16 +63,16 @@ class IdMapGrowthTest {
             for (int points = 100; points <= 4_000; points *= 2) {
                 for (int i = 0; i < 3 * points; i++) {
                     version++;
-                    change(store, versions, random.nextInt(points), version, random.nextInt(3) == 0);
+                    applyWrite(store, versions, random.nextInt(points), version, random.nextInt(3) == 0);
                 }
-                check(store, versions);
+                assertContents(store, versions);
             }
             assertThat(store.stats().idMapEntries()).isGreaterThan(config.initialIdEntries());
         }
     }
 
-    private static void change(PointStore store, Map<Long, Long> versions, long id, long version, boolean removes) {
-        if (removes) {
+    private static void applyWrite(PointStore store, Map<Long, Long> versions, long id, long version, boolean isDelete) {
+        if (isDelete) {
             store.delete(0, id, version);
             versions.remove(id);
         } else {
@@ -81,7 +81,7 @@ class IdMapGrowthTest {
         }
     }
 
-    private Path onlyMap() throws IOException {
+    private Path singleMapFile() throws IOException {
         try (var files = Files.list(directory)) {
             List<Path> maps = files.filter(file -> file.getFileName().toString().startsWith("ids-"))
                     .toList();
@@ -91,7 +91,7 @@ class IdMapGrowthTest {
     }
 
     @Test
-    void aFlippedBitAnywhereInAMapLeadsToARebuildAndNeverToAnotherPoint() throws IOException {
+    void bitFlipInMapTriggersRebuildAndNeverReturnsWrongPoint() throws IOException {
         PointStoreConfig config = config(directory, 2, Metric.DOT);
         Map<Long, Long> versions = new HashMap<>();
         try (PointStore store = PointStore.open(config)) {
@@ -103,19 +103,19 @@ class IdMapGrowthTest {
         }
         Random random = new Random(9);
         for (int round = 0; round < 20; round++) {
-            Path map = onlyMap();
+            Path map = singleMapFile();
             byte[] bytes = Files.readAllBytes(map);
-            int at = random.nextInt(bytes.length);
-            bytes[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+            int offset = random.nextInt(bytes.length);
+            bytes[offset] ^= (byte) (1 << random.nextInt(Byte.SIZE));
             Files.write(map, bytes);
             try (PointStore store = PointStore.open(config)) {
-                check(store, versions);
+                assertContents(store, versions);
             }
         }
     }
 
     @Test
-    void aDamagedVoucherOrMapLeadsToARebuild() throws IOException {
+    void corruptCleanMarkerOrMissingMapTriggersRebuild() throws IOException {
         PointStoreConfig config = config(directory, 2, Metric.DOT);
         Map<Long, Long> versions = Map.of(1L, 1L, 2L, 1L);
         try (PointStore store = PointStore.open(config)) {
@@ -125,7 +125,7 @@ class IdMapGrowthTest {
         }
         Files.write(directory.resolve("ids.clean"), new byte[40]);
         try (PointStore store = PointStore.open(config)) {
-            check(store, versions);
+            assertContents(store, versions);
         }
         Path map;
         try (var files = Files.list(directory)) {
@@ -135,28 +135,28 @@ class IdMapGrowthTest {
         }
         Files.delete(map);
         try (PointStore store = PointStore.open(config)) {
-            check(store, versions);
+            assertContents(store, versions);
         }
     }
 
     /** Writing the marker takes nearly a second per million points, and collections are dropped on the apply thread. */
     @Test
-    void theMapOfAStoreThatIsDiscardedIsNotVouchedFor() {
+    void discardDoesNotWriteCleanMarker() {
         PointStoreConfig config = config(directory, 2, Metric.DOT);
         PointStore store = PointStore.open(config);
         put(store, 1, 1, 1, 1);
         store.checkpoint(1);
         store.beginDiscard().run();
         assertThat(directory.resolve("ids.clean")).doesNotExist();
-        try (PointStore again = PointStore.open(config)) {
-            check(again, Map.of(1L, 1L));
+        try (PointStore reopened = PointStore.open(config)) {
+            assertContents(reopened, Map.of(1L, 1L));
         }
     }
 
     /** The reader pin simulates an indexer that is checkpointing the graph. The writer must not wait for it. */
     @Test
     @Timeout(60)
-    void whatIsLeftOfADiscardWaitsForReadersInPlaceOfTheWriter() throws InterruptedException {
+    void discardTaskWaitsForReadersWithoutBlockingWriter() throws InterruptedException {
         PointStoreConfig config = config(directory, 2, Metric.DOT);
         PointStore store = PointStore.open(config);
         ReaderPins.Pin reader = store.pins().newPin();
@@ -173,22 +173,22 @@ class IdMapGrowthTest {
 
     /** Closing must succeed on a full disk, because space may not be freed until the store is closed. */
     @Test
-    void aStoreWhoseMapCannotBeVouchedForIsClosedAllTheSame() throws IOException {
+    void storeClosesEvenIfCleanMarkerCannotBeWritten() throws IOException {
         PointStoreConfig config = config(directory, 2, Metric.DOT);
-        Path voucher = directory.resolve("ids.clean");
+        Path cleanMarker = directory.resolve("ids.clean");
         try (PointStore store = PointStore.open(config)) {
             put(store, 1, 1, 1, 1);
             store.checkpoint(1);
             // A directory at the marker's path makes the write fail.
-            Files.createDirectory(voucher);
+            Files.createDirectory(cleanMarker);
         }
-        Files.delete(voucher);
+        Files.delete(cleanMarker);
         try (PointStore store = PointStore.open(config)) {
-            check(store, Map.of(1L, 1L));
+            assertContents(store, Map.of(1L, 1L));
         }
     }
 
-    private static void check(PointStore store, Map<Long, Long> versions) {
+    private static void assertContents(PointStore store, Map<Long, Long> versions) {
         assertThat(store.size()).isEqualTo(versions.size());
         try (PointReader reader = store.newReader()) {
             for (long id = 0; id < 4_000; id++) {

@@ -25,10 +25,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InnerProductGraphTest {
     private static final int DIMENSION = 48;
     private static final int POINTS = 3_000;
-    private static final int CENTRES = 100;
+    private static final int CLUSTERS = 100;
     private static final int QUERIES = 60;
     private static final int K = 10;
-    private static final int BEAM = 32;
+    private static final int EF = 32;
 
     @TempDir
     Path directory;
@@ -37,63 +37,63 @@ class InnerProductGraphTest {
 
     @ParameterizedTest(name = "{0} dimensions")
     @ValueSource(ints = {DIMENSION, 160})
-    void findsTheLargestProductsAndNotTheNearestRows(int dimension) {
-        assertThat(recall(dimension, id -> row(dimension), () -> row(dimension)))
+    void ranksByInnerProductRatherThanDistance(int dimension) {
+        assertThat(recall(dimension, id -> randomVector(dimension), () -> randomVector(dimension)))
                 .isGreaterThan(0.93);
     }
 
     @Test
-    void rowsWithoutLengthDoNotHideTheOthers() {
-        assertThat(recall(DIMENSION, id -> id % 10 == 0 ? new float[DIMENSION] : row(DIMENSION), () -> row(DIMENSION)))
+    void zeroVectorsDoNotReduceRecall() {
+        assertThat(recall(DIMENSION, id -> id % 10 == 0 ? new float[DIMENSION] : randomVector(DIMENSION), () -> randomVector(DIMENSION)))
                 .isGreaterThan(0.93);
     }
 
     @Test
-    void neitherDoesOneHugeRow() {
-        assertThat(recall(DIMENSION, id -> scaled(row(DIMENSION), id == 3 ? 1e12f : 1), () -> row(DIMENSION)))
+    void hugeOutlierDoesNotReduceRecall() {
+        assertThat(recall(DIMENSION, id -> scaled(randomVector(DIMENSION), id == 3 ? 1e12f : 1), () -> randomVector(DIMENSION)))
                 .isGreaterThan(0.93);
     }
 
     @ParameterizedTest(name = "scale {0}")
     @ValueSource(floats = {1e-15f, 1e15f})
-    void theUnitOfLengthDoesNotMatter(float unit) {
-        assertThat(recall(DIMENSION, id -> scaled(row(DIMENSION), unit), () -> row(DIMENSION)))
+    void recallIsScaleInvariant(float scale) {
+        assertThat(recall(DIMENSION, id -> scaled(randomVector(DIMENSION), scale), () -> randomVector(DIMENSION)))
                 .isGreaterThan(0.93);
     }
 
     @Test
-    void aRowThatIsNotLinkedYetIsFoundAndOneThatIsDeletedIsNot() {
+    void findsUnindexedRowAndSkipsDeletedRow() {
         try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.DOT));
                 GraphIndexer indexer = store.newIndexer(graphConfig(DIMENSION));
                 Searcher searcher = store.newSearcher()) {
-            fill(store, 0, 300, id -> row(DIMENSION));
+            fill(store, 0, 300, id -> randomVector(DIMENSION));
             GraphSearchTest.drain(indexer);
-            float[] query = row(DIMENSION);
-            searcher.search(buffer(query), 0, 1, BEAM);
-            long best = searcher.idLeast(0);
+            float[] query = randomVector(DIMENSION);
+            searcher.search(buffer(query), 0, 1, EF);
+            long bestId = searcher.idLow(0);
             // Enough unindexed rows to trigger quantization under the other metrics.
-            fill(store, 300, POINTS, id -> scaled(row(DIMENSION), 1e-3f));
+            fill(store, 300, POINTS, id -> scaled(randomVector(DIMENSION), 1e-3f));
             put(store, POINTS, 1, scaled(query.clone(), 100));
-            indexer.codeTail();
+            indexer.quantizeUnindexedRows();
 
-            searcher.search(buffer(query), 0, 2, BEAM);
-            assertThat(searcher.exact()).isFalse();
-            assertThat(new long[] {searcher.idLeast(0), searcher.idLeast(1)}).containsExactly(POINTS, best);
-            store.delete(0, best, 2);
-            searcher.search(buffer(query), 0, 2, BEAM);
-            assertThat(searcher.idLeast(1)).isNotEqualTo(best);
+            searcher.search(buffer(query), 0, 2, EF);
+            assertThat(searcher.isExact()).isFalse();
+            assertThat(new long[] {searcher.idLow(0), searcher.idLow(1)}).containsExactly(POINTS, bestId);
+            store.delete(0, bestId, 2);
+            searcher.search(buffer(query), 0, 2, EF);
+            assertThat(searcher.idLow(1)).isNotEqualTo(bestId);
         }
     }
 
     @Test
-    void threeTurnoversOfAllPointsCostLessThanAPointOfRecall() {
-        new Turnovers(Metric.DOT, graphConfig(DIMENSION), POINTS, () -> row(DIMENSION))
-                .assertCostLessThanAPointOf(this::recallOfFixedQueries, directory);
+    void overwritingAllPointsThreeTimesLosesUnderOnePercentRecall() {
+        new ChurnFixture(Metric.DOT, graphConfig(DIMENSION), POINTS, () -> randomVector(DIMENSION))
+                .assertRecallLossBelowOnePercent(this::recallOfFixedQueries, directory);
     }
 
     private double recallOfFixedQueries(PointStore store) {
         random.setSeed(1);
-        return DoubleStream.generate(() -> recall(store, new SearchParameters().beam(BEAM), () -> row(DIMENSION)))
+        return DoubleStream.generate(() -> recall(store, new SearchParameters().ef(EF), () -> randomVector(DIMENSION)))
                 .limit(5)
                 .average()
                 .orElseThrow();
@@ -104,25 +104,25 @@ class InnerProductGraphTest {
                 GraphIndexer indexer = store.newIndexer(graphConfig(dimension))) {
             fill(store, 0, POINTS, rows);
             GraphSearchTest.drain(indexer);
-            return recall(store, new SearchParameters().beam(BEAM), queries);
+            return recall(store, new SearchParameters().ef(EF), queries);
         }
     }
 
-    private static double recall(PointStore store, SearchParameters how, Supplier<float[]> queries) {
-        int found = 0;
-        try (Searcher near = store.newSearcher();
+    private static double recall(PointStore store, SearchParameters searchParams, Supplier<float[]> queries) {
+        int hits = 0;
+        try (Searcher approximate = store.newSearcher();
                 Searcher exact = store.newSearcher()) {
             for (int i = 0; i < QUERIES; i++) {
                 float[] query = queries.get();
                 exact.search(buffer(query), 0, K);
-                assertThat(near.search(buffer(query), 0, K, how)).isEqualTo(K);
-                assertThat(near.exact()).isFalse();
-                for (int place = 0; place < K; place++) {
-                    found += near.score(place) >= exact.score(K - 1) ? 1 : 0;
+                assertThat(approximate.search(buffer(query), 0, K, searchParams)).isEqualTo(K);
+                assertThat(approximate.isExact()).isFalse();
+                for (int rank = 0; rank < K; rank++) {
+                    hits += approximate.score(rank) >= exact.score(K - 1) ? 1 : 0;
                 }
             }
         }
-        return found / (double) (QUERIES * K);
+        return hits / (double) (QUERIES * K);
     }
 
     private static GraphConfig graphConfig(int dimension) {
@@ -135,18 +135,18 @@ class InnerProductGraphTest {
         }
     }
 
-    private float[] row(int dimension) {
-        Random centre = new Random(random.nextInt(CENTRES));
+    private float[] randomVector(int dimension) {
+        Random centroid = new Random(random.nextInt(CLUSTERS));
         float[] row = new float[dimension];
         for (int i = 0; i < dimension; i++) {
-            row[i] = (float) (0.3 + centre.nextGaussian() + 0.7 * random.nextGaussian());
+            row[i] = (float) (0.3 + centroid.nextGaussian() + 0.7 * random.nextGaussian());
         }
         return scaled(row, (float) Math.exp(0.3 * random.nextGaussian()));
     }
 
-    private static float[] scaled(float[] row, float by) {
+    private static float[] scaled(float[] row, float factor) {
         for (int i = 0; i < row.length; i++) {
-            row[i] *= by;
+            row[i] *= factor;
         }
         return row;
     }

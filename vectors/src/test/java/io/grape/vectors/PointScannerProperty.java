@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Checks pagination by id against a sorted map, with writes between pages. */
 class PointScannerProperty {
     @SeededTest(cases = 40)
-    void pagesOfOneMomentAreTheStoreAtThatMomentInOrder(
+    void pagesReturnSnapshotContentsInIdOrder(
             @Range(min = 0, max = 300) int operations,
             @Range(min = 1, max = 60) int limit,
             long seed)
@@ -31,31 +31,31 @@ class PointScannerProperty {
             // In unsigned order, negative ids sort last.
             Map<Long, Float> model = new TreeMap<>(Long::compareUnsigned);
             long version = write(store, model, random, operations, 0);
-            Map<Long, Float> then = new TreeMap<>(Long::compareUnsigned);
-            then.putAll(model);
+            Map<Long, Float> expected = new TreeMap<>(Long::compareUnsigned);
+            expected.putAll(model);
 
             List<Long> ids = new ArrayList<>();
-            long moment = PointScanner.NEWEST;
-            long last = 0;
+            long snapshotSequence = PointScanner.LATEST_SNAPSHOT;
+            long lastId = 0;
             boolean hasMore = true;
             while (hasMore) {
-                int found = scanner.scan(moment == PointScanner.NEWEST, 0, last, limit, moment);
-                assertThat(found).isBetween(then.isEmpty() ? 0 : 1, limit);
+                int found = scanner.scan(snapshotSequence == PointScanner.LATEST_SNAPSHOT, 0, lastId, limit, snapshotSequence);
+                assertThat(found).isBetween(expected.isEmpty() ? 0 : 1, limit);
                 for (int i = 0; i < found; i++) {
-                    last = scanner.idLeast(i);
-                    ids.add(last);
-                    assertThat(scanner.vector(i).getFloat(0)).isEqualTo(then.get(last));
+                    lastId = scanner.idLow(i);
+                    ids.add(lastId);
+                    assertThat(scanner.vector(i).getFloat(0)).isEqualTo(expected.get(lastId));
                     assertThat(scanner.payloadLength(i)).isZero();
-                    assertThat(scanner.idMost(i)).isZero();
+                    assertThat(scanner.idHigh(i)).isZero();
                 }
-                moment = scanner.moment();
+                snapshotSequence = scanner.snapshotSequence();
                 hasMore = scanner.hasMore();
                 scanner.finish();
                 version = write(store, model, random, 5, version);
             }
-            assertThat(ids).containsExactlyElementsOf(then.keySet());
+            assertThat(ids).containsExactlyElementsOf(expected.keySet());
             assertThat(scanner.scan(true, 0, 0, limit, store.size() + version + 1_000))
-                    .isEqualTo(PointScanner.NOT_REACHED);
+                    .isEqualTo(PointScanner.SNAPSHOT_NOT_REACHED);
             scanner.finish();
         } finally {
             try (Stream<Path> files = Files.walk(directory)) {
@@ -65,8 +65,8 @@ class PointScannerProperty {
         }
     }
 
-    private static long write(PointStore store, Map<Long, Float> model, Random random, int operations, long from) {
-        long version = from;
+    private static long write(PointStore store, Map<Long, Float> model, Random random, int operations, long startVersion) {
+        long version = startVersion;
         for (int i = 0; i < operations; i++) {
             version++;
             long id = random.nextInt(200) - 100;

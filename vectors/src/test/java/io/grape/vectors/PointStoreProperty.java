@@ -22,7 +22,7 @@ import java.util.Random;
 /** Checks random operation sequences against a map and a float64 brute-force search. */
 class PointStoreProperty {
     @SeededTest(cases = 25)
-    void resultsEqualTheBruteForceAfterAnyHistory(
+    void resultsMatchBruteForceAfterRandomOperations(
             @Range(min = 1, max = 70) int dimension,
             Metric metric,
             @Range(min = 1, max = 400) int operations,
@@ -46,7 +46,7 @@ class PointStoreProperty {
                 if (random.nextInt(4) == 0) {
                     assertThat(store.delete(0, id, version)).isEqualTo(model.remove(id) != null);
                 } else {
-                    float[] vector = TestVectors.random(random, config.shape().dimension());
+                    float[] vector = TestVectors.random(random, config.params().dimension());
                     put(store, id, version, vector);
                     model.put(id, vector);
                 }
@@ -58,20 +58,20 @@ class PointStoreProperty {
                     assertThat(store.stateHash()).isEqualTo(hash);
                 }
             }
-            check(store, model, random);
+            assertMatchesModel(store, model, random);
         } finally {
             store.close();
         }
     }
 
-    private static void check(PointStore store, Map<Long, float[]> model, Random random) {
+    private static void assertMatchesModel(PointStore store, Map<Long, float[]> model, Random random) {
         assertThat(store.size()).isEqualTo(model.size());
-        Metric metric = store.shape().metric();
+        Metric metric = store.params().metric();
         try (Searcher simd = store.newSearcher();
                 Searcher scalar = store.newSearcher(new ScalarKernel());
                 PointReader reader = store.newReader()) {
             for (int round = 0; round < 3; round++) {
-                float[] query = TestVectors.random(random, store.shape().dimension());
+                float[] query = TestVectors.random(random, store.params().dimension());
                 int k = 1 + random.nextInt(model.size() + 3);
                 int found = simd.search(buffer(query), 0, k);
                 assertThat(found).isEqualTo(Math.min(k, model.size()));
@@ -81,12 +81,12 @@ class PointStoreProperty {
                         .sorted()
                         .toArray();
                 for (int i = 0; i < found; i++) {
-                    double exact = expected[metric.largerIsNearer() ? expected.length - 1 - i : i];
-                    double own = TestVectors.score(metric, query, model.get(simd.idLeast(i)));
-                    assertThat((double) simd.score(i)).isCloseTo(exact, within(1e-3));
-                    assertThat((double) simd.score(i)).isCloseTo(own, within(1e-3));
-                    assertThat((double) scalar.score(i)).isCloseTo(exact, within(1e-3));
-                    assertThat(reader.get(0, simd.idLeast(i))).isTrue();
+                    double rankScore = expected[metric.largerIsNearer() ? expected.length - 1 - i : i];
+                    double pointScore = TestVectors.score(metric, query, model.get(simd.idLow(i)));
+                    assertThat((double) simd.score(i)).isCloseTo(rankScore, within(1e-3));
+                    assertThat((double) simd.score(i)).isCloseTo(pointScore, within(1e-3));
+                    assertThat((double) scalar.score(i)).isCloseTo(rankScore, within(1e-3));
+                    assertThat(reader.get(0, simd.idLow(i))).isTrue();
                     assertThat(reader.version()).isEqualTo(simd.version(i));
                 }
             }

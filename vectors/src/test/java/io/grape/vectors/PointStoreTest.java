@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorCheck;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorValidator;
+import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.FileHeader;
 import java.io.IOException;
@@ -30,27 +30,27 @@ class PointStoreTest {
     Path directory;
 
     @Test
-    void searchFindsTheNearestFirstAndTiesGoToTheSmallerUnsignedId() {
+    void searchOrdersByDistanceThenUnsignedId() {
         try (PointStore store = PointStore.open(config(directory, 2, Metric.EUCLIDEAN));
                 Searcher searcher = store.newSearcher()) {
             put(store, -1, 1, 3, 0);
             put(store, 7, 1, 3, 0);
             put(store, 5, 1, 1, 0);
             assertThat(searcher.search(buffer(0, 0), 0, 10)).isEqualTo(3);
-            assertThat(searcher.idLeast(0)).isEqualTo(5);
-            assertThat(searcher.idLeast(1)).isEqualTo(7);
-            assertThat(searcher.idLeast(2)).isEqualTo(-1);
+            assertThat(searcher.idLow(0)).isEqualTo(5);
+            assertThat(searcher.idLow(1)).isEqualTo(7);
+            assertThat(searcher.idLow(2)).isEqualTo(-1);
             assertThat(searcher.score(0)).isEqualTo(1f);
             assertThat(searcher.score(1)).isEqualTo(3f);
-            assertThat(searcher.scanned()).isEqualTo(3);
+            assertThat(searcher.scannedRows()).isEqualTo(3);
             assertThat(searcher.search(buffer(0, 0), 0, 2)).isEqualTo(2);
-            assertThat(searcher.idLeast(1)).isEqualTo(7);
+            assertThat(searcher.idLow(1)).isEqualTo(7);
             assertThatThrownBy(() -> searcher.score(2)).isInstanceOf(IndexOutOfBoundsException.class);
         }
     }
 
     @Test
-    void anUpsertReplacesAndADeleteRemoves() {
+    void upsertOverwritesAndDeleteRemovesPoint() {
         try (PointStore store = PointStore.open(config(directory, 2, Metric.DOT));
                 Searcher searcher = store.newSearcher()) {
             put(store, 1, 10, 1, 1);
@@ -69,7 +69,7 @@ class PointStoreTest {
     }
 
     @Test
-    void getReturnsVectorPayloadAndVersionAsTheyWerePut() {
+    void getReturnsVectorPayloadAndVersionAsWritten() {
         byte[] bytes = new byte[PointStore.MAX_PAYLOAD_BYTES];
         new Random(3).nextBytes(bytes);
         UnsafeBuffer payload = new UnsafeBuffer(bytes);
@@ -93,49 +93,49 @@ class PointStoreTest {
     }
 
     @Test
-    void unusableInputIsRefusedAndChangesNothing() {
+    void invalidInputIsRejectedWithoutSideEffects() {
         try (PointStore store = PointStore.open(config(directory, 2, Metric.COSINE));
                 Searcher searcher = store.newSearcher()) {
             put(store, 1, 1, 1, 0);
-            refused(Reason.INVALID_VECTOR, () -> put(store, 2, 1, Float.NaN, 0));
-            refused(Reason.INVALID_VECTOR, () -> put(store, 2, 1, Float.POSITIVE_INFINITY, 0));
-            refused(Reason.INVALID_VECTOR, () -> put(store, 2, 1, 3e38f, 0));
-            refused(Reason.INVALID_VECTOR, () -> put(store, 2, 1, 0, -0f));
-            refused(
+            assertRejected(Reason.INVALID_VECTOR, () -> put(store, 2, 1, Float.NaN, 0));
+            assertRejected(Reason.INVALID_VECTOR, () -> put(store, 2, 1, Float.POSITIVE_INFINITY, 0));
+            assertRejected(Reason.INVALID_VECTOR, () -> put(store, 2, 1, 3e38f, 0));
+            assertRejected(Reason.INVALID_VECTOR, () -> put(store, 2, 1, 0, -0f));
+            assertRejected(
                     Reason.PAYLOAD_TOO_LARGE,
                     () -> store.upsert(0, 2, 1, buffer(1, 1), 0, NO_PAYLOAD, 0, PointStore.MAX_PAYLOAD_BYTES + 1));
-            refused(Reason.INVALID_K, () -> searcher.search(buffer(1, 1), 0, 0));
-            refused(Reason.INVALID_K, () -> searcher.search(buffer(1, 1), 0, Searcher.MAX_K + 1));
-            refused(Reason.INVALID_VECTOR, () -> searcher.search(buffer(0, 0), 0, 1));
+            assertRejected(Reason.INVALID_K, () -> searcher.search(buffer(1, 1), 0, 0));
+            assertRejected(Reason.INVALID_K, () -> searcher.search(buffer(1, 1), 0, Searcher.MAX_K + 1));
+            assertRejected(Reason.INVALID_VECTOR, () -> searcher.search(buffer(0, 0), 0, 1));
             assertThat(store.size()).isEqualTo(1);
             assertThat(store.stats().sequence()).isEqualTo(1);
         }
     }
 
     @Test
-    void checkTellsWhatIsWrongWithAVector() {
-        VectorCheck check = new VectorCheck();
-        assertThat(check.check(buffer(1, 2), 0, 2, Metric.COSINE)).isEqualTo(VectorCheck.Verdict.OK);
-        assertThat(check.check(buffer(0, 0), 0, 2, Metric.DOT)).isEqualTo(VectorCheck.Verdict.OK);
-        assertThat(check.check(buffer(0, 0), 0, 2, Metric.COSINE)).isEqualTo(VectorCheck.Verdict.ZERO_VECTOR);
-        assertThat(check.check(buffer(1, Float.NaN), 0, 2, Metric.DOT)).isEqualTo(VectorCheck.Verdict.NOT_FINITE);
-        assertThat(check.check(buffer(Float.NaN, 1, 2), Float.BYTES, 2, Metric.DOT))
-                .isEqualTo(VectorCheck.Verdict.OK);
+    void validatorClassifiesInvalidVectors() {
+        VectorValidator validator = new VectorValidator();
+        assertThat(validator.validate(buffer(1, 2), 0, 2, Metric.COSINE)).isEqualTo(VectorValidator.Result.OK);
+        assertThat(validator.validate(buffer(0, 0), 0, 2, Metric.DOT)).isEqualTo(VectorValidator.Result.OK);
+        assertThat(validator.validate(buffer(0, 0), 0, 2, Metric.COSINE)).isEqualTo(VectorValidator.Result.ZERO_VECTOR);
+        assertThat(validator.validate(buffer(1, Float.NaN), 0, 2, Metric.DOT)).isEqualTo(VectorValidator.Result.NOT_FINITE);
+        assertThat(validator.validate(buffer(Float.NaN, 1, 2), Float.BYTES, 2, Metric.DOT))
+                .isEqualTo(VectorValidator.Result.OK);
     }
 
     @Test
-    void shapesAndConfigurationsOutOfRangeAreRefused() {
-        refused(Reason.INVALID_SHAPE, () -> new VectorShape(0, Metric.DOT));
-        refused(Reason.INVALID_SHAPE, () -> new VectorShape(4097, Metric.DOT));
-        VectorShape shape = new VectorShape(4096, Metric.DOT);
-        assertThat(PointStoreConfig.of(directory, shape, 1).segmentRows()).isEqualTo(4096);
-        refused(Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, shape, 17, 1 << 20, 1, 64, p -> 0));
-        refused(Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, shape, 16, 1, 1, 64, p -> 0));
-        refused(Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, shape, 16, 1 << 20, 0, 64, p -> 0));
+    void outOfRangeDimensionOrConfigIsRejected() {
+        assertRejected(Reason.INVALID_SHAPE, () -> new VectorParams(0, Metric.DOT));
+        assertRejected(Reason.INVALID_SHAPE, () -> new VectorParams(4097, Metric.DOT));
+        VectorParams params = new VectorParams(4096, Metric.DOT);
+        assertThat(PointStoreConfig.of(directory, params, 1).segmentRows()).isEqualTo(4096);
+        assertRejected(Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, params, 17, 1 << 20, 1, 64, p -> 0));
+        assertRejected(Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, params, 16, 1, 1, 64, p -> 0));
+        assertRejected(Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, params, 16, 1 << 20, 0, 64, p -> 0));
     }
 
     @Test
-    void reopeningBringsBackTheLastCheckpointExactly() {
+    void reopenRestoresLastCheckpointExactly() {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
         long hashAtCheckpoint;
         try (PointStore store = PointStore.open(config)) {
@@ -176,7 +176,7 @@ class PointStoreTest {
     }
 
     @Test
-    void filesMadeAfterTheCheckpointAreDeletedOnOpen() {
+    void filesCreatedAfterCheckpointAreDeletedOnOpen() {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
         try (PointStore store = PointStore.open(config)) {
             for (int i = 0; i < 200; i++) {
@@ -193,7 +193,7 @@ class PointStoreTest {
     }
 
     @Test
-    void damagedFilesAreRefusedWithTheirName() throws IOException {
+    void corruptFileIsRejectedAndNamedInError() throws IOException {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
         try (PointStore store = PointStore.open(config)) {
             store.upsert(0, 1, 1, buffer(1, 1, 2), 0, new UnsafeBuffer(new byte[9]), 0, 9);
@@ -204,14 +204,14 @@ class PointStoreTest {
             byte[] intact = Files.readAllBytes(file);
             overwrite(file, 0, (byte) 'X');
             assertThatThrownBy(() -> PointStore.open(config)).hasMessageContaining(name);
-            refused(Reason.CORRUPT_FILE, () -> PointStore.open(config));
+            assertRejected(Reason.CORRUPT_FILE, () -> PointStore.open(config));
             Files.write(file, intact);
             overwrite(file, 40, (byte) 0x55);
-            refused(Reason.CORRUPT_FILE, () -> PointStore.open(config));
+            assertRejected(Reason.CORRUPT_FILE, () -> PointStore.open(config));
             Files.write(file, java.util.Arrays.copyOf(intact, intact.length - 3));
-            refused(Reason.CORRUPT_FILE, () -> PointStore.open(config));
+            assertRejected(Reason.CORRUPT_FILE, () -> PointStore.open(config));
             Files.delete(file);
-            refused(Reason.CORRUPT_FILE, () -> PointStore.open(config));
+            assertRejected(Reason.CORRUPT_FILE, () -> PointStore.open(config));
             Files.write(file, intact);
         }
         try (PointStore store = PointStore.open(config)) {
@@ -220,49 +220,49 @@ class PointStoreTest {
     }
 
     @Test
-    void anotherShapeOrSegmentSizeIsRefused() {
+    void mismatchedVectorParamsOrSegmentSizeIsRejected() {
         try (PointStore store = PointStore.open(config(directory, 3, Metric.DOT))) {
             put(store, 1, 1, 1, 2, 3);
             store.checkpoint(1);
         }
-        refused(Reason.SHAPE_MISMATCH, () -> PointStore.open(config(directory, 3, Metric.COSINE)));
-        refused(Reason.CORRUPT_FILE, () -> PointStore.open(config(directory, 40, Metric.DOT)));
-        VectorShape shape = new VectorShape(3, Metric.DOT);
-        refused(Reason.SHAPE_MISMATCH, () -> PointStore.open(PointStoreConfig.of(directory, shape, 1L << 30)));
+        assertRejected(Reason.SHAPE_MISMATCH, () -> PointStore.open(config(directory, 3, Metric.COSINE)));
+        assertRejected(Reason.CORRUPT_FILE, () -> PointStore.open(config(directory, 40, Metric.DOT)));
+        VectorParams params = new VectorParams(3, Metric.DOT);
+        assertRejected(Reason.SHAPE_MISMATCH, () -> PointStore.open(PointStoreConfig.of(directory, params, 1L << 30)));
     }
 
     @Test
-    void aDirectoryIsOpenOnce() {
+    void directoryCannotBeOpenedTwice() {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
         try (PointStore store = PointStore.open(config)) {
-            refused(Reason.STORE_LOCKED, () -> PointStore.open(config));
+            assertRejected(Reason.STORE_LOCKED, () -> PointStore.open(config));
             assertThat(store.size()).isZero();
         }
     }
 
     @Test
-    void aPayloadFileIsFullToTheLastByteWhateverItsLength() {
-        PointStoreConfig usual = config(directory, 3, Metric.DOT);
+    void payloadFileOfUnalignedSizeCanBeFilledCompletely() {
+        PointStoreConfig defaults = config(directory, 3, Metric.DOT);
         int extentBytes = (1 << 17) + 5;
         PointStoreConfig config =
-                new PointStoreConfig(directory, usual.shape(), 64, extentBytes, 1L << 28, 64, path -> Long.MAX_VALUE);
+                new PointStoreConfig(directory, defaults.params(), 64, extentBytes, 1L << 28, 64, path -> Long.MAX_VALUE);
         UnsafeBuffer payload = new UnsafeBuffer(new byte[PointStore.MAX_PAYLOAD_BYTES]);
-        int rest = extentBytes - FileHeader.BYTES - payload.capacity();
+        int remainingBytes = extentBytes - FileHeader.BYTES - payload.capacity();
         try (PointStore store = PointStore.open(config)) {
             store.upsert(0, 1, 1, buffer(1, 2, 3), 0, payload, 0, payload.capacity());
-            store.upsert(0, 2, 1, buffer(1, 2, 3), 0, payload, 0, rest);
+            store.upsert(0, 2, 1, buffer(1, 2, 3), 0, payload, 0, remainingBytes);
             store.checkpoint(1);
         }
         try (PointStore store = PointStore.open(config);
                 PointReader reader = store.newReader()) {
             assertThat(store.stats().payloadFiles()).isEqualTo(1);
             assertThat(reader.get(0, 2)).isTrue();
-            assertThat(reader.payloadLength()).isEqualTo(rest);
+            assertThat(reader.payloadLength()).isEqualTo(remainingBytes);
         }
     }
 
     @Test
-    void theBudgetRefusesBeforeItIsExceededAndTheStoreGoesOn() {
+    void writeOverBudgetIsRejectedAndStoreStaysUsable() {
         long budget = 200_000;
         try (PointStore store = PointStore.open(config(directory, 256, Metric.DOT, budget));
                 Searcher searcher = store.newSearcher()) {
@@ -271,7 +271,7 @@ class PointStoreTest {
             boolean admitted = true;
             try {
                 for (; stored < 10_000; stored++) {
-                    admitted = store.admits(1, 0);
+                    admitted = store.hasCapacityFor(1, 0);
                     put(store, stored, 1, vector);
                 }
             } catch (VectorsException e) {
@@ -287,39 +287,39 @@ class PointStoreTest {
     }
 
     @Test
-    void aFullDiskIsRefusedBeforeTheFileIsMade() {
-        PointStoreConfig roomy = config(directory, 3, Metric.DOT);
-        long[] free = {Long.MAX_VALUE};
+    void fullDiskIsDetectedBeforeFileCreation() {
+        PointStoreConfig unconstrained = config(directory, 3, Metric.DOT);
+        long[] freeBytes = {Long.MAX_VALUE};
         PointStoreConfig config =
-                new PointStoreConfig(directory, roomy.shape(), 64, 1 << 17, 1L << 28, 64, path -> free[0]);
+                new PointStoreConfig(directory, unconstrained.params(), 64, 1 << 17, 1L << 28, 64, path -> freeBytes[0]);
         try (PointStore store = PointStore.open(config)) {
-            free[0] = 100;
-            refused(Reason.DISK_FULL, () -> put(store, 1, 1, 1, 2, 3));
+            freeBytes[0] = 100;
+            assertRejected(Reason.DISK_FULL, () -> put(store, 1, 1, 1, 2, 3));
             assertThat(directory.resolve("segment-0")).doesNotExist();
-            free[0] = Long.MAX_VALUE;
+            freeBytes[0] = Long.MAX_VALUE;
             put(store, 1, 1, 1, 2, 3);
             assertThat(store.size()).isEqualTo(1);
         }
     }
 
     @Test
-    void aClosedStoreRefusesInsteadOfTouchingUnmappedMemory() {
+    void closedStoreThrowsInsteadOfAccessingUnmappedMemory() {
         PointStore store = PointStore.open(config(directory, 3, Metric.DOT));
         put(store, 1, 1, 1, 2, 3);
         Searcher searcher = store.newSearcher();
         PointReader reader = store.newReader();
         store.close();
         store.close();
-        refused(Reason.STORE_CLOSED, () -> searcher.search(buffer(1, 2, 3), 0, 1));
-        refused(Reason.STORE_CLOSED, () -> reader.get(0, 1));
-        refused(Reason.STORE_CLOSED, () -> put(store, 1, 1, 1, 2, 3));
+        assertRejected(Reason.STORE_CLOSED, () -> searcher.search(buffer(1, 2, 3), 0, 1));
+        assertRejected(Reason.STORE_CLOSED, () -> reader.get(0, 1));
+        assertRejected(Reason.STORE_CLOSED, () -> put(store, 1, 1, 1, 2, 3));
         searcher.close();
         searcher.close();
         reader.close();
     }
 
     @Test
-    void theStateHashDependsOnContentsAndNotOnHistory() {
+    void stateHashDependsOnContentsNotHistory() {
         try (PointStore first = PointStore.open(config(directory.resolve("a"), 2, Metric.DOT));
                 PointStore second = PointStore.open(config(directory.resolve("b"), 2, Metric.DOT))) {
             put(first, 1, 1, 1, 1);
@@ -337,7 +337,7 @@ class PointStoreTest {
     }
 
     @Test
-    void theWarmUpLeavesNothingBehindAndCreationIsQuickAfterIt() throws IOException {
+    void warmUpLeavesNoFiles() throws IOException {
         new VectorsWarmup(directory).run();
         try (var files = Files.list(directory)) {
             assertThat(files).isEmpty();
@@ -350,7 +350,7 @@ class PointStoreTest {
         }
     }
 
-    private static void refused(Reason reason, ThrowingCallable call) {
+    private static void assertRejected(Reason reason, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         VectorsException.class, e -> assertThat(e.reason()).isEqualTo(reason));

@@ -2,7 +2,7 @@ package io.grape.vectors;
 
 import com.sun.management.ThreadMXBean;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -29,34 +29,34 @@ final class ScanMeasurement {
         new VectorsWarmup(parent).run();
         System.out.printf("warm-up %.0f ms%n", (System.nanoTime() - start) / 1e6);
         for (Metric metric : Metric.values()) {
-            measure(parent.resolve(metric.name()), new VectorShape(dimension, metric), rows);
+            measure(parent.resolve(metric.name()), new VectorParams(dimension, metric), rows);
         }
     }
 
-    private static void measure(Path directory, VectorShape shape, int rows) {
+    private static void measure(Path directory, VectorParams params, int rows) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long start = System.nanoTime();
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, shape, 4L << 30));
+        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, params, 4L << 30));
                 Searcher searcher = store.newSearcher()) {
             double openMs = (System.nanoTime() - start) / 1e6;
             Random random = new Random(1);
-            UnsafeBuffer vector = new UnsafeBuffer(new byte[shape.vectorBytes()]);
+            UnsafeBuffer vector = new UnsafeBuffer(new byte[params.vectorBytes()]);
             long[] putNs = new long[rows];
             long allocated = 0;
             for (int i = 0; i < rows; i++) {
-                fill(vector, shape.dimension(), random);
-                long bytes = threads.getCurrentThreadAllocatedBytes();
-                long at = System.nanoTime();
+                fill(vector, params.dimension(), random);
+                long allocatedBefore = threads.getCurrentThreadAllocatedBytes();
+                long operationStartNs = System.nanoTime();
                 store.upsert(0, i, i, vector, 0, vector, 0, 16);
-                putNs[i] = System.nanoTime() - at;
+                putNs[i] = System.nanoTime() - operationStartNs;
                 if (i >= rows / 2) {
-                    allocated += threads.getCurrentThreadAllocatedBytes() - bytes;
+                    allocated += threads.getCurrentThreadAllocatedBytes() - allocatedBefore;
                 }
             }
             Arrays.sort(putNs);
             System.out.printf(
                     "%s open %.1f ms; upsert p50 %.1f p99 %.1f p99.9 %.1f max %.0f us, %.1f B%n",
-                    shape.metric(),
+                    params.metric(),
                     openMs,
                     putNs[rows / 2] / 1e3,
                     putNs[(int) (rows * 0.99)] / 1e3,
@@ -65,12 +65,12 @@ final class ScanMeasurement {
                     allocated / (rows / 2.0));
             long[] searchNs = new long[ROUNDS];
             for (int round = 0; round < 2 * ROUNDS; round++) {
-                fill(vector, shape.dimension(), random);
-                long bytes = threads.getCurrentThreadAllocatedBytes();
-                long at = System.nanoTime();
+                fill(vector, params.dimension(), random);
+                long allocatedBefore = threads.getCurrentThreadAllocatedBytes();
+                long operationStartNs = System.nanoTime();
                 searcher.search(vector, 0, 10);
-                searchNs[round % ROUNDS] = System.nanoTime() - at;
-                allocated = threads.getCurrentThreadAllocatedBytes() - bytes;
+                searchNs[round % ROUNDS] = System.nanoTime() - operationStartNs;
+                allocated = threads.getCurrentThreadAllocatedBytes() - allocatedBefore;
             }
             Arrays.sort(searchNs);
             double p50 = searchNs[ROUNDS / 2];
@@ -79,7 +79,7 @@ final class ScanMeasurement {
                     searchNs[0] / 1e6,
                     p50 / 1e6,
                     searchNs[ROUNDS - 1] / 1e6,
-                    rows * (double) shape.vectorBytes() / searchNs[0],
+                    rows * (double) params.vectorBytes() / searchNs[0],
                     rows * 1e3 / searchNs[0],
                     allocated);
         }

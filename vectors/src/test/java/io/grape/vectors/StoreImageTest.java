@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
@@ -40,22 +40,22 @@ class StoreImageTest {
     }
 
     @Test
-    void anImageReadsTheSameHoweverFarTheStoreHasGone() throws IOException {
+    void imageIsUnaffectedByLaterWrites() throws IOException {
         PointStoreConfig config = config(directory.resolve("a"), 3, Metric.DOT);
         try (PointStore store = PointStore.open(config)) {
             fill(store, 0, 150);
             store.delete(0, 3, 2);
-            StoreManifest manifest = store.image(777);
-            StoreImage image = StoreImage.of(config.directory(), config.shape(), manifest);
-            byte[][] then = read(image);
+            StoreManifest manifest = store.captureManifest(777);
+            StoreImage image = StoreImage.of(config.directory(), config.params(), manifest);
+            byte[][] originalFiles = read(image);
             fill(store, 100, 260);
             store.delete(0, 5, 3);
-            assertThat(read(image)).isDeepEqualTo(then);
+            assertThat(read(image)).isDeepEqualTo(originalFiles);
 
             // The copied files form a complete store.
             Path copy = Files.createDirectories(directory.resolve("b"));
             for (int file = 0; file < image.fileCount(); file++) {
-                Files.write(copy.resolve(image.fileName(file)), then[file]);
+                Files.write(copy.resolve(image.fileName(file)), originalFiles[file]);
             }
             try (PointStore opened = PointStore.open(config(copy, 3, Metric.DOT), manifest, Runnable::run);
                     PointReader reader = opened.newReader()) {
@@ -72,22 +72,22 @@ class StoreImageTest {
     }
 
     @Test
-    void mostOfASmallStoreIsUnusedButNotTheZerosThatADeletionWillChange() {
-        PointStoreConfig config = PointStoreConfig.of(directory, new VectorShape(3, Metric.DOT), 1L << 30);
+    void unusedRangesCoverMostOfSmallStoreButExcludeDeletionFields() {
+        PointStoreConfig config = PointStoreConfig.of(directory, new VectorParams(3, Metric.DOT), 1L << 30);
         try (PointStore store = PointStore.open(config)) {
             fill(store, 0, 150);
-            StoreImage before = StoreImage.of(directory, config.shape(), store.image(1));
+            StoreImage before = StoreImage.of(directory, config.params(), store.captureManifest(1));
             for (int id = 0; id < 150; id++) {
                 store.delete(0, id, 200);
             }
-            byte[][] after = read(StoreImage.of(directory, config.shape(), store.image(2)));
+            byte[][] after = read(StoreImage.of(directory, config.params(), store.captureManifest(2)));
 
             byte[] zeros = new byte[512];
             for (int file = 0; file < after.length; file++) {
                 int unused = 0;
-                for (int at = 0; at + zeros.length <= after[file].length; at += zeros.length) {
-                    if (before.isUnused(file, at, zeros.length)) {
-                        assertThat(Arrays.mismatch(after[file], at, at + zeros.length, zeros, 0, zeros.length))
+                for (int offset = 0; offset + zeros.length <= after[file].length; offset += zeros.length) {
+                    if (before.isUnused(file, offset, zeros.length)) {
+                        assertThat(Arrays.mismatch(after[file], offset, offset + zeros.length, zeros, 0, zeros.length))
                                 .isNegative();
                         unused += zeros.length;
                     }
@@ -98,37 +98,37 @@ class StoreImageTest {
     }
 
     @Test
-    void replicasOfTheSameOperationsHaveTheSameImage() {
-        PointStoreConfig a = config(directory.resolve("a"), 3, Metric.DOT);
-        PointStoreConfig b = config(directory.resolve("b"), 3, Metric.DOT);
-        try (PointStore one = PointStore.open(a);
-                PointStore other = PointStore.open(b)) {
-            fill(one, 0, 130);
-            fill(other, 0, 130);
-            StoreManifest at = one.image(1);
-            fill(one, 20, 40);
-            assertThat(read(StoreImage.of(a.directory(), a.shape(), at)))
-                    .isDeepEqualTo(read(StoreImage.of(b.directory(), b.shape(), other.image(1))));
+    void replicasWithSameOperationsHaveIdenticalImages() {
+        PointStoreConfig configA = config(directory.resolve("a"), 3, Metric.DOT);
+        PointStoreConfig configB = config(directory.resolve("b"), 3, Metric.DOT);
+        try (PointStore storeA = PointStore.open(configA);
+                PointStore storeB = PointStore.open(configB)) {
+            fill(storeA, 0, 130);
+            fill(storeB, 0, 130);
+            StoreManifest manifest = storeA.captureManifest(1);
+            fill(storeA, 20, 40);
+            assertThat(read(StoreImage.of(configA.directory(), configA.params(), manifest)))
+                    .isDeepEqualTo(read(StoreImage.of(configB.directory(), configB.params(), storeB.captureManifest(1))));
         }
     }
 
     /** Truncating the file simulates an unreadable disk block. */
     @Test
-    void aBlockThatTheDiskDoesNotGiveIsDamageAndNotTheEndOfTheProcess() throws IOException {
+    void unreadableBlockIsReportedAsCorruptionWithoutCrashing() throws IOException {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
         try (PointStore store = PointStore.open(config)) {
             fill(store, 0, 150);
-            StoreImage image = StoreImage.of(config.directory(), config.shape(), store.image(1));
+            StoreImage image = StoreImage.of(config.directory(), config.params(), store.captureManifest(1));
             Path file = directory.resolve(image.fileName(1));
-            try (StoreImage.OpenFile open = image.open(1);
+            try (StoreImage.OpenFile openFile = image.open(1);
                     FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 MemorySegment target = MemorySegment.ofArray(new byte[8]);
-                open.read(0, 8, target);
+                openFile.read(0, 8, target);
                 channel.truncate(0);
-                assertThatThrownBy(() -> open.read(0, 8, target))
+                assertThatThrownBy(() -> openFile.read(0, 8, target))
                         .isInstanceOfSatisfying(
                                 VectorsException.class,
-                                damage -> assertThat(damage.reason()).isEqualTo(Reason.CORRUPT_FILE))
+                                failure -> assertThat(failure.reason()).isEqualTo(Reason.CORRUPT_FILE))
                         .hasMessageContaining(file + " ends at offset 0");
                 channel.truncate(0).write(java.nio.ByteBuffer.allocate(1), image.fileBytes(1) - 1);
             }
@@ -136,111 +136,111 @@ class StoreImageTest {
     }
 
     @Test
-    void aStoreOpensAtAnyForcedImageAndAppliesTheSameOperationsAgain() {
+    void storeReopensAtEarlierImageAndReplaysToSameState() {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
         StoreManifest first;
         StoreManifest second;
-        long end;
+        long finalHash;
         try (PointStore store = PointStore.open(config)) {
             fill(store, 0, 70);
-            first = store.image(1);
+            first = store.captureManifest(1);
             fill(store, 40, 140);
             store.delete(0, 1, 9);
-            second = store.image(2);
+            second = store.captureManifest(2);
             fill(store, 0, 200);
-            end = store.stateHash();
+            finalHash = store.stateHash();
         }
-        for (StoreManifest at : new StoreManifest[] {second, first}) {
-            try (PointStore store = PointStore.open(config, at, Runnable::run);
+        for (StoreManifest manifest : new StoreManifest[] {second, first}) {
+            try (PointStore store = PointStore.open(config, manifest, Runnable::run);
                     Searcher searcher = store.newSearcher()) {
-                assertThat(store.stateHash()).isEqualTo(at.stateHash());
-                assertThat(searcher.search(buffer(1, 1, 1), 0, 500)).isEqualTo((int) at.live());
-                if (at == first) {
+                assertThat(store.stateHash()).isEqualTo(manifest.stateHash());
+                assertThat(searcher.search(buffer(1, 1, 1), 0, 500)).isEqualTo((int) manifest.liveCount());
+                if (manifest == first) {
                     fill(store, 40, 140);
                     store.delete(0, 1, 9);
                     assertThat(store.stateHash()).isEqualTo(second.stateHash());
                 }
                 fill(store, 0, 200);
-                assertThat(store.stateHash()).isEqualTo(end);
+                assertThat(store.stateHash()).isEqualTo(finalHash);
             }
         }
     }
 
     @Test
-    void whatIsSaidToBeAsBeforeReadsAsBefore() {
+    void rangesReportedUnchangedAreIdentical() {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
         try (PointStore store = PointStore.open(config)) {
             fill(store, 0, 700);
-            StoreManifest before = store.image(1);
-            byte[][] then = read(StoreImage.of(config.directory(), config.shape(), before));
+            StoreManifest before = store.captureManifest(1);
+            byte[][] originalFiles = read(StoreImage.of(config.directory(), config.params(), before));
             fill(store, 650, 900);
             store.delete(0, 5, 3);
-            StoreImage image = StoreImage.of(config.directory(), config.shape(), store.image(2));
-            byte[][] now = read(image);
-            int same = 0;
-            for (int file = 0; file < now.length; file++) {
-                int earlier = image.fileAt(before, file);
-                for (int at = 0; earlier != StoreImage.NEW_FILE && at < now[file].length; at += 8) {
-                    if (image.isAsBefore(before, file, at, 8)) {
-                        same++;
-                        assertThat(Arrays.equals(now[file], at, at + 8, then[earlier], at, at + 8))
-                                .as("file %d, offset %d", file, at)
+            StoreImage image = StoreImage.of(config.directory(), config.params(), store.captureManifest(2));
+            byte[][] currentFiles = read(image);
+            int unchangedWords = 0;
+            for (int file = 0; file < currentFiles.length; file++) {
+                int previousFile = image.previousFileIndex(before, file);
+                for (int offset = 0; previousFile != StoreImage.NEW_FILE && offset < currentFiles[file].length; offset += 8) {
+                    if (image.isUnchangedSince(before, file, offset, 8)) {
+                        unchangedWords++;
+                        assertThat(Arrays.equals(currentFiles[file], offset, offset + 8, originalFiles[previousFile], offset, offset + 8))
+                                .as("file %d, offset %d", file, offset)
                                 .isTrue();
                     }
                 }
             }
-            assertThat(same * 8L)
+            assertThat(unchangedWords * 8L)
                     .isGreaterThan(
-                            Arrays.stream(then).mapToLong(file -> file.length).sum() / 2);
+                            Arrays.stream(originalFiles).mapToLong(file -> file.length).sum() / 2);
         }
     }
 
     @Test
-    void onlyWhatCameSinceAnEarlierMomentIsSentAhead() {
+    void writebackCoversOnlyDataAddedSincePreviousImage() {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
         try (PointStore store = PointStore.open(config)) {
             fill(store, 0, 500);
-            StoreManifest first = store.image(1);
+            StoreManifest first = store.captureManifest(1);
             fill(store, 0, 10);
-            StoreManifest second = store.image(2);
-            StoreImage image = StoreImage.of(config.directory(), config.shape(), second);
-            AtomicInteger pieces = new AtomicInteger();
+            StoreManifest second = store.captureManifest(2);
+            StoreImage image = StoreImage.of(config.directory(), config.params(), second);
+            AtomicInteger chunks = new AtomicInteger();
 
-            image.writeAhead(null, bytes -> pieces.incrementAndGet());
-            assertThat(pieces.getAndSet(0)).isEqualTo(image.fileCount());
-            image.writeAhead(first, bytes -> pieces.incrementAndGet());
-            assertThat(pieces.getAndSet(0)).isEqualTo(2);
-            image.writeAhead(second, bytes -> pieces.incrementAndGet());
-            assertThat(pieces).hasValue(0);
+            image.syncIncrementally(null, bytes -> chunks.incrementAndGet());
+            assertThat(chunks.getAndSet(0)).isEqualTo(image.fileCount());
+            image.syncIncrementally(first, bytes -> chunks.incrementAndGet());
+            assertThat(chunks.getAndSet(0)).isEqualTo(2);
+            image.syncIncrementally(second, bytes -> chunks.incrementAndGet());
+            assertThat(chunks).hasValue(0);
         }
     }
 
     @Test
-    void afterManyRowsTheRestOfTheirSegmentIsSentAheadTooAndEarnsNoPause() {
-        VectorShape shape = new VectorShape(256, Metric.DOT);
-        UnsafeBuffer vector = new UnsafeBuffer(new byte[shape.vectorBytes()]);
+    void writebackAfterLargeAppendCoversRestOfSegmentUnthrottled() {
+        VectorParams params = new VectorParams(256, Metric.DOT);
+        UnsafeBuffer vector = new UnsafeBuffer(new byte[params.vectorBytes()]);
         // A segment holds 8 MiB of vectors, of which 2 MiB are written.
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, shape, 256L << 20))) {
+        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, params, 256L << 20))) {
             for (int i = 0; i < 2_048; i++) {
                 store.upsert(0, i, 1, vector, 0, vector, 0, 0);
             }
-            List<Integer> pieces = new ArrayList<>();
+            List<Integer> chunks = new ArrayList<>();
 
-            StoreImage.of(directory, shape, store.image(1)).writeAhead(null, pieces::add);
+            StoreImage.of(directory, params, store.captureManifest(1)).syncIncrementally(null, chunks::add);
 
-            assertThat(pieces).containsExactly(1 << 19, 1 << 19, 1 << 19, 1 << 19, 0, 0, 0);
+            assertThat(chunks).containsExactly(1 << 19, 1 << 19, 1 << 19, 1 << 19, 0, 0, 0);
         }
     }
 
     @Test
-    void pointsAreFoundBeforeAndAfterTheIdMapIsThere() {
+    void lookupsWorkBeforeAndAfterIdMapIsLoaded() {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
         StoreManifest image;
         try (PointStore store = PointStore.open(config)) {
             fill(store, 0, 100);
             put(store, 7, 1000, 9, 9, 9);
             store.delete(0, 8, 1);
-            image = store.image(1);
+            image = store.captureManifest(1);
         }
         try (PointStore store = PointStore.open(config, image, idMap -> {});
                 PointReader reader = store.newReader()) {
@@ -260,11 +260,11 @@ class StoreImageTest {
         byte[][] files = new byte[image.fileCount()][];
         for (int file = 0; file < files.length; file++) {
             byte[] bytes = new byte[(int) image.fileBytes(file)];
-            try (StoreImage.OpenFile open = image.open(file)) {
+            try (StoreImage.OpenFile openFile = image.open(file)) {
                 // Read in chunks, as snapshot streaming does.
-                for (int at = 0; at < bytes.length; at += 4096) {
-                    int length = Math.min(4096, bytes.length - at);
-                    open.read(at, length, MemorySegment.ofArray(bytes).asSlice(at, length));
+                for (int offset = 0; offset < bytes.length; offset += 4096) {
+                    int length = Math.min(4096, bytes.length - offset);
+                    openFile.read(offset, length, MemorySegment.ofArray(bytes).asSlice(offset, length));
                 }
             }
             files[file] = bytes;

@@ -1,7 +1,7 @@
 package io.grape.vectors;
 
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Random;
@@ -21,7 +21,7 @@ final class TestVectors {
     static PointStoreConfig config(Path directory, int dimension, Metric metric, long budgetBytes) {
         return new PointStoreConfig(
                 directory,
-                new VectorShape(dimension, metric),
+                new VectorParams(dimension, metric),
                 SEGMENT_ROWS,
                 1 << 17,
                 budgetBytes,

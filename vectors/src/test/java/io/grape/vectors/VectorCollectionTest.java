@@ -10,7 +10,7 @@ import io.grape.platform.file.DiskSpace;
 import io.grape.vectors.collection.CollectionStats;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.IndexConfig;
-import io.grape.vectors.collection.IndexHelper;
+import io.grape.vectors.collection.IndexWorker;
 import io.grape.vectors.collection.IndexState;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.graph.GraphConfig;
@@ -36,7 +36,7 @@ class VectorCollectionTest {
     Path directory;
 
     @Test
-    void aGraphBeginsWithTheRowsThatItIsWorthAndLaterRowsAreItsTail() {
+    void graphIsCreatedAtMinRowsAndLaterRowsFormBacklog() {
         IndexBuilder builder = new IndexBuilder();
         try (VectorCollection collection = open(100, 20);
                 Searcher searcher = collection.newSearcher()) {
@@ -44,31 +44,31 @@ class VectorCollectionTest {
             fill(collection, 0, 99);
             assertThat(builder.doWork()).isZero();
             assertThat(collection.stats().index()).isEqualTo(IndexState.SMALL);
-            assertThat(collection.tailRows()).isZero();
-            assertThat(collection.unlinkedRows()).as("below the indexing threshold").isZero();
+            assertThat(collection.backlogRows()).isZero();
+            assertThat(collection.unindexedRows()).as("below the indexing threshold").isZero();
             searcher.search(query(), 0, 5, 50);
-            assertThat(searcher.exact()).isTrue();
+            assertThat(searcher.isExact()).isTrue();
 
             fill(collection, 99, 140);
-            assertThat(collection.unlinkedRows()).as("the graph has not been created yet").isEqualTo(140);
-            assertThat(collection.isTailFull()).as("no backpressure without a graph").isFalse();
+            assertThat(collection.unindexedRows()).as("the graph has not been created yet").isEqualTo(140);
+            assertThat(collection.isBacklogFull()).as("no backpressure without a graph").isFalse();
             assertThat(builder.doWork()).isPositive();
             assertThat(collection.stats().index()).isEqualTo(IndexState.BUILDING);
-            assertThat(collection.isTailFull()).isTrue();
+            assertThat(collection.isBacklogFull()).isTrue();
             drain(builder);
-            assertThat(collection.isTailFull()).isFalse();
+            assertThat(collection.isBacklogFull()).isFalse();
             CollectionStats stats = collection.stats();
             assertThat(stats.indexedRows()).isEqualTo(140);
             assertThat(stats.graphNodes()).isEqualTo(140);
-            assertThat(stats.tailRows()).isZero();
+            assertThat(stats.backlogRows()).isZero();
             assertThat(stats.points().livePoints()).isEqualTo(140);
 
             fill(collection, 140, 161);
-            assertThat(collection.tailRows()).isEqualTo(21);
-            assertThat(collection.unlinkedRows()).isEqualTo(21);
-            assertThat(collection.isTailFull()).isTrue();
+            assertThat(collection.backlogRows()).isEqualTo(21);
+            assertThat(collection.unindexedRows()).isEqualTo(21);
+            assertThat(collection.isBacklogFull()).isTrue();
             searcher.search(query(), 0, 5, 50);
-            assertThat(searcher.scanned()).isEqualTo(21);
+            assertThat(searcher.scannedRows()).isEqualTo(21);
             assertThat(collection.remove(0, 3, 2)).isTrue();
             assertThat(collection.points().size()).isEqualTo(160);
         }
@@ -76,71 +76,71 @@ class VectorCollectionTest {
     }
 
     @Test
-    void aHelperLinksBesideTheBuilderAndForgetsWhatIsClosed() {
+    void workerIndexesAlongsideBuilderAndDropsClosedCollections() {
         IndexBuilder builder = new IndexBuilder();
-        IndexHelper helper = builder.newHelper(2);
-        assertThat(helper.roleName()).isEqualTo("index-2");
+        IndexWorker worker = builder.newWorker(2);
+        assertThat(worker.roleName()).isEqualTo("index-2");
         try (VectorCollection collection = open(50, 1_000);
                 Searcher searcher = collection.newSearcher()) {
             builder.add(collection);
             fill(collection, 0, 400);
-            assertThat(helper.doWork()).as("there is no graph yet").isZero();
+            assertThat(worker.doWork()).as("there is no graph yet").isZero();
             assertThat(builder.doWork()).isPositive();
-            int helped = 0;
-            for (int turn = 0; turn < 50; turn++) {
-                helped += helper.doWork();
+            int workerRows = 0;
+            for (int cycle = 0; cycle < 50; cycle++) {
+                workerRows += worker.doWork();
                 builder.doWork();
             }
-            assertThat(helped).as("rows indexed by the worker").isBetween(30, 399);
+            assertThat(workerRows).as("rows indexed by the worker").isBetween(30, 399);
             drain(builder);
-            assertThat(collection.tailRows()).isZero();
+            assertThat(collection.backlogRows()).isZero();
             for (int id = 0; id < 400; id++) {
                 searcher.search(buffer(vector(id)), 0, 1, 60);
-                assertThat(searcher.idLeast(0)).isEqualTo(id);
+                assertThat(searcher.idLow(0)).isEqualTo(id);
             }
         }
-        assertThat(helper.doWork()).isZero();
+        assertThat(worker.doWork()).isZero();
         assertThat(builder.doWork()).isZero();
-        assertThat(helper.doWork()).isZero();
-        helper.onClose();
+        assertThat(worker.doWork()).isZero();
+        worker.onClose();
     }
 
     @Test
-    void whileThePaceSaysSoNothingIsLinkedButWhatIsLinkedIsMadeDurable() {
-        boolean[] mayLink = {true};
-        IndexBuilder builder = new IndexBuilder((tailBytes, maxTailBytes) -> mayLink[0]);
+    void throttledBuilderStopsIndexingButStillCheckpoints() {
+        boolean[] mayIndex = {true};
+        IndexBuilder builder = new IndexBuilder((unindexedBytes, maxUnindexedBytes) -> mayIndex[0]);
         try (VectorCollection collection = open(50, 1_000)) {
             builder.add(collection);
             fill(collection, 0, 60);
             assertThat(builder.doWork()).isPositive();
-            mayLink[0] = false;
-            long linked = collection.indexedRows();
+            mayIndex[0] = false;
+            long indexedRows = collection.indexedRows();
             assertThat(builder.doWork()).isZero();
             collection.requestIndexCheckpoint();
             assertThat(builder.doWork()).isOne();
-            assertThat(collection.indexedRows()).isEqualTo(linked).isLessThan(60);
-            assertThat(collection.tailBytes()).isEqualTo((60 - linked) * ROW_BYTES);
-            mayLink[0] = true;
+            assertThat(collection.indexedRows()).isEqualTo(indexedRows).isLessThan(60);
+            assertThat(collection.backlogBytes()).isEqualTo((60 - indexedRows) * ROW_BYTES);
+            mayIndex[0] = true;
             drain(builder);
-            assertThat(collection.tailBytes()).isZero();
+            assertThat(collection.backlogBytes()).isZero();
         }
         builder.onClose();
     }
 
     @Test
-    void aCollectionWithoutIndexHasNoGraph() {
-        try (VectorCollection off =
-                VectorCollection.open(config(directory, DIMENSION, Metric.COSINE), IndexConfig.none(DIMENSION))) {
-            fill(off, 0, 50);
-            assertThat(off.buildWork(10)).isZero();
-            assertThat(off.stats().index()).isEqualTo(IndexState.OFF);
-            assertThat(off.isTailFull()).isFalse();
-            off.checkpointIndex();
+    void collectionWithIndexDisabledHasNoGraph() {
+        try (VectorCollection collection =
+                VectorCollection.open(config(directory, DIMENSION, Metric.COSINE), IndexConfig.disabled(DIMENSION))) {
+            fill(collection, 0, 50);
+            assertThat(collection.buildWork(10)).isZero();
+            assertThat(collection.stats().index()).isEqualTo(IndexState.OFF);
+            assertThat(collection.isBacklogFull()).isFalse();
+            collection.checkpointIndex();
         }
     }
 
     @Test
-    void aGraphWithoutRoomStandsStillAndSearchesScanWhatItLacks() {
+    void indexingPausesWithoutSpaceAndSearchesFallBackToScan() {
         try (VectorCollection collection = VectorCollection.open(
                         config(directory, DIMENSION, Metric.EUCLIDEAN, 400_000),
                         new IndexConfig(true, 20, 1, new GraphConfig(DIMENSION, 1 << 12, 40, 16, 1)));
@@ -148,90 +148,90 @@ class VectorCollectionTest {
             fill(collection, 0, 60);
             assertThat(collection.buildWork(10)).isZero();
             assertThat(collection.buildWork(10)).isZero();
-            assertThat(collection.stats().index()).isEqualTo(IndexState.NO_ROOM);
-            assertThat(collection.unlinkedRows()).isEqualTo(60);
-            assertThat(collection.isTailFull()).as("no backpressure while indexing is out of space").isFalse();
+            assertThat(collection.stats().index()).isEqualTo(IndexState.OUT_OF_SPACE);
+            assertThat(collection.unindexedRows()).isEqualTo(60);
+            assertThat(collection.isBacklogFull()).as("no backpressure while indexing is out of space").isFalse();
             assertThat(searcher.search(query(), 0, 5, 50)).isEqualTo(5);
-            assertThat(searcher.exact()).isTrue();
+            assertThat(searcher.isExact()).isTrue();
         }
     }
 
     @Test
-    void pointsAreAdmittedWhereTheGraphHasNoRoomForItsFirstFile() {
+    void pointsAreAdmittedWhenFirstGraphFileDoesNotFit() {
         try (VectorCollection collection = VectorCollection.open(
                 config(directory, DIMENSION, Metric.EUCLIDEAN, 400_000),
                 new IndexConfig(true, 20, 1, new GraphConfig(DIMENSION, 1 << 12, 40, 16, 1)))) {
             fill(collection, 0, 60);
-            assertThat(collection.admits(100, 0)).isTrue();
+            assertThat(collection.hasCapacityFor(100, 0)).isTrue();
             assertThat(collection.buildWork(10)).isZero();
-            assertThat(collection.stats().index()).isEqualTo(IndexState.NO_ROOM);
-            assertThat(collection.admits(100, 0)).isTrue();
+            assertThat(collection.stats().index()).isEqualTo(IndexState.OUT_OF_SPACE);
+            assertThat(collection.hasCapacityFor(100, 0)).isTrue();
             fill(collection, 60, 160);
         }
     }
 
     @Test
-    void aGraphLeavesTheLastOfTheDiskToPoints() {
+    void graphDoesNotUseDiskSpaceReservedForPoints() {
         DiskSpace nearlyFull = new DiskSpace() {
             @Override
-            public long usableBytes(Path any) {
-                return keptBytes();
+            public long usableBytes(Path path) {
+                return reservedBytes();
             }
 
             @Override
-            public long keptBytes() {
+            public long reservedBytes() {
                 return 1 << 28;
             }
         };
         try (VectorCollection collection = VectorCollection.open(
-                config(directory, DIMENSION, Metric.EUCLIDEAN, 1 << 28).on(nearlyFull),
+                config(directory, DIMENSION, Metric.EUCLIDEAN, 1 << 28).withDiskSpace(nearlyFull),
                 new IndexConfig(true, 20, 1, new GraphConfig(DIMENSION, 1 << 12, 40, 16, 1)))) {
             fill(collection, 0, 60);
 
             assertThat(collection.buildWork(10)).isZero();
-            assertThat(collection.stats().index()).isEqualTo(IndexState.NO_ROOM);
+            assertThat(collection.stats().index()).isEqualTo(IndexState.OUT_OF_SPACE);
         }
     }
 
     /** The graph is created between the capacity check, which did not account for it, and the last admitted write. */
     @Test
-    void aGraphThatBeginsDoesNotTakeTheRoomOfPointsThatWereAdmitted() {
+    void newGraphDoesNotConsumeSpaceOfAdmittedPoints() {
         GraphConfig graph = new GraphConfig(DIMENSION, 1 << 10, 40, 16, 1);
         IndexConfig index = new IndexConfig(true, 20, 1 << 20, graph);
         long budget;
-        try (VectorCollection roomy = VectorCollection.open(manyIds("unconstrained", 1 << 28), index)) {
-            fill(roomy, 0, 60);
-            assertThat(roomy.buildWork(1)).isOne();
-            budget = roomy.stats().points().fileBytes();
+        try (VectorCollection unconstrained = VectorCollection.open(configWithLargeIdMap("unconstrained", 1 << 28), index)) {
+            fill(unconstrained, 0, 60);
+            assertThat(unconstrained.buildWork(1)).isOne();
+            budget = unconstrained.stats().points().fileBytes();
         }
-        try (VectorCollection collection = VectorCollection.open(manyIds("tight", budget), index)) {
+        try (VectorCollection collection = VectorCollection.open(configWithLargeIdMap("tight", budget), index)) {
             fill(collection, 0, 60);
-            assertThat(collection.admits(200, 0)).isTrue();
+            assertThat(collection.hasCapacityFor(200, 0)).isTrue();
             collection.buildWork(1);
             fill(collection, 60, 260);
             assertThat(collection.stats().points().livePoints()).isEqualTo(260);
         }
     }
 
-    private PointStoreConfig manyIds(String name, long budgetBytes) {
-        PointStoreConfig usual = config(directory.resolve(name), DIMENSION, Metric.EUCLIDEAN, budgetBytes);
+    private PointStoreConfig configWithLargeIdMap(String name, long budgetBytes) {
+        PointStoreConfig defaults = config(directory.resolve(name), DIMENSION, Metric.EUCLIDEAN, budgetBytes);
         return new PointStoreConfig(
-                usual.directory(),
-                usual.shape(),
-                usual.segmentRows(),
+                defaults.directory(),
+                defaults.params(),
+                defaults.segmentRows(),
                 1 << 17,
                 budgetBytes,
                 1 << 12,
-                usual.diskSpace());
+                defaults.diskSpace());
     }
 
     @Test
-    void pointsAreRefusedBeforeTheGraphsNextFileWouldNotFit() {
+    void capacityCheckAccountsForNextGraphFile() {
         GraphConfig graph = new GraphConfig(DIMENSION, 64, 40, 16, 1);
         try (VectorCollection collection = VectorCollection.open(
                 config(directory, DIMENSION, Metric.EUCLIDEAN, 1 << 18), new IndexConfig(true, 20, 1 << 20, graph))) {
             int added = 0;
-            while (collection.admits(1, 0) && added < 5_000) {
+            while (collection.hasCapacityFor(1, 0) && added < 5_000) {
                 fill(collection, added, ++added);
                 while (collection.buildWork(50) > 0) {
                     assertThat(collection.stats().index()).isEqualTo(IndexState.BUILDING);
@@ -239,12 +239,12 @@ class VectorCollectionTest {
             }
             assertThat(added).isBetween(100, 4_999);
             assertThat(collection.stats().index()).isEqualTo(IndexState.BUILDING);
-            assertThat(collection.tailRows()).isZero();
+            assertThat(collection.backlogRows()).isZero();
         }
     }
 
     @Test
-    void anOpenedCollectionSearchesItsGraphAtOnceAndLinksOnlyTheRest() {
+    void reopenedCollectionReusesGraphAndIndexesOnlyRemainingRows() {
         try (VectorCollection collection = open(50, 1_000)) {
             fill(collection, 0, 300);
             drain(collection);
@@ -256,34 +256,34 @@ class VectorCollectionTest {
                 Searcher searcher = collection.newSearcher()) {
             assertThat(collection.points().checkpointPosition()).isEqualTo(5);
             searcher.search(query(), 0, 5, 50);
-            assertThat(searcher.exact()).isFalse();
-            assertThat(searcher.scanned()).isEqualTo(20);
+            assertThat(searcher.isExact()).isFalse();
+            assertThat(searcher.scannedRows()).isEqualTo(20);
             drain(collection);
-            assertThat(collection.tailRows()).isZero();
+            assertThat(collection.backlogRows()).isZero();
         }
     }
 
     @Test
-    void aGraphThatIsAheadOfTheImageIsCutOffAndOneThatIsBehindGoesOn() {
+    void graphIsTruncatedIfAheadOfImageAndResumedIfBehind() {
         StoreManifest early;
         StoreManifest late;
         try (VectorCollection collection = open(50, 1_000)) {
             fill(collection, 0, 200);
             drain(collection);
-            early = image(collection, 1);
+            early = syncedManifest(collection, 1);
             fill(collection, 200, 300);
             drain(collection);
             collection.requestIndexCheckpoint();
             assertThat(collection.buildWork(1)).isZero();
             fill(collection, 300, 330);
             drain(collection);
-            late = image(collection, 2);
+            late = syncedManifest(collection, 2);
         }
         try (VectorCollection collection = open(late);
                 Searcher searcher = collection.newSearcher()) {
             assertThat(collection.stats().indexedRows()).isEqualTo(300);
             searcher.search(query(), 0, 5, 50);
-            assertThat(searcher.scanned())
+            assertThat(searcher.scannedRows())
                     .as("unindexed rows plus unreachable nodes")
                     .isBetween(30L, 30L + 300 / 20);
         }
@@ -295,7 +295,7 @@ class VectorCollectionTest {
             assertThat(collection.stats().graphNodes()).isEqualTo(260);
             for (int id = 0; id < 260; id++) {
                 searcher.search(buffer(vector(id)), 0, 1, 60);
-                assertThat(searcher.idLeast(0)).isEqualTo(id);
+                assertThat(searcher.idLow(0)).isEqualTo(id);
             }
         }
     }
@@ -303,23 +303,23 @@ class VectorCollectionTest {
     /** A dangling symbolic link prevents creation of the dirty marker file, which simulates a full disk. */
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aGraphThatAFullDiskKeepsFromBeingOpenedIsOpenedOnceThereIsRoom() throws IOException {
+    void graphOpenIsRetriedOnceDiskSpaceIsFreed() throws IOException {
         StoreManifest early;
         try (VectorCollection collection = open(50, 1_000)) {
             fill(collection, 0, 200);
-            early = image(collection, 1);
+            early = syncedManifest(collection, 1);
             fill(collection, 200, 300);
             drain(collection);
             collection.checkpointIndex();
         }
-        Path mark = directory.resolve("graph.changed");
-        Files.createSymbolicLink(mark, directory.resolve("missing/file"));
+        Path dirtyMarker = directory.resolve("graph.changed");
+        Files.createSymbolicLink(dirtyMarker, directory.resolve("missing/file"));
         try (VectorCollection collection = open(early);
                 Searcher searcher = collection.newSearcher()) {
-            assertThat(collection.stats().index()).isEqualTo(IndexState.NO_ROOM);
+            assertThat(collection.stats().index()).isEqualTo(IndexState.OUT_OF_SPACE);
             assertThat(collection.buildWork(1)).isZero();
             assertThat(searcher.search(query(), 0, 5, 50)).isEqualTo(5);
-            Files.delete(mark);
+            Files.delete(dirtyMarker);
             assertThat(collection.buildWork(1)).isPositive();
             assertThat(collection.stats().index()).isEqualTo(IndexState.BUILDING);
             assertThat(collection.indexedRows()).as("previously indexed rows").isEqualTo(200);
@@ -327,10 +327,10 @@ class VectorCollectionTest {
     }
 
     @Test
-    void theBuilderKeepsEveryGraphWhenItEnds() {
+    void builderCheckpointsGraphsOnClose() {
         IndexBuilder builder = new IndexBuilder();
         VectorCollection closed = VectorCollection.open(
-                config(directory.resolve("other"), DIMENSION, Metric.EUCLIDEAN), index(50, 1_000));
+                config(directory.resolve("other"), DIMENSION, Metric.EUCLIDEAN), indexConfig(50, 1_000));
         try (VectorCollection collection = open(50, 1_000)) {
             builder.add(closed);
             builder.add(collection);
@@ -345,34 +345,34 @@ class VectorCollectionTest {
     }
 
     @Test
-    void valuesThatMakeNoSenseAreRefused() {
+    void invalidIndexConfigIsRejected() {
         assertThatThrownBy(() -> new IndexConfig(true, 0, 1, GraphConfig.of(3)))
                 .isInstanceOfSatisfying(
                         VectorsException.class, e -> assertThat(e.reason()).isEqualTo(Reason.INVALID_CONFIG));
         assertThat(IndexConfig.of(3).minRows()).isEqualTo(2_000);
     }
 
-    private VectorCollection open(int minRows, int tailRows) {
-        return VectorCollection.open(config(directory, DIMENSION, Metric.EUCLIDEAN), index(minRows, tailRows));
+    private VectorCollection open(int minRows, int maxUnindexedRows) {
+        return VectorCollection.open(config(directory, DIMENSION, Metric.EUCLIDEAN), indexConfig(minRows, maxUnindexedRows));
     }
 
-    private VectorCollection open(StoreManifest image) {
+    private VectorCollection open(StoreManifest manifest) {
         return VectorCollection.open(
-                config(directory, DIMENSION, Metric.EUCLIDEAN), index(50, 1_000), image, Runnable::run);
+                config(directory, DIMENSION, Metric.EUCLIDEAN), indexConfig(50, 1_000), manifest, Runnable::run);
     }
 
-    private StoreManifest image(VectorCollection collection, long position) {
-        StoreManifest image = collection.points().image(position);
-        StoreImage.of(directory, collection.points().shape(), image).force();
-        return image;
+    private StoreManifest syncedManifest(VectorCollection collection, long position) {
+        StoreManifest manifest = collection.points().captureManifest(position);
+        StoreImage.of(directory, collection.points().params(), manifest).sync();
+        return manifest;
     }
 
-    private static IndexConfig index(int minRows, int tailRows) {
-        return index(DIMENSION, minRows, tailRows);
+    private static IndexConfig indexConfig(int minRows, int maxUnindexedRows) {
+        return indexConfig(DIMENSION, minRows, maxUnindexedRows);
     }
 
-    static IndexConfig index(int dimension, int minRows, int tailRows) {
-        return new IndexConfig(true, minRows, (long) tailRows * ROW_BYTES, new GraphConfig(dimension, 256, 40, 16, 1));
+    static IndexConfig indexConfig(int dimension, int minRows, int maxUnindexedRows) {
+        return new IndexConfig(true, minRows, (long) maxUnindexedRows * ROW_BYTES, new GraphConfig(dimension, 256, 40, 16, 1));
     }
 
     static void fill(VectorCollection collection, int from, int to) {
@@ -391,14 +391,14 @@ class VectorCollectionTest {
 
     static void drain(VectorCollection collection) {
         while (collection.buildWork(100) > 0) {
-            assertThat(collection.tailRows()).isNotNegative();
+            assertThat(collection.backlogRows()).isNotNegative();
         }
     }
 
     static void drain(IndexBuilder builder) {
-        int turns = 0;
+        int cycles = 0;
         while (builder.doWork() > 0) {
-            assertThat(++turns).isLessThan(100_000);
+            assertThat(++cycles).isLessThan(100_000);
         }
     }
 }

@@ -31,7 +31,7 @@ class VectorWidthsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {128, 256, 512})
-    void kernelsCodesAndGraphsHold(int bits) throws Exception {
+    void kernelQuantizationAndGraphTestsPassAtWidth(int bits) throws Exception {
         assumeTrue(bits != Kernels.vectorBytes() * Byte.SIZE, "this width is already covered by the current JVM");
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -45,9 +45,9 @@ class VectorWidthsTest {
         command.addAll(List.of(System.getProperty("java.class.path"), Child.class.getName()));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (BufferedReader lines = process.inputReader()) {
-            List<String> said = lines.lines().toList();
+            List<String> output = lines.lines().toList();
 
-            assertThat(said)
+            assertThat(output)
                     .as("child summary: tests passed, tests failed, width in bits")
                     .anyMatch(line -> line.matches(".*" + DONE + "[1-9]\\d* 0 " + bits));
         } finally {

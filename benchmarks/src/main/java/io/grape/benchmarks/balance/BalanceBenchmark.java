@@ -1,12 +1,12 @@
 package io.grape.benchmarks.balance;
 
 import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.BenchCluster.Wanted;
+import io.grape.benchmarks.cluster.BenchCluster.Config;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.ProcStat;
 import io.grape.benchmarks.cluster.Scrape;
-import io.grape.benchmarks.report.Machine;
+import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
 import io.grape.client.CollectionInfo;
@@ -34,25 +34,25 @@ import java.util.concurrent.CompletableFuture;
 public final class BalanceBenchmark {
     private static final int REPLICAS = 3;
     private static final int DIMENSION = 100;
-    private static final int IDS = 20_000;
+    private static final int ID_COUNT = 20_000;
     private static final int NEIGHBOURS = 10;
     private static final int WRITES_PER_SECOND = 500;
     private static final int SEARCHES_PER_SECOND = 100;
 
-    /** Labels for the per-second rates of the values returned by {@link #counters}. */
-    private static final List<String> FIGURES = List.of("requests/s", "journal KiB/s", "% of a core");
+    /** Labels for the per-second rates of the values returned by {@link #readCounters}. */
+    private static final List<String> RATE_NAMES = List.of("requests/s", "journal KiB/s", "% of a core");
 
 
     private final BenchCluster cluster;
     private final GrapeClient client;
-    private final CollectionInfo points;
+    private final CollectionInfo collection;
     private final SplittableRandom random = new SplittableRandom(1);
 
     private BalanceBenchmark(BenchCluster cluster, GrapeClient client) {
         this.cluster = cluster;
         this.client = client;
-        this.points = cluster.collection(client, "points", DIMENSION, Metric.EUCLIDEAN);
-        cluster.awaitWritable(client, points, IDS);
+        this.collection = cluster.createCollection(client, "points", DIMENSION, Metric.EUCLIDEAN);
+        cluster.awaitWritable(client, collection, ID_COUNT);
     }
 
     /**
@@ -63,42 +63,42 @@ public final class BalanceBenchmark {
      * @throws IOException if a process or a request fails
      */
     public static Report run(Path directory, int nodes, double seconds) throws IOException {
-        Wanted wanted =
-                new Wanted(nodes, 0, REPLICAS, 0, "force", BenchCluster.DEFAULT_HEAP, "index:\n  enabled: false\n");
-        try (BenchCluster cluster = BenchCluster.start(directory, wanted);
-                GrapeClient client = cluster.connectBusy(BenchCluster.PATIENCE)) {
+        Config spec =
+                new Config(nodes, 0, REPLICAS, 0, "force", BenchCluster.DEFAULT_JVM_OPTIONS, "index:\n  enabled: false\n");
+        try (BenchCluster cluster = BenchCluster.start(directory, spec);
+                GrapeClient client = cluster.connectWithMaxInFlight(BenchCluster.TIMEOUT)) {
             return new BalanceBenchmark(cluster, client)
                     .measure(seconds)
-                    .facts(Machine.describe(directory))
-                    .fact(
+                    .metadata(MachineInfo.describe(directory))
+                    .metadata(
                             "nodes",
                             nodes + " processes, " + REPLICAS + " replicas, sync policy force, indexing disabled")
-                    .fact("points", IDS + " with " + DIMENSION + " dimensions, written uniformly at random")
-                    .fact("each load", seconds + " s, open loop, one client")
-                    .fact("deviation", "largest deviation of any node from the mean");
+                    .metadata("points", ID_COUNT + " with " + DIMENSION + " dimensions, written uniformly at random")
+                    .metadata("each load", seconds + " s, open loop, one client")
+                    .metadata("deviation", "largest deviation of any node from the mean");
         } finally {
-            Directories.remove(directory);
+            Directories.deleteRecursively(directory);
         }
     }
 
     private Report measure(double seconds) throws IOException {
         Map<String, OpenLoop> loads = new LinkedHashMap<>();
         loads.put(WRITES_PER_SECOND + " writes/s", new OpenLoop(WRITES_PER_SECOND, _ -> write()));
-        loads.put(SEARCHES_PER_SECOND + " linearizable searches/s", searches(Consistency.LINEARIZABLE));
-        loads.put(SEARCHES_PER_SECOND + " local searches/s", searches(Consistency.LOCAL));
+        loads.put(SEARCHES_PER_SECOND + " linearizable searches/s", searchLoad(Consistency.LINEARIZABLE));
+        loads.put(SEARCHES_PER_SECOND + " local searches/s", searchLoad(Consistency.LOCAL));
         loads.values().forEach(load -> load.run(seconds));
 
         List<String> nodes = cluster.processes().nodeIds().stream()
                 .map(node -> "node " + node)
                 .toList();
-        List<Column> columns = new ArrayList<>(List.of(Column.lower("deviation %", 1)));
+        List<Column> columns = new ArrayList<>(List.of(Column.lowerIsBetter("deviation %", 1)));
         nodes.forEach(node -> columns.add(new Column(node, 1)));
         Report report = new Report("Load per node", columns);
         for (Map.Entry<String, OpenLoop> load : loads.entrySet()) {
-            double[][] rates = rates(load.getValue(), seconds);
-            for (int figure = 0; figure < rates.length; figure++) {
-                if (Arrays.stream(rates[figure]).anyMatch(rate -> rate >= 1)) {
-                    report.row(load.getKey() + ": " + FIGURES.get(figure), withDeviation(rates[figure]));
+            double[][] rates = measureRates(load.getValue(), seconds);
+            for (int metric = 0; metric < rates.length; metric++) {
+                if (Arrays.stream(rates[metric]).anyMatch(rate -> rate >= 1)) {
+                    report.addRow(load.getKey() + ": " + RATE_NAMES.get(metric), withDeviation(rates[metric]));
                 }
             }
         }
@@ -106,33 +106,33 @@ public final class BalanceBenchmark {
     }
 
     /** Returns the largest deviation from the mean, as a percentage of the mean, followed by the values themselves. */
-    static double[] withDeviation(double... figures) {
-        DoubleSummaryStatistics all = Arrays.stream(figures).summaryStatistics();
-        double mean = all.getAverage();
-        double[] row = new double[1 + figures.length];
-        row[0] = 100 * Math.max(all.getMax() - mean, mean - all.getMin()) / mean;
-        System.arraycopy(figures, 0, row, 1, figures.length);
+    static double[] withDeviation(double... values) {
+        DoubleSummaryStatistics stats = Arrays.stream(values).summaryStatistics();
+        double mean = stats.getAverage();
+        double[] row = new double[1 + values.length];
+        row[0] = 100 * Math.max(stats.getMax() - mean, mean - stats.getMin()) / mean;
+        System.arraycopy(values, 0, row, 1, values.length);
         return row;
     }
 
     /** Runs a workload and returns its rates, indexed by metric and then by node. */
-    private double[][] rates(OpenLoop load, double seconds) throws IOException {
-        List<double[]> before = counters();
-        OpenLoop.Outcome outcome = load.run(seconds);
-        List<double[]> after = counters();
-        if (outcome.failed() > 0) {
-            throw new IOException(outcome.failed() + " requests failed: " + outcome.failure());
+    private double[][] measureRates(OpenLoop load, double seconds) throws IOException {
+        List<double[]> before = readCounters();
+        OpenLoop.Outcome result = load.run(seconds);
+        List<double[]> after = readCounters();
+        if (result.failed() > 0) {
+            throw new IOException(result.failed() + " requests failed: " + result.failure());
         }
-        double[][] rates = new double[FIGURES.size()][cluster.size()];
-        for (int figure = 0; figure < rates.length; figure++) {
+        double[][] rates = new double[RATE_NAMES.size()][cluster.size()];
+        for (int metric = 0; metric < rates.length; metric++) {
             for (int node = 0; node < cluster.size(); node++) {
-                rates[figure][node] = (after.get(node)[figure] - before.get(node)[figure]) / outcome.untilAnswered();
+                rates[metric][node] = (after.get(node)[metric] - before.get(node)[metric]) / result.elapsedSeconds();
             }
         }
         return rates;
     }
 
-    private List<double[]> counters() throws IOException {
+    private List<double[]> readCounters() throws IOException {
         List<double[]> counters = new ArrayList<>();
         for (int node : cluster.processes().nodeIds()) {
             Scrape metrics = cluster.scrape(node);
@@ -146,14 +146,14 @@ public final class BalanceBenchmark {
     }
 
     private CompletableFuture<?> write() {
-        return client.upsertAsync(points, new PointBatch(DIMENSION).add(random.nextInt(IDS), vector()));
+        return client.upsertAsync(collection, new PointBatch(DIMENSION).add(random.nextInt(ID_COUNT), randomVector()));
     }
 
-    private OpenLoop searches(Consistency consistency) {
-        return new OpenLoop(SEARCHES_PER_SECOND, _ -> client.searchAsync(points, vector(), NEIGHBOURS, consistency));
+    private OpenLoop searchLoad(Consistency consistency) {
+        return new OpenLoop(SEARCHES_PER_SECOND, _ -> client.searchAsync(collection, randomVector(), NEIGHBOURS, consistency));
     }
 
-    private float[] vector() {
+    private float[] randomVector() {
         float[] vector = new float[DIMENSION];
         for (int i = 0; i < DIMENSION; i++) {
             vector[i] = random.nextFloat();

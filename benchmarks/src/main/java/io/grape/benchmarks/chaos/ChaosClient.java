@@ -44,33 +44,33 @@ final class ChaosClient implements Runnable {
     static final int DIMENSION = 2;
 
     /** Start of the id range for ledger points. */
-    static final long LEDGER = 1L << 32;
+    static final long FIRST_LEDGER_ID = 1L << 32;
 
-    private static final int KEYS = 6;
-    private static final int MOST_KEYS = 700;
-    private static final int KEPT_SHARDS = 4;
+    private static final int KEYS_PER_EPOCH = 6;
+    private static final int MAX_KEYS = 700;
+    private static final int LEDGER_SHARDS = 4;
 
     /** Ids reserved per value; enough that one almost certainly hashes to the requested shard. */
-    private static final int KEPT_TRIES = 1 << 14;
+    private static final int IDS_PER_VALUE = 1 << 14;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     /** The contended keys rotate at this interval, which bounds the history of each key. */
     private static final long EPOCH_NS = TimeUnit.SECONDS.toNanos(8);
 
-    private final int number;
+    private final int clientId;
     private final GrapeClient client;
     private final CollectionInfo collection;
-    private final Shared shared;
+    private final SharedState shared;
     private final RandomGenerator random;
     private final long pauseNs;
     private final HistoryRecorder history = new HistoryRecorder(1 << 14);
     private final Map<Long, Long> versions = new HashMap<>();
-    private final Map<Long, Kept> ledger = new HashMap<>();
+    private final Map<Long, LedgerEntry> ledger = new HashMap<>();
     private volatile boolean stopped;
     /** Highest log index acknowledged to this client, by group id. */
-    private final Map<Integer, Long> seen = new HashMap<>();
+    private final Map<Integer, Long> highestIndexByGroup = new HashMap<>();
 
-    private final Map<Long, Integer> groups = new HashMap<>();
+    private final Map<Long, Integer> groupByKey = new HashMap<>();
 
     /**
      * An acknowledged write of a point that is never overwritten.
@@ -78,48 +78,48 @@ final class ChaosClient implements Runnable {
      * @param version acknowledged version
      * @param value value stored in the point
      */
-    record Kept(long version, int value) {}
+    record LedgerEntry(long version, int value) {}
 
     /** State shared by all clients of a run. Thread-safe. */
-    static final class Shared {
-        private final long beginNs = System.nanoTime();
-        private final AtomicInteger values = new AtomicInteger();
-        private final AtomicLong answered = new AtomicLong();
+    static final class SharedState {
+        private final long startNs = System.nanoTime();
+        private final AtomicInteger valueSequence = new AtomicInteger();
+        private final AtomicLong responseCount = new AtomicLong();
         private final AtomicLong lastWriteNs = new AtomicLong(System.nanoTime());
         private final ShardTable table;
         private final int collectionId;
-        private final Set<Integer> keptShards = new LinkedHashSet<>();
+        private final Set<Integer> ledgerShards = new LinkedHashSet<>();
 
         /**
          * Selects the shards for ledger points. There are few, so each receives a steady stream of writes. Ledger
          * shards are migrated during the run, so they must not hold contended points: versions are ordered only
          * within one group's log.
          */
-        Shared(ShardTable table, int collectionId) {
+        SharedState(ShardTable table, int collectionId) {
             this.table = table;
             this.collectionId = collectionId;
             Set<Integer> contended = new HashSet<>();
-            for (long key = 1; key <= MOST_KEYS; key++) {
+            for (long key = 1; key <= MAX_KEYS; key++) {
                 contended.add(table.shardOf(collectionId, 0, key));
             }
-            for (int shard = 0; shard < table.shardCount() && keptShards.size() < KEPT_SHARDS; shard++) {
+            for (int shard = 0; shard < table.shardCount() && ledgerShards.size() < LEDGER_SHARDS; shard++) {
                 if (!contended.contains(shard)) {
-                    keptShards.add(shard);
+                    ledgerShards.add(shard);
                 }
             }
         }
 
-        Set<Integer> keptShards() {
-            return keptShards;
+        Set<Integer> ledgerShards() {
+            return ledgerShards;
         }
 
         /** Returns the id of the ledger point that stores {@code value}. */
-        private long keptId(int value) {
-            return id(value, keptShards);
+        private long ledgerId(int value) {
+            return findIdInShards(value, ledgerShards);
         }
 
-        private long id(int value, Set<Integer> shards) {
-            long id = LEDGER + (long) value * KEPT_TRIES;
+        private long findIdInShards(int value, Set<Integer> shards) {
+            long id = FIRST_LEDGER_ID + (long) value * IDS_PER_VALUE;
             while (!shards.contains(table.shardOf(collectionId, 0, id))) {
                 id++;
             }
@@ -128,26 +128,26 @@ final class ChaosClient implements Runnable {
 
         /** Allocates an id and a value for a new point in the given shard. */
         Map.Entry<Long, Integer> newPoint(int shard) {
-            int value = values.incrementAndGet();
-            return Map.entry(id(value, Set.of(shard)), value);
+            int value = valueSequence.incrementAndGet();
+            return Map.entry(findIdInShards(value, Set.of(shard)), value);
         }
 
         /** Returns a random contended key of the current epoch. */
-        long key(RandomGenerator random) {
-            return key((System.nanoTime() - beginNs) / EPOCH_NS, random);
+        long randomKey(RandomGenerator random) {
+            return randomKey((System.nanoTime() - startNs) / EPOCH_NS, random);
         }
 
         /**
          * Returns a random contended key of the given epoch. Skips keys in ledger shards, which occur only in runs
          * longer than about 15 minutes.
          */
-        long key(long epoch, RandomGenerator random) {
-            long key = epoch * KEYS + random.nextInt(KEYS) + 1;
-            return keptShards.contains(table.shardOf(collectionId, 0, key)) ? key(epoch, random) : key;
+        long randomKey(long epoch, RandomGenerator random) {
+            long key = epoch * KEYS_PER_EPOCH + random.nextInt(KEYS_PER_EPOCH) + 1;
+            return ledgerShards.contains(table.shardOf(collectionId, 0, key)) ? randomKey(epoch, random) : key;
         }
 
-        long answered() {
-            return answered.get();
+        long responseCount() {
+            return responseCount.get();
         }
 
         /** Returns the {@link System#nanoTime} of the latest acknowledged write. */
@@ -157,16 +157,16 @@ final class ChaosClient implements Runnable {
     }
 
     ChaosClient(
-            int number,
+            int clientId,
             List<String> endpoints,
             String collection,
-            Shared shared,
+            SharedState shared,
             RandomGenerator random,
-            int perSecond) {
-        this.number = number;
+            int operationsPerSecond) {
+        this.clientId = clientId;
         this.shared = shared;
         this.random = random;
-        this.pauseNs = TimeUnit.SECONDS.toNanos(1) / perSecond;
+        this.pauseNs = TimeUnit.SECONDS.toNanos(1) / operationsPerSecond;
         this.client = GrapeClient.connect(ClientConfig.builder()
                 .endpoints(endpoints)
                 .requestTimeout(TIMEOUT)
@@ -179,10 +179,10 @@ final class ChaosClient implements Runnable {
     @Override
     public void run() {
         while (!stopped) {
-            long key = shared.key(random);
+            long key = shared.randomKey(random);
             try {
-                step(random.nextInt(100), key);
-            } catch (GrapeException | CompletionException open) {
+                runOperation(random.nextInt(100), key);
+            } catch (GrapeException | CompletionException e) {
                 // The operation remains indeterminate in the history.
                 LockSupport.parkNanos(pauseNs);
             }
@@ -190,35 +190,35 @@ final class ChaosClient implements Runnable {
         }
     }
 
-    private void step(int draw, long key) {
-        if (draw < 25) {
+    private void runOperation(int choice, long key) {
+        if (choice < 25) {
             upsert(key, Call.ANY_VERSION);
-        } else if (draw < 45) {
+        } else if (choice < 45) {
             upsert(key, versions.getOrDefault(key, Call.ABSENT_VERSION));
-        } else if (draw < 52) {
+        } else if (choice < 52) {
             delete(key);
-        } else if (draw < 72) {
-            keep();
-        } else if (draw < 86) {
+        } else if (choice < 72) {
+            writeLedgerPoint();
+        } else if (choice < 86) {
             read(key, Consistency.LINEARIZABLE);
         } else {
-            read(key, draw < 93 ? Consistency.LOCAL : Consistency.atLeast(positions()));
+            read(key, choice < 93 ? Consistency.LOCAL : Consistency.atLeast(positions()));
         }
     }
 
     private void upsert(long key, long expectedVersion) {
-        int value = shared.values.incrementAndGet();
+        int value = shared.valueSequence.incrementAndGet();
         PointBatch batch = new PointBatch(DIMENSION);
         batch.add(key, vector(value));
         if (expectedVersion != Call.ANY_VERSION) {
             batch.ifVersion(expectedVersion);
         }
-        int id = history.upsert(number, 0, key, value, expectedVersion, System.nanoTime());
+        int id = history.upsert(clientId, 0, key, value, expectedVersion, System.nanoTime());
         write(id, key, () -> client.upsert(collection, batch), true);
     }
 
     private void delete(long key) {
-        int id = history.delete(number, 0, key, Call.ANY_VERSION, System.nanoTime());
+        int id = history.delete(clientId, 0, key, Call.ANY_VERSION, System.nanoTime());
         write(id, key, () -> client.delete(collection, key), false);
     }
 
@@ -228,57 +228,57 @@ final class ChaosClient implements Runnable {
             long nowNs = System.nanoTime();
             history.written(id, result.position().index(), result.changed(), nowNs);
             versions.put(key, isUpsert ? result.position().index() : Call.ABSENT_VERSION);
-            wrote(key, result, nowNs);
-        } catch (GrapeException refused) {
-            if (refused.code() == ErrorCode.VERSION_MISMATCH) {
-                history.mismatch(id, Outcome.NOT_SAID, System.nanoTime());
+            onWriteAcknowledged(key, result, nowNs);
+        } catch (GrapeException e) {
+            if (e.code() == ErrorCode.VERSION_MISMATCH) {
+                history.mismatch(id, Outcome.NOT_REPORTED, System.nanoTime());
                 versions.remove(key);
-                shared.answered.incrementAndGet();
+                shared.responseCount.incrementAndGet();
                 return;
             }
-            throw refused;
+            throw e;
         }
     }
 
     private List<Position> positions() {
-        return seen.entrySet().stream()
+        return highestIndexByGroup.entrySet().stream()
                 .map(entry -> new Position(entry.getKey(), entry.getValue()))
                 .toList();
     }
 
-    private void wrote(long key, WriteResult result, long nowNs) {
+    private void onWriteAcknowledged(long key, WriteResult result, long nowNs) {
         Position position = result.position();
-        seen.merge(position.groupId(), position.index(), Math::max);
-        groups.put(key, position.groupId());
+        highestIndexByGroup.merge(position.groupId(), position.index(), Math::max);
+        groupByKey.put(key, position.groupId());
         shared.lastWriteNs.accumulateAndGet(nowNs, Math::max);
-        shared.answered.incrementAndGet();
+        shared.responseCount.incrementAndGet();
     }
 
     /** Writes a new ledger point. If acknowledged, it must be on every replica at the end of the run. */
-    private void keep() {
-        int value = shared.values.incrementAndGet();
-        long id = shared.keptId(value);
+    private void writeLedgerPoint() {
+        int value = shared.valueSequence.incrementAndGet();
+        long id = shared.ledgerId(value);
         WriteResult result = client.upsert(collection, new PointBatch(DIMENSION).add(id, vector(value)));
-        ledger.put(id, new Kept(result.position().index(), value));
-        wrote(id, result, System.nanoTime());
+        ledger.put(id, new LedgerEntry(result.position().index(), value));
+        onWriteAcknowledged(id, result, System.nanoTime());
     }
 
     /** Reads a contended point and records the result in the history. */
     void read(long key, Consistency consistency) {
         boolean isLinearizable = consistency.kind() == Consistency.Kind.LINEARIZABLE;
         int id = isLinearizable
-                ? history.read(number, 0, key, System.nanoTime())
-                : history.readAt(number, 0, key, asked(key, consistency), System.nanoTime());
+                ? history.read(clientId, 0, key, System.nanoTime())
+                : history.readAt(clientId, 0, key, requiredIndex(key, consistency), System.nanoTime());
         GetResult result = isLinearizable
                 ? client.get(collection, new long[] {key}, true, consistency)
-                : anyNode(key, consistency);
+                : readFromRandomNode(key, consistency);
         StoredPoint point = result.points().getFirst();
-        takeDown(history, id, point, result.position());
+        recordRead(history, id, point, result.position());
         versions.put(key, point.isPresent() ? point.version() : Call.ABSENT_VERSION);
-        shared.answered.incrementAndGet();
+        shared.responseCount.incrementAndGet();
     }
 
-    static void takeDown(HistoryRecorder history, int id, StoredPoint point, Position position) {
+    static void recordRead(HistoryRecorder history, int id, StoredPoint point, Position position) {
         if (point.isPresent() && point.vector() != null) {
             history.found(id, point.version(), (long) point.vector()[0], position.index(), System.nanoTime());
         } else {
@@ -287,12 +287,12 @@ final class ChaosClient implements Runnable {
     }
 
     /** Returns the minimum log index that the read requires, or 0 if the key's group is not yet known. */
-    private long asked(long key, Consistency consistency) {
-        Integer group = groups.get(key);
+    private long requiredIndex(long key, Consistency consistency) {
+        Integer group = groupByKey.get(key);
         return group == null ? 0 : consistency.minPosition(group);
     }
 
-    private GetResult anyNode(long key, Consistency consistency) {
+    private GetResult readFromRandomNode(long key, Consistency consistency) {
         List<Integer> members = client.memberIds();
         return client.node(members.get(random.nextInt(members.size())))
                 .getAsync(collection, new long[] {key}, true, consistency)
@@ -301,7 +301,7 @@ final class ChaosClient implements Runnable {
 
     /** Returns the highest contended key up to and including the current epoch. */
     long lastKey() {
-        return ((System.nanoTime() - shared.beginNs) / EPOCH_NS + 1) * KEYS;
+        return ((System.nanoTime() - shared.startNs) / EPOCH_NS + 1) * KEYS_PER_EPOCH;
     }
 
     static float[] vector(int value) {
@@ -322,7 +322,7 @@ final class ChaosClient implements Runnable {
     }
 
     /** Returns the acknowledged ledger points by id. */
-    Map<Long, Kept> ledger() {
+    Map<Long, LedgerEntry> ledger() {
         return ledger;
     }
 

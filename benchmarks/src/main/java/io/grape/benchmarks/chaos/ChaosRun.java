@@ -1,12 +1,12 @@
 package io.grape.benchmarks.chaos;
 
 import io.grape.benchmarks.chaos.network.Network;
-import io.grape.benchmarks.chaos.nodes.BrokenBuild;
+import io.grape.benchmarks.chaos.nodes.Mutant;
 import io.grape.benchmarks.chaos.nodes.ChaosCluster;
-import io.grape.benchmarks.chaos.nodes.Disks;
+import io.grape.benchmarks.chaos.nodes.DiskMode;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.NodeYaml;
-import io.grape.cli.demo.ClusterWatch;
+import io.grape.cli.demo.ClusterMonitor;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
@@ -46,18 +46,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChaosRun {
     private static final String COLLECTION = "chaos";
-    private static final Duration FORMING = Duration.ofMinutes(5);
-    private static final Duration HEALING = Duration.ofMinutes(5);
-    private static final Duration ATTEMPT = Duration.ofSeconds(15);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
     private static final int CLIENTS = 4;
     private static final int OPERATIONS_PER_SECOND = 60;
-    private static final int READ_BACK = 256;
+    private static final int VERIFY_BATCH_SIZE = 256;
 
     /** Startup can take a minute on a busy machine, and a power cut during startup has no writes to lose. */
-    private static final Duration WRITES_AGAIN = Duration.ofSeconds(90);
+    private static final Duration WRITE_RESUME_TIMEOUT = Duration.ofSeconds(90);
 
     /** Lowers the defaults so that a short run exercises checkpoints, snapshots and segment recycling. */
-    private static final String SHORT_LOGS = """
+    private static final String SHORT_LOG_CONFIG = """
             journal:
               segment-mib: 4
             checkpoint:
@@ -69,19 +69,19 @@ public final class ChaosRun {
     private final RandomGenerator random;
     private final PrintWriter progress;
     private final ChaosCluster cluster;
-    private final GrapeClient watchClient;
-    private final ClusterWatch watch;
+    private final GrapeClient monitorClient;
+    private final ClusterMonitor monitor;
     private final List<ChaosClient> clients = new ArrayList<>();
     private final ClientThreads threads = new ClientThreads();
-    private final List<String> did = new ArrayList<>();
+    private final List<String> faultLog = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
-    private final ChaosClient.Shared shared;
-    private final Conductor conductor;
-    private final Schedule schedule;
-    private final Reunion reunion;
-    private final Traffic traffic = new Traffic();
-    private @Nullable PinnedReader pinned;
-    private final long beginNs = System.nanoTime();
+    private final ChaosClient.SharedState shared;
+    private final Nemesis nemesis;
+    private final FaultSchedule schedule;
+    private final RecoveryCheck recoveryCheck;
+    private final TrafficCheck traffic = new TrafficCheck();
+    private @Nullable PinnedReader pinnedReader;
+    private final long startNs = System.nanoTime();
 
     /**
      * Parameters of a run.
@@ -92,7 +92,7 @@ public final class ChaosRun {
      * @param duration how long to inject faults
      * @param directory parent directory for data and logs, which are deleted if the run passes
      * @param disks how node storage is provided
-     * @param defect name of a {@link BrokenBuild}, or null to run unmodified code
+     * @param defect name of a {@link Mutant}, or null to run unmodified code
      * @param faults names of the fault kinds to inject, or empty for all
      */
     public record Settings(
@@ -101,7 +101,7 @@ public final class ChaosRun {
             int groups,
             Duration duration,
             Path directory,
-            Disks disks,
+            DiskMode disks,
             @Nullable String defect,
             List<String> faults) {
         /** Makes an immutable copy of the list. */
@@ -115,7 +115,7 @@ public final class ChaosRun {
                     + (groups == 0 ? "" : " --groups " + groups)
                     + (faults.isEmpty() ? "" : " --faults " + String.join(",", faults))
                     + (defect == null ? "" : " --defect " + defect)
-                    + (disks == Disks.SHARED ? " --shared-disk" : "");
+                    + (disks == DiskMode.SHARED ? " --shared-disk" : "");
         }
 
         /** Returns whether nodes authenticate each new stream with a shared secret. Enabled for odd seeds. */
@@ -129,19 +129,19 @@ public final class ChaosRun {
         this.random = RandomGeneratorFactory.of("L64X128MixRandom").create(settings.seed());
         this.progress = progress;
         this.cluster = cluster;
-        this.watchClient = ClusterWatch.connect(cluster.processes(), FORMING, Duration.ofSeconds(5));
-        this.watch = new ClusterWatch(cluster.processes(), watchClient);
-        watch.awaitLeader(FORMING);
+        this.monitorClient = ClusterMonitor.connect(cluster.processes(), STARTUP_TIMEOUT, Duration.ofSeconds(5));
+        this.monitor = new ClusterMonitor(cluster.processes(), monitorClient);
+        monitor.awaitLeader(STARTUP_TIMEOUT);
         CollectionInfo collection = createCollection();
-        this.shared = new ChaosClient.Shared(watchClient.shards().table(), collection.id());
-        this.conductor = new Conductor(
+        this.shared = new ChaosClient.SharedState(monitorClient.shards().table(), collection.id());
+        this.nemesis = new Nemesis(
                 cluster,
-                watchClient,
+                monitorClient,
                 collection,
                 shared,
                 RandomGeneratorFactory.of("L64X128MixRandom").create(~settings.seed()));
-        this.schedule = new Schedule(random, settings.faults(), cluster.hasNetwork());
-        this.reunion = new Reunion(cluster, collection, shared);
+        this.schedule = new FaultSchedule(random, settings.faults(), cluster.hasNetwork());
+        this.recoveryCheck = new RecoveryCheck(cluster, collection, shared);
     }
 
     /**
@@ -149,10 +149,10 @@ public final class ChaosRun {
      *
      * @throws IllegalArgumentException if a name is unknown or the fault is unavailable on this machine
      */
-    public static void requireKnown(List<String> faults, @Nullable String defect) throws IOException {
-        Schedule.kinds(faults, Network.isOurs());
+    public static void validateNames(List<String> faults, @Nullable String defect) throws IOException {
+        FaultSchedule.selectKinds(faults, Network.hasPrivateNamespace());
         if (defect != null) {
-            BrokenBuild.of(defect);
+            Mutant.of(defect);
         }
     }
 
@@ -164,31 +164,31 @@ public final class ChaosRun {
      */
     public static ChaosResult run(Settings settings, PrintWriter progress) throws IOException {
         Path directory = settings.directory().toAbsolutePath().resolve("chaos-" + settings.seed());
-        Directories.remove(directory);
-        BrokenBuild defect = settings.defect() == null ? null : BrokenBuild.of(settings.defect());
-        String ofAll = SHORT_LOGS + (settings.hasSecret() ? secretIn(directory) : "");
+        Directories.deleteRecursively(directory);
+        Mutant defect = settings.defect() == null ? null : Mutant.of(settings.defect());
+        String commonConfig = SHORT_LOG_CONFIG + (settings.hasSecret() ? createSecret(directory) : "");
         // Limits differ per node, so each new leader has to replicate a change of limits.
-        IntFunction<String> configuration = node -> ofAll + NodeYaml.limitsFor(settings.groups()) + "  max-clients: "
+        IntFunction<String> configuration = node -> commonConfig + NodeYaml.limitsFor(settings.groups()) + "  max-clients: "
                 + (100 + node) + "\n  max-collections: " + (10 + node) + "\n";
-        ChaosCluster.Build build = new ChaosCluster.Build(
-                ChaosCluster.SHORT_LIVED, settings.groups(), configuration, settings.disks(), Network.isOurs(), defect);
+        ChaosCluster.Options options = new ChaosCluster.Options(
+                ChaosCluster.FAST_START_JVM_OPTIONS, settings.groups(), configuration, settings.disks(), Network.hasPrivateNamespace(), defect);
         ChaosResult result;
-        try (ChaosCluster cluster = ChaosCluster.start(directory, settings.nodes(), build)) {
+        try (ChaosCluster cluster = ChaosCluster.start(directory, settings.nodes(), options)) {
             ChaosRun run = new ChaosRun(settings, progress, cluster);
             try {
                 result = run.run();
             } finally {
-                run.watchClient.close();
+                run.monitorClient.close();
             }
         }
         if (result.violations().isEmpty()) {
-            Directories.remove(directory);
+            Directories.deleteRecursively(directory);
         }
         return result;
     }
 
     /** Writes a new cluster secret and returns the configuration section that refers to it. */
-    private static String secretIn(Path directory) throws IOException {
+    private static String createSecret(Path directory) throws IOException {
         Files.writeString(
                 Files.createDirectories(directory).resolve("secret"),
                 UUID.randomUUID().toString());
@@ -199,39 +199,39 @@ public final class ChaosRun {
         startClients();
         long endNs = System.nanoTime() + settings.duration().toNanos();
         while (System.nanoTime() < endNs && violations.isEmpty()) {
-            play(schedule.next());
+            runFault(schedule.next());
         }
         boolean isHealed = awaitHealed();
         violations.addAll(stopClients());
         if (isHealed) {
-            readBack();
+            verifyLedger();
         }
-        CheckReport report = check();
-        NodeLogs logs = readLogs();
+        CheckReport report = checkLinearizability();
+        NodeLogChecker logs = readLogs();
         violations.addAll(logs.violations());
         return new ChaosResult(
                 settings.seed(),
                 settings.nodes(),
-                did,
+                faultLog,
                 clients.stream().mapToInt(client -> client.history().size()).sum(),
-                shared.answered(),
+                shared.responseCount(),
                 clients.stream().mapToInt(client -> client.ledger().size()).sum(),
                 List.of(
-                        "disks: " + settings.disks().meaning(),
+                        "disks: " + settings.disks().description(),
                         "network: " + (cluster.hasNetwork() ? "one namespace per node; " + traffic.summary() : "loopback; only Raft messages are dropped"),
-                        "outages: " + reunion.summary(),
+                        "outages: " + recoveryCheck.summary(),
                         (settings.hasSecret() ? "nodes (authenticated): " : "nodes: ") + logs.summary(),
                         "history: " + report.toString().lines().findFirst().orElse("")),
                 violations);
     }
 
-    private NodeLogs readLogs() throws IOException {
-        NodeLogs logs = new NodeLogs();
+    private NodeLogChecker readLogs() throws IOException {
+        NodeLogChecker logs = new NodeLogChecker();
         for (int node = 1; node <= cluster.processes().size(); node++) {
             Path log = cluster.processes().log(node);
             if (Files.exists(log)) {
                 try (Stream<String> lines = Files.lines(log)) {
-                    logs.read(node, lines);
+                    logs.scan(node, lines);
                 }
             }
         }
@@ -240,13 +240,13 @@ public final class ChaosRun {
 
     /** Retries until every group has a leader, which can exceed the request timeout on a busy machine. */
     private CollectionInfo createCollection() {
-        long deadlineNs = System.nanoTime() + FORMING.toNanos();
+        long deadlineNs = System.nanoTime() + STARTUP_TIMEOUT.toNanos();
         while (true) {
             try {
-                return watchClient.createCollection(COLLECTION, ChaosClient.DIMENSION, Metric.EUCLIDEAN);
-            } catch (GrapeException notYet) {
+                return monitorClient.createCollection(COLLECTION, ChaosClient.DIMENSION, Metric.EUCLIDEAN);
+            } catch (GrapeException e) {
                 if (System.nanoTime() - deadlineNs > 0) {
-                    throw notYet;
+                    throw e;
                 }
             }
         }
@@ -254,55 +254,55 @@ public final class ChaosRun {
 
     private void startClients() {
         for (int i = 0; i < CLIENTS; i++) {
-            RandomGenerator own = RandomGeneratorFactory.of("L64X128MixRandom").create(settings.seed() * 31 + i);
+            RandomGenerator clientRandom = RandomGeneratorFactory.of("L64X128MixRandom").create(settings.seed() * 31 + i);
             ChaosClient client =
-                    new ChaosClient(i, cluster.processes().endpoints(), COLLECTION, shared, own, OPERATIONS_PER_SECOND);
+                    new ChaosClient(i, cluster.processes().endpoints(), COLLECTION, shared, clientRandom, OPERATIONS_PER_SECOND);
             clients.add(client);
             threads.start("chaos-client-" + i, client);
         }
-        RandomGenerator own = RandomGeneratorFactory.of("L64X128MixRandom").create(settings.seed() * 31 + CLIENTS);
-        PinnedReader reader = new PinnedReader(CLIENTS, cluster.processes().endpoints(), COLLECTION, shared, own);
-        pinned = reader;
+        RandomGenerator clientRandom = RandomGeneratorFactory.of("L64X128MixRandom").create(settings.seed() * 31 + CLIENTS);
+        PinnedReader reader = new PinnedReader(CLIENTS, cluster.processes().endpoints(), COLLECTION, shared, clientRandom);
+        pinnedReader = reader;
         threads.start("chaos-pinned-reader", reader);
     }
 
     private List<String> stopClients() {
         clients.forEach(ChaosClient::stop);
-        if (pinned != null) {
-            pinned.stop();
+        if (pinnedReader != null) {
+            pinnedReader.stop();
         }
         return threads.join();
     }
 
-    private void play(Episode episode) throws IOException {
-        String what = conductor.hurt(episode);
+    private void runFault(FaultEvent event) throws IOException {
+        String description = nemesis.inject(event);
         String line = String.format(
                 Locale.ROOT,
                 "%6.1f s  %s%s, for %d ms",
-                (System.nanoTime() - beginNs) / 1e9,
-                what,
-                episode.noisy() ? ", noisy links" : "",
-                episode.lastsMs());
-        did.add(line);
+                (System.nanoTime() - startNs) / 1e9,
+                description,
+                event.noisy() ? ", noisy links" : "",
+                event.durationMs());
+        faultLog.add(line);
         progress.println(line);
         progress.flush();
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(episode.lastsMs()));
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(event.durationMs()));
         cluster.heal();
-        if (episode.kind().breaksStreams()) {
-            reunion.await(clients.stream().map(ChaosClient::connection).toList())
+        if (event.kind().breaksStreams()) {
+            recoveryCheck.await(clients.stream().map(ChaosClient::connection).toList())
                     .ifPresent(violations::add);
         }
         awaitWrite(System.nanoTime());
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(episode.quietMs()));
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(event.quietMs()));
         if (cluster.hasNetwork()) {
-            traffic.afterFault(cluster.network().carriedBytes()).ifPresent(violations::add);
+            traffic.afterFault(cluster.network().bytesSentToNodes()).ifPresent(violations::add);
         }
     }
 
     /** Waits for writes to resume, with probability 3/4, so that most faults hit an active cluster. */
     private void awaitWrite(long healedNs) throws IOException {
-        boolean waits = random.nextInt(4) > 0;
-        while (waits && shared.lastWriteNs() < healedNs && System.nanoTime() - healedNs < WRITES_AGAIN.toNanos()) {
+        boolean shouldWait = random.nextInt(4) > 0;
+        while (shouldWait && shared.lastWriteNs() < healedNs && System.nanoTime() - healedNs < WRITE_RESUME_TIMEOUT.toNanos()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
             cluster.processes().startAll();
         }
@@ -313,70 +313,70 @@ public final class ChaosRun {
      * space may exit some time after space is freed.
      */
     private boolean awaitHealed() throws IOException {
-        long deadlineNs = System.nanoTime() + HEALING.toNanos();
+        long deadlineNs = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
         while (true) {
             cluster.heal();
             try {
-                watch.awaitLeader(ATTEMPT);
-                conductor.end(ATTEMPT);
+                monitor.awaitLeader(ATTEMPT_TIMEOUT);
+                nemesis.removeTransientNode(ATTEMPT_TIMEOUT);
                 // Keep the clients running briefly, so that verification covers writes made after the last fault.
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
                 stopClients();
-                watch.awaitSameState(ATTEMPT);
+                monitor.awaitConvergence(ATTEMPT_TIMEOUT);
                 return true;
-            } catch (GrapeException notYet) {
-                if (notYet.code() != ErrorCode.TIMED_OUT
+            } catch (GrapeException e) {
+                if (e.code() != ErrorCode.TIMED_OUT
                         || System.nanoTime() - deadlineNs > 0
                         || !readLogs().violations().isEmpty()) {
-                    violations.add("replicas did not converge; last error: " + notYet.getMessage());
+                    violations.add("replicas did not converge; last error: " + e.getMessage());
                     return false;
                 }
             }
         }
     }
 
-    private void readBack() {
-        Map<Long, ChaosClient.Kept> ledger = new HashMap<>();
+    private void verifyLedger() {
+        Map<Long, ChaosClient.LedgerEntry> ledger = new HashMap<>();
         clients.forEach(client -> ledger.putAll(client.ledger()));
-        readBack(ledger, READ_BACK);
-        readBack(conductor.ledger(), 1);
+        verifyLedger(ledger, VERIFY_BATCH_SIZE);
+        verifyLedger(nemesis.ledger(), 1);
         ChaosClient reader = clients.getFirst();
         for (long key = 1; key <= reader.lastKey(); key++) {
             reader.read(key, Consistency.LINEARIZABLE);
         }
     }
 
-    private void readBack(Map<Long, ChaosClient.Kept> ledger, int atOnce) {
+    private void verifyLedger(Map<Long, ChaosClient.LedgerEntry> ledger, int batchSize) {
         long[] ids =
                 ledger.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
-        CollectionInfo collection = watchClient.collection(COLLECTION);
+        CollectionInfo collection = monitorClient.collection(COLLECTION);
         for (int node = 1; node <= cluster.size(); node++) {
-            for (int from = 0; from < ids.length; from += atOnce) {
-                long[] some = Arrays.copyOfRange(ids, from, Math.min(ids.length, from + atOnce));
+            for (int from = 0; from < ids.length; from += batchSize) {
+                long[] batch = Arrays.copyOfRange(ids, from, Math.min(ids.length, from + batchSize));
                 for (StoredPoint point :
-                        watchClient.node(node).get(collection, some, true).points()) {
-                    judge(node, point, Objects.requireNonNull(ledger.get(point.id())));
+                        monitorClient.node(node).get(collection, batch, true).points()) {
+                    verifyPoint(node, point, Objects.requireNonNull(ledger.get(point.id())));
                 }
             }
         }
     }
 
-    private void judge(int node, StoredPoint point, ChaosClient.Kept kept) {
+    private void verifyPoint(int node, StoredPoint point, ChaosClient.LedgerEntry expected) {
         float[] vector = point.vector();
         if (vector == null) {
             violations.add("point " + point.id() + " was acknowledged or read but is missing on node " + node);
-        } else if (OwnedShards.indexOf(point.version()) != kept.version() || vector[0] != kept.value()) {
-            violations.add("point " + point.id() + " on node " + node + " has the wrong version or value: found version " + point.version() + ", expected " + kept.version());
+        } else if (OwnedShards.indexOf(point.version()) != expected.version() || vector[0] != expected.value()) {
+            violations.add("point " + point.id() + " on node " + node + " has the wrong version or value: found version " + point.version() + ", expected " + expected.version());
         }
     }
 
-    private CheckReport check() {
+    private CheckReport checkLinearizability() {
         List<HistoryRecorder> recorders =
                 new ArrayList<>(clients.stream().map(ChaosClient::history).toList());
         clients.forEach(ChaosClient::close);
-        if (pinned != null) {
-            recorders.add(pinned.history());
-            pinned.close();
+        if (pinnedReader != null) {
+            recorders.add(pinnedReader.history());
+            pinnedReader.close();
         }
         CheckReport report = new LinearizabilityChecker()
                 .check(HistoryRecorder.merge(Positions.AT_LEAST, recorders.toArray(HistoryRecorder[]::new)));

@@ -11,11 +11,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 final class ClientThreads {
     private final List<Thread> threads = new ArrayList<>();
-    private final Queue<String> died = new ConcurrentLinkedQueue<>();
+    private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
     void start(String name, Runnable client) {
         Thread thread = new Thread(client, name);
-        thread.setUncaughtExceptionHandler((itself, thrown) -> died.add(name + " failed with " + thrown));
+        thread.setUncaughtExceptionHandler((failedThread, error) -> failures.add(name + " failed with " + error));
         thread.start();
         threads.add(thread);
     }
@@ -25,10 +25,10 @@ final class ClientThreads {
         for (Thread thread : threads) {
             try {
                 thread.join();
-            } catch (InterruptedException wakeUp) {
+            } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         }
-        return List.copyOf(died);
+        return List.copyOf(failures);
     }
 }

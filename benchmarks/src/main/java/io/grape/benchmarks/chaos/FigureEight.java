@@ -3,7 +3,7 @@ package io.grape.benchmarks.chaos;
 import static java.util.Objects.requireNonNull;
 
 import io.grape.benchmarks.chaos.nodes.ChaosCluster;
-import io.grape.cli.demo.ClusterWatch;
+import io.grape.cli.demo.ClusterMonitor;
 import io.grape.client.ClientConfig;
 import io.grape.client.Consistency;
 import io.grape.client.GetResult;
@@ -40,114 +40,114 @@ import java.util.random.RandomGenerator;
  */
 final class FigureEight {
     private static final int POINTS = 250;
-    private static final int SEEN = 10;
-    private static final Duration ELECTED = Duration.ofSeconds(8);
-    private static final Duration SENT = Duration.ofSeconds(2);
-    private static final Duration READ = Duration.ofMillis(500);
-    private static final Duration REQUEST = Duration.ofSeconds(15);
+    private static final int SAMPLE_SIZE = 10;
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(8);
+    private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration READ_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
     private final ChaosCluster cluster;
-    private final ClusterWatch watch;
+    private final ClusterMonitor monitor;
     private final GrapeClient client;
-    private final LargePoints large;
-    private final ChaosClient.Shared shared;
-    private final Map<Long, ChaosClient.Kept> ledger;
+    private final LargePointWriter largePoints;
+    private final ChaosClient.SharedState shared;
+    private final Map<Long, ChaosClient.LedgerEntry> ledger;
 
-    FigureEight(ChaosCluster cluster, GrapeClient client, LargePoints large, ChaosClient.Shared shared) {
+    FigureEight(ChaosCluster cluster, GrapeClient client, LargePointWriter largePoints, ChaosClient.SharedState shared) {
         this.cluster = cluster;
         this.client = client;
-        this.watch = new ClusterWatch(cluster.processes(), client);
-        this.large = large;
-        this.ledger = large.ledger();
+        this.monitor = new ClusterMonitor(cluster.processes(), client);
+        this.largePoints = largePoints;
+        this.ledger = largePoints.ledger();
         this.shared = shared;
     }
 
     /** Runs the sequence on the group of a random ledger shard and returns a description of the outcome. */
-    String play(RandomGenerator random) {
-        List<Integer> shards = List.copyOf(shared.keptShards());
+    String run(RandomGenerator random) {
+        List<Integer> shards = List.copyOf(shared.ledgerShards());
         int shard = shards.get(random.nextInt(shards.size()));
         int group = client.shards().table().groupOf(shard);
-        int first = leader(group, -1, List.of());
-        if (first < 0) {
+        int firstLeader = awaitLeader(group, -1, List.of());
+        if (firstLeader < 0) {
             return "figure 8: no leader in group " + group;
         }
-        try (GrapeClient pinned = GrapeClient.connect(ClientConfig.builder()
-                .pinnedEndpoint(cluster.processes().endpoint(first))
-                .requestTimeout(REQUEST)
+        try (GrapeClient pinnedClient = GrapeClient.connect(ClientConfig.builder()
+                .pinnedEndpoint(cluster.processes().endpoint(firstLeader))
+                .requestTimeout(REQUEST_TIMEOUT)
                 .attemptTimeout(Duration.ofMillis(300))
                 .maxInFlight(ClientConfig.MAX_IN_FLIGHT_LIMIT)
                 .build())) {
-            return "figure 8 in group " + group + ": " + play(pinned, shard, group, first);
-        } catch (GrapeException refused) {
-            return "figure 8 in group " + group + ": rejected with " + refused.code();
+            return "figure 8 in group " + group + ": " + run(pinnedClient, shard, group, firstLeader);
+        } catch (GrapeException e) {
+            return "figure 8 in group " + group + ": rejected with " + e.code();
         }
     }
 
-    private String play(GrapeClient pinned, int shard, int group, int first) {
+    private String run(GrapeClient pinnedClient, int shard, int group, int firstLeader) {
         List<Integer> others = new ArrayList<>(cluster.processes().nodeIds());
-        others.remove(Integer.valueOf(first));
-        long term = watch.status(first, group).map(NodeStatus::term).orElse(0L);
-        others.forEach(node -> cluster.faults(node).noAppends(true));
-        cluster.cutFrom(first, true, true);
-        int before = ledger.size();
+        others.remove(Integer.valueOf(firstLeader));
+        long term = monitor.status(firstLeader, group).map(NodeStatus::term).orElse(0L);
+        others.forEach(node -> cluster.faults(node).dropAppends(true));
+        cluster.isolate(firstLeader, true, true);
+        int initialLedgerSize = ledger.size();
         Map<Long, Integer> points = new LinkedHashMap<>();
-        List<CompletableFuture<?>> writes = write(pinned, shard, points);
-        int second = leader(group, term, others);
-        if (second < 0) {
-            return "no leader elected after isolating node " + first;
+        List<CompletableFuture<?>> writes = write(pinnedClient, shard, points);
+        int secondLeader = awaitLeader(group, term, others);
+        if (secondLeader < 0) {
+            return "no leader elected after isolating node " + firstLeader;
         }
-        cluster.cutFrom(second, true, true);
-        cluster.faults(first).noOwnEntries();
+        cluster.isolate(secondLeader, true, true);
+        cluster.faults(firstLeader).dropCurrentTermEntries();
         for (int node : others) {
-            if (node != second) {
-                cluster.cut(first, node, false);
-                cluster.cut(node, first, false);
+            if (node != secondLeader) {
+                cluster.setLinkBlocked(firstLeader, node, false);
+                cluster.setLinkBlocked(node, firstLeader, false);
             }
         }
-        int again = leader(group, term + 1, List.of(first));
-        await(SENT, () -> see(first, points) || ledger.size() > before);
-        int known = ledger.size() - before;
-        cluster.processes().kill(first);
+        int reelectedLeader = awaitLeader(group, term + 1, List.of(firstLeader));
+        await(REPLICATION_TIMEOUT, () -> recordVisiblePoints(firstLeader, points) || ledger.size() > initialLedgerSize);
+        int committedCount = ledger.size() - initialLedgerSize;
+        cluster.processes().kill(firstLeader);
         writes.forEach(write -> write.cancel(false));
         for (int node : others) {
-            cluster.faults(node).noAppends(false);
-            others.stream().filter(peer -> peer != node).forEach(peer -> cluster.cut(node, peer, false));
+            cluster.faults(node).dropAppends(false);
+            others.stream().filter(peer -> peer != node).forEach(peer -> cluster.setLinkBlocked(node, peer, false));
         }
-        return "leaders " + first + ", " + second + (again < 0 ? "" : ", " + first) + "; " + known + " writes acknowledged or read; node " + first + " killed";
+        return "leaders " + firstLeader + ", " + secondLeader + (reelectedLeader < 0 ? "" : ", " + firstLeader) + "; " + committedCount + " writes acknowledged or read; node " + firstLeader + " killed";
     }
 
     /**
      * Reads a sample of the points from a node and returns whether any is visible. Visible points are added to the
      * ledger, because an applied entry is committed and must never be lost.
      */
-    private boolean see(int node, Map<Long, Integer> points) {
-        long[] some =
-                points.keySet().stream().limit(SEEN).mapToLong(Long::longValue).toArray();
+    private boolean recordVisiblePoints(int node, Map<Long, Integer> points) {
+        long[] ids =
+                points.keySet().stream().limit(SAMPLE_SIZE).mapToLong(Long::longValue).toArray();
         try {
-            GetResult seen = client.node(node)
-                    .getAsync(large.collection(), some, false, Consistency.LOCAL)
-                    .orTimeout(READ.toMillis(), TimeUnit.MILLISECONDS)
+            GetResult result = client.node(node)
+                    .getAsync(largePoints.collection(), ids, false, Consistency.LOCAL)
+                    .orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
-            for (StoredPoint point : seen.points()) {
+            for (StoredPoint point : result.points()) {
                 if (point.isPresent()) {
                     ledger.put(
                             point.id(),
-                            new ChaosClient.Kept(
+                            new ChaosClient.LedgerEntry(
                                     OwnedShards.indexOf(point.version()), requireNonNull(points.get(point.id()))));
                 }
             }
-            return seen.presentCount() > 0;
-        } catch (GrapeException | CompletionException silent) {
+            return result.presentCount() > 0;
+        } catch (GrapeException | CompletionException e) {
             return false;
         }
     }
 
-    private List<CompletableFuture<?>> write(GrapeClient pinned, int shard, Map<Long, Integer> points) {
+    private List<CompletableFuture<?>> write(GrapeClient pinnedClient, int shard, Map<Long, Integer> points) {
         List<CompletableFuture<?>> writes = new ArrayList<>();
         for (int i = 0; i < POINTS; i++) {
             Map.Entry<Long, Integer> point = shared.newPoint(shard);
             points.put(point.getKey(), point.getValue());
-            writes.add(large.write(pinned, point));
+            writes.add(largePoints.write(pinnedClient, point));
         }
         return writes;
     }
@@ -157,11 +157,11 @@ final class FigureEight {
      *
      * @return the leader's id, or -1 on timeout
      */
-    private int leader(int group, long afterTerm, List<Integer> nodes) {
+    private int awaitLeader(int group, long afterTerm, List<Integer> nodes) {
         int[] leader = {-1};
-        await(ELECTED, () -> {
+        await(ELECTION_TIMEOUT, () -> {
             for (int node : nodes.isEmpty() ? cluster.processes().nodeIds() : nodes) {
-                watch.status(node, group)
+                monitor.status(node, group)
                         .filter(status -> status.isLeader() && status.term() > afterTerm)
                         .ifPresent(status -> leader[0] = node);
             }
@@ -170,9 +170,9 @@ final class FigureEight {
         return leader[0];
     }
 
-    private static void await(Duration atMost, BooleanSupplier happened) {
-        long deadlineNs = System.nanoTime() + atMost.toNanos();
-        while (!happened.getAsBoolean() && System.nanoTime() - deadlineNs < 0) {
+    private static void await(Duration timeout, BooleanSupplier condition) {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        while (!condition.getAsBoolean() && System.nanoTime() - deadlineNs < 0) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
         }
     }

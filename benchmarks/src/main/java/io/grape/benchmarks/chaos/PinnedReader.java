@@ -22,25 +22,25 @@ final class PinnedReader implements Runnable {
     private static final Duration TIMEOUT = Duration.ofMillis(200);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(8);
 
-    private final int number;
+    private final int clientId;
     private final GrapeClient client;
     private final CollectionInfo collection;
-    private final ChaosClient.Shared shared;
+    private final ChaosClient.SharedState shared;
     private final RandomGenerator random;
     private final HistoryRecorder history = new HistoryRecorder(1 << 12);
     private volatile boolean stopped;
 
     PinnedReader(
-            int number, List<String> endpoints, String collection, ChaosClient.Shared shared, RandomGenerator random) {
-        this.number = number;
+            int clientId, List<String> endpoints, String collection, ChaosClient.SharedState shared, RandomGenerator random) {
+        this.clientId = clientId;
         this.shared = shared;
         this.random = random;
-        try (GrapeClient patient = GrapeClient.connect(ClientConfig.builder()
+        try (GrapeClient setupClient = GrapeClient.connect(ClientConfig.builder()
                 .endpoints(endpoints)
                 .connectTimeout(Duration.ofMinutes(1))
                 .requestTimeout(Duration.ofMinutes(1))
                 .build())) {
-            this.collection = patient.collection(collection);
+            this.collection = setupClient.collection(collection);
         }
         this.client = GrapeClient.connect(ClientConfig.builder()
                 .endpoints(endpoints)
@@ -55,14 +55,14 @@ final class PinnedReader implements Runnable {
         while (!stopped) {
             List<Integer> members = client.memberIds();
             int node = members.get(random.nextInt(members.size()));
-            long key = shared.key(random);
-            int id = history.read(number, 0, key, System.nanoTime());
+            long key = shared.randomKey(random);
+            int id = history.read(clientId, 0, key, System.nanoTime());
             try {
                 GetResult result = client.node(node)
                         .getAsync(collection, new long[] {key}, true, Consistency.LINEARIZABLE)
                         .join();
-                ChaosClient.takeDown(history, id, result.points().getFirst(), result.position());
-            } catch (GrapeException | CompletionException open) {
+                ChaosClient.recordRead(history, id, result.points().getFirst(), result.position());
+            } catch (GrapeException | CompletionException e) {
                 // The read remains incomplete in the history, where it imposes no constraint.
                 LockSupport.parkNanos(PAUSE_NS);
             }

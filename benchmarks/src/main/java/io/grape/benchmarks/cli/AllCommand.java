@@ -1,9 +1,9 @@
 package io.grape.benchmarks.cli;
 
-import io.grape.benchmarks.report.Machine;
+import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
-import io.grape.benchmarks.report.StolenTime;
+import io.grape.benchmarks.report.StealTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
             "A full run takes hours and requires the datasets from bin/fetch-data."
         })
 final class AllCommand implements Callable<Integer> {
-    private static final int FAILED = 1;
+    private static final int EXIT_FAILURE = 1;
 
     /** Excludes the graph and id map benchmarks, whose setup takes minutes. */
     private static final List<String> QUICK_MICRO = List.of("Router", "Codec", "Core", "Journal", "Kernel");
@@ -46,7 +46,7 @@ final class AllCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             description = "Benchmarks to skip, for example micro,vectors.")
-    private List<String> without = List.of();
+    private List<String> excluded = List.of();
 
     @Option(
             names = "--dir",
@@ -59,44 +59,44 @@ final class AllCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         boolean quick = bench.isQuick();
         Files.createDirectories(directory);
-        Report report = new Report("All benchmarks", List.of(new Column("seconds", 0), Column.lower("failed", 0)))
-                .facts(Machine.describe(directory))
-                .fact("form", quick ? "quick (smoke test; results are not representative)" : "full");
+        Report report = new Report("All benchmarks", List.of(new Column("seconds", 0), Column.lowerIsBetter("failed", 0)))
+                .metadata(MachineInfo.describe(directory))
+                .metadata("form", quick ? "quick (smoke test; results are not representative)" : "full");
         CommandLine commands = spec.parent().commandLine();
-        List<String> common = common();
-        StolenTime atBegin = StolenTime.now();
-        int failed = 0;
-        for (Map.Entry<String, List<String>> each : runs(quick).entrySet()) {
-            if (without.contains(each.getKey())) {
+        List<String> commonArguments = commonArguments();
+        StealTime initialStealTime = StealTime.now();
+        int failures = 0;
+        for (Map.Entry<String, List<String>> benchmark : argumentsByBenchmark(quick).entrySet()) {
+            if (excluded.contains(benchmark.getKey())) {
                 continue;
             }
-            List<String> arguments = new ArrayList<>(each.getValue());
-            arguments.addAll(common);
+            List<String> arguments = new ArrayList<>(benchmark.getValue());
+            arguments.addAll(commonArguments);
             bench.writer().println("# bench " + String.join(" ", arguments));
             bench.writer().flush();
-            bench.begin(StolenTime.now());
-            long beginNs = System.nanoTime();
-            int code = commands.execute(arguments.toArray(String[]::new));
-            failed += code == 0 ? 0 : 1;
-            report.row(each.getKey(), (System.nanoTime() - beginNs) / 1e9, code == 0 ? 0 : 1);
+            bench.resetStealTime(StealTime.now());
+            long startNs = System.nanoTime();
+            int exitCode = commands.execute(arguments.toArray(String[]::new));
+            failures += exitCode == 0 ? 0 : 1;
+            report.addRow(benchmark.getKey(), (System.nanoTime() - startNs) / 1e9, exitCode == 0 ? 0 : 1);
         }
-        bench.begin(atBegin);
-        bench.finish(report, "all");
-        return failed == 0 ? 0 : FAILED;
+        bench.resetStealTime(initialStealTime);
+        bench.publishReport(report, "all");
+        return failures == 0 ? 0 : EXIT_FAILURE;
     }
 
     /** Returns the options to pass on to each benchmark. */
-    private List<String> common() {
-        List<String> common = new ArrayList<>(
-                List.of("--out", bench.out().toString(), "--svg", bench.svg().toString()));
+    private List<String> commonArguments() {
+        List<String> commonArguments = new ArrayList<>(
+                List.of("--out", bench.outputDirectory().toString(), "--svg", bench.chartDirectory().toString()));
         if (bench.isQuick()) {
-            common.add("--quick");
+            commonArguments.add("--quick");
         }
-        return common;
+        return commonArguments;
     }
 
-    static Map<String, List<String>> runs(boolean quick) {
-        Map<String, List<String>> runs = new LinkedHashMap<>();
+    static Map<String, List<String>> argumentsByBenchmark(boolean quick) {
+        Map<String, List<String>> argumentsByBenchmark = new LinkedHashMap<>();
         for (String name : List.of(
                 "balance",
                 "search-under-ingest",
@@ -109,19 +109,19 @@ final class AllCommand implements Callable<Integer> {
                 "stores",
                 "memory",
                 "soak")) {
-            runs.put(name, List.of(name));
+            argumentsByBenchmark.put(name, List.of(name));
         }
         if (quick) {
-            runs.put("replication", List.of("replication", "--policies", "force"));
+            argumentsByBenchmark.put("replication", List.of("replication", "--policies", "force"));
         }
         List<String> micro = new ArrayList<>(List.of("micro"));
         micro.addAll(quick ? QUICK_MICRO : List.of());
-        runs.put("micro", micro);
-        runs.put(
+        argumentsByBenchmark.put("micro", micro);
+        argumentsByBenchmark.put(
                 "vectors",
                 quick
                         ? List.of("vectors", "--set", "random-32", "--rows", "3000", "--peers", "lucene,jvector")
                         : List.of("vectors"));
-        return runs;
+        return argumentsByBenchmark;
     }
 }

@@ -34,9 +34,9 @@ final class BalanceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Path home = directory.resolve("balance");
-        bench.finish(
-                bench.isQuick() ? BalanceBenchmark.run(home, 3, 0.5) : BalanceBenchmark.run(home, nodes, seconds),
+        Path runDirectory = directory.resolve("balance");
+        bench.publishReport(
+                bench.isQuick() ? BalanceBenchmark.run(runDirectory, 3, 0.5) : BalanceBenchmark.run(runDirectory, nodes, seconds),
                 "balance");
         return 0;
     }

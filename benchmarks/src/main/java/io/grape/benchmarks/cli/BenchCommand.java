@@ -2,7 +2,7 @@ package io.grape.benchmarks.cli;
 
 import io.grape.benchmarks.micro.MicroBenchmarks;
 import io.grape.benchmarks.report.Report;
-import io.grape.benchmarks.report.StolenTime;
+import io.grape.benchmarks.report.StealTime;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -24,15 +24,15 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         subcommands = {
             AllCommand.class,
-            ArrivalsCommand.class,
+            SearchUnderIngestCommand.class,
             BalanceCommand.class,
             CompareCommand.class,
             EmbedCommand.class,
             IngestBenchCommand.class,
             FailoverCommand.class,
-            GrowthCommand.class,
-            InstallCommand.class,
-            LonghaulCommand.class,
+            ScaleOutCommand.class,
+            SnapshotInstallCommand.class,
+            MemoryCommand.class,
             ReplicationCommand.class,
             SoakCommand.class,
             StoresCommand.class,
@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
         },
         description = "Benchmarks Grape against other systems and writes tables, JSON results and charts.")
 final class BenchCommand implements Runnable {
-    private StolenTime atBegin = StolenTime.now();
+    private StealTime initialStealTime = StealTime.now();
 
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -54,7 +54,7 @@ final class BenchCommand implements Runnable {
             defaultValue = "target/bench",
             description = "Directory for JSON results (default: ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init") // injected by picocli
-    private Path out;
+    private Path outputDirectory;
 
     @Option(
             names = "--svg",
@@ -62,7 +62,7 @@ final class BenchCommand implements Runnable {
             scope = ScopeType.INHERIT,
             description = "Directory for SVG charts (default: same as --out).")
     @Nullable
-    private Path svg;
+    private Path chartDirectory;
 
     @Option(
             names = "--quick",
@@ -85,8 +85,8 @@ final class BenchCommand implements Runnable {
                             description = "Regular expressions that select benchmarks by Class.method (default: all).")
                     List<String> patterns)
             throws RunnerException, IOException {
-        finish(
-                MicroBenchmarks.run(patterns == null ? List.of() : patterns, quick, out.resolve("micro-jmh.json")),
+        publishReport(
+                MicroBenchmarks.run(patterns == null ? List.of() : patterns, quick, outputDirectory.resolve("micro-jmh.json")),
                 "micro");
         return 0;
     }
@@ -95,32 +95,32 @@ final class BenchCommand implements Runnable {
         return quick;
     }
 
-    Path out() {
-        return out;
+    Path outputDirectory() {
+        return outputDirectory;
     }
 
-    Path svg() {
-        return svg == null ? out : svg;
+    Path chartDirectory() {
+        return chartDirectory == null ? outputDirectory : chartDirectory;
     }
 
     /** Prints a report and writes its JSON file and charts. */
-    void finish(Report report, String name) throws IOException {
-        Path file = out.resolve(name + ".json");
-        double stolen = StolenTime.now().percentSince(atBegin);
-        report.fact(
+    void publishReport(Report report, String name) throws IOException {
+        Path file = outputDirectory.resolve(name + ".json");
+        double stealPercent = StealTime.now().percentSince(initialStealTime);
+        report.metadata(
                 "CPU steal time",
-                Double.isNaN(stolen) ? "unknown" : String.format(Locale.ROOT, "%.1f %%", stolen));
+                Double.isNaN(stealPercent) ? "unknown" : String.format(Locale.ROOT, "%.1f %%", stealPercent));
         report.print(writer());
         report.writeJson(file);
         writer().println("written to " + file);
-        for (Path picture : report.writeCharts(svg(), name)) {
-            writer().println("written to " + picture);
+        for (Path chart : report.writeCharts(chartDirectory(), name)) {
+            writer().println("written to " + chart);
         }
     }
 
     /** Sets the CPU steal time baseline for subsequent reports, when one process runs several benchmarks. */
-    void begin(StolenTime then) {
-        atBegin = then;
+    void resetStealTime(StealTime baseline) {
+        initialStealTime = baseline;
     }
 
     PrintWriter writer() {

@@ -2,7 +2,7 @@ package io.grape.benchmarks.cli;
 
 import io.grape.benchmarks.chaos.ChaosResult;
 import io.grape.benchmarks.chaos.ChaosRun;
-import io.grape.benchmarks.chaos.nodes.Disks;
+import io.grape.benchmarks.chaos.nodes.DiskMode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
             "The seed determines the fault schedule, but not how faults interleave with requests."
         })
 final class ChaosCommand implements Callable<Integer> {
-    private static final int VIOLATED = 1;
+    private static final int EXIT_VIOLATION = 1;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -85,24 +85,24 @@ final class ChaosCommand implements Callable<Integer> {
                     spec.commandLine(), "--groups must be at least 2 so that shards can migrate, but was " + groups);
         }
         try {
-            ChaosRun.requireKnown(faults, defect);
-        } catch (IllegalArgumentException unknown) {
-            throw new ParameterException(spec.commandLine(), unknown.getMessage(), unknown);
+            ChaosRun.validateNames(faults, defect);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
         PrintWriter out = spec.commandLine().getOut();
-        long first = seed == null ? RandomGenerator.getDefault().nextInt(1 << 20) : seed;
-        Disks disks = isDiskShared ? Disks.SHARED : Disks.bestIn(directory, out::println);
-        int broken = 0;
+        long firstSeed = seed == null ? RandomGenerator.getDefault().nextInt(1 << 20) : seed;
+        DiskMode diskMode = isDiskShared ? DiskMode.SHARED : DiskMode.detect(directory, out::println);
+        int failedRuns = 0;
         for (int run = 0; run < runs; run++) {
             Duration duration = Duration.ofMillis(Math.round(minutes * 60_000));
-            out.println("seed " + (first + run) + (defect == null ? "" : ", injected defect " + defect));
+            out.println("seed " + (firstSeed + run) + (defect == null ? "" : ", injected defect " + defect));
             ChaosRun.Settings settings =
-                    new ChaosRun.Settings(first + run, nodes, groups, duration, directory, disks, defect, faults);
+                    new ChaosRun.Settings(firstSeed + run, nodes, groups, duration, directory, diskMode, defect, faults);
             ChaosResult result = ChaosRun.run(settings, out);
             result.print(out, settings.command());
-            broken += result.violations().isEmpty() ? 0 : 1;
+            failedRuns += result.violations().isEmpty() ? 0 : 1;
         }
-        out.println(runs + " runs, " + broken + " with violations");
-        return broken == 0 ? 0 : VIOLATED;
+        out.println(runs + " runs, " + failedRuns + " with violations");
+        return failedRuns == 0 ? 0 : EXIT_VIOLATION;
     }
 }

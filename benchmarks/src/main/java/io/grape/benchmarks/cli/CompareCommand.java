@@ -16,7 +16,7 @@ import picocli.CommandLine.ParentCommand;
         mixinStandardHelpOptions = true,
         description = "Compares two runs of a benchmark, showing each result's ratio and the noise between rounds.")
 final class CompareCommand implements Callable<Integer> {
-    private static final int REGRESSION = 1;
+    private static final int EXIT_REGRESSION = 1;
 
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -24,11 +24,11 @@ final class CompareCommand implements Callable<Integer> {
 
     @Parameters(index = "0", paramLabel = "OLD.json", description = "Baseline result file.")
     @SuppressWarnings("NullAway.Init") // injected by picocli
-    private Path before;
+    private Path baseline;
 
     @Parameters(index = "1", paramLabel = "NEW.json", description = "Result file to compare with the baseline.")
     @SuppressWarnings("NullAway.Init") // injected by picocli
-    private Path after;
+    private Path candidate;
 
     @Option(
             names = "--fail-over",
@@ -36,17 +36,17 @@ final class CompareCommand implements Callable<Integer> {
             description =
                     "Exit with code 1 if a result regresses by more than this factor (such as 1.2), allowing for noise.")
     @Nullable
-    private Double failOver;
+    private Double regressionThreshold;
 
     @Override
     public Integer call() throws IOException {
-        Comparison comparison = Comparison.of(before, after);
+        Comparison comparison = Comparison.of(baseline, candidate);
         comparison.print(bench.writer());
-        if (failOver == null) {
+        if (regressionThreshold == null) {
             return 0;
         }
-        int regressions = comparison.regressions(failOver);
-        bench.writer().println(regressions + " results regressed by more than a factor of " + failOver);
-        return regressions == 0 ? 0 : REGRESSION;
+        int regressions = comparison.countRegressions(regressionThreshold);
+        bench.writer().println(regressions + " results regressed by more than a factor of " + regressionThreshold);
+        return regressions == 0 ? 0 : EXIT_REGRESSION;
     }
 }

@@ -30,12 +30,12 @@ final class EmbedCommand implements Callable<Integer> {
             paramLabel = "DIR",
             defaultValue = "target/bench/vectors",
             description = "Directory for prepared datasets (default: ${DEFAULT-VALUE}).")
-    private Path work;
+    private Path workDirectory;
 
     @Override
     public Integer call() throws IOException {
         Path home = Path.of(System.getProperty("grape.home", "."));
-        Path file = GlossEmbedding.run(home, work, rows);
+        Path file = GlossEmbedding.run(home, workDirectory, rows);
         spec.commandLine().getOut().println("written to " + file);
         return 0;
     }

@@ -23,7 +23,7 @@ final class FailoverCommand implements Callable<Integer> {
             names = "--times",
             defaultValue = "30",
             description = "Repetitions of each leader fault: kill, isolate and pause (default: ${DEFAULT-VALUE}).")
-    private int times;
+    private int repetitions;
 
     @Option(
             names = "--groups",
@@ -56,11 +56,11 @@ final class FailoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         boolean quick = bench.isQuick();
-        FailoverBenchmark.Settings losses = new FailoverBenchmark.Settings(quick ? 2 : times, groups, idleSeconds);
-        bench.finish(FailoverBenchmark.run(directory.resolve("leaders"), losses, bench.writer()), "failover");
-        CatchUpBenchmark.Settings settings =
+        FailoverBenchmark.Settings failoverSettings = new FailoverBenchmark.Settings(quick ? 2 : repetitions, groups, idleSeconds);
+        bench.publishReport(FailoverBenchmark.run(directory.resolve("leaders"), failoverSettings, bench.writer()), "failover");
+        CatchUpBenchmark.Settings catchUpSettings =
                 quick ? new CatchUpBenchmark.Settings(2_000, 1) : new CatchUpBenchmark.Settings(entries, partitions);
-        bench.finish(CatchUpBenchmark.run(directory.resolve("catch-up"), settings, bench.writer()), "catch-up");
+        bench.publishReport(CatchUpBenchmark.run(directory.resolve("catch-up"), catchUpSettings, bench.writer()), "catch-up");
         return 0;
     }
 }

@@ -48,7 +48,7 @@ final class IngestBenchCommand implements Callable<Integer> {
         IngestBenchmark.Settings settings = bench.isQuick()
                 ? new IngestBenchmark.Settings(20_000, dimension, 1, inFlight)
                 : new IngestBenchmark.Settings(points, dimension, rounds, inFlight);
-        bench.finish(IngestBenchmark.run(directory, settings, bench.writer()), "ingest");
+        bench.publishReport(IngestBenchmark.run(directory, settings, bench.writer()), "ingest");
         return 0;
     }
 }

@@ -1,6 +1,6 @@
 package io.grape.benchmarks.cli;
 
-import io.grape.benchmarks.replication.Load;
+import io.grape.benchmarks.replication.Workload;
 import io.grape.benchmarks.replication.ReplicationBenchmark;
 import io.grape.benchmarks.report.Report;
 import io.grape.transport.Channels;
@@ -46,7 +46,7 @@ final class ReplicationCommand implements Callable<Integer> {
             defaultValue = "50,80",
             paramLabel = "PERCENT",
             description = "Open-loop rates as percentages of each system's peak closed-loop throughput" + " (default: ${DEFAULT-VALUE}).")
-    private List<Integer> shares;
+    private List<Integer> loadPercents;
 
     @Option(
             names = "--sizes",
@@ -67,13 +67,13 @@ final class ReplicationCommand implements Callable<Integer> {
     @Option(
             names = "--peers",
             split = ",",
-            defaultValue = ReplicationBenchmark.PEERS,
+            defaultValue = ReplicationBenchmark.BASELINES,
             paramLabel = "NAME",
             description = "Systems to compare with Grape (default: ${DEFAULT-VALUE}).")
     private List<String> peers;
 
     @Option(names = "--no-peers", description = "Benchmark Grape only.")
-    private boolean alone;
+    private boolean noPeers;
 
     @Option(
             names = "--groups",
@@ -92,13 +92,13 @@ final class ReplicationCommand implements Callable<Integer> {
             defaultValue = "60",
             paramLabel = "SECONDS",
             description = "Warm-up time before the first measurement (default: ${DEFAULT-VALUE}).")
-    private double warmUp;
+    private double warmUpSeconds;
 
     @Option(
             names = "--idle",
             defaultValue = "backoff",
             description = "Idle strategy: backoff, yield or busy-spin (default: ${DEFAULT-VALUE}).")
-    private String idle;
+    private String idleStrategy;
 
     @Option(
             names = "--mtu",
@@ -116,22 +116,22 @@ final class ReplicationCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Load load = bench.isQuick()
-                ? new Load(List.of(512), List.of(1000), List.of(64), List.of(50), 2, 3, idle, mtuLength)
-                : new Load(
+        Workload load = bench.isQuick()
+                ? new Workload(List.of(512), List.of(1000), List.of(64), List.of(50), 2, 3, idleStrategy, mtuLength)
+                : new Workload(
                         sizes,
                         rates,
                         windows,
-                        shares,
+                        loadPercents,
                         seconds,
-                        warmUp,
-                        idle,
+                        warmUpSeconds,
+                        idleStrategy,
                         mtuLength);
         for (String policy : policies) {
             Map<String, Report> reports = ReplicationBenchmark.run(
-                    directory, policy, alone ? List.of() : peers, groups, load, bench.isQuick() ? 1 : rounds);
+                    directory, policy, noPeers ? List.of() : peers, groups, load, bench.isQuick() ? 1 : rounds);
             for (Map.Entry<String, Report> report : reports.entrySet()) {
-                bench.finish(report.getValue(), report.getKey());
+                bench.publishReport(report.getValue(), report.getKey());
             }
         }
         return 0;

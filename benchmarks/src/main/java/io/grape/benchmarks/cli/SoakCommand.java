@@ -1,6 +1,6 @@
 package io.grape.benchmarks.cli;
 
-import io.grape.benchmarks.soak.Soak;
+import io.grape.benchmarks.soak.SoakBenchmark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -20,8 +20,8 @@ import picocli.CommandLine.ParentCommand;
         footer = {"  grape bench soak --minutes 2", "  grape bench soak --minutes 20 --svg docs/images"})
 final class SoakCommand implements Callable<Integer> {
     private static final int QUICK_SAMPLES = 8;
-    private static final int SAMPLES = 40;
-    private static final int SAMPLES_A_MINUTE = 8;
+    private static final int MAX_SAMPLES = 40;
+    private static final int SAMPLES_PER_MINUTE = 8;
 
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -40,7 +40,7 @@ final class SoakCommand implements Callable<Integer> {
             names = "--rate",
             defaultValue = "100",
             description = "Operations per second, for writes and reads separately (default: ${DEFAULT-VALUE}).")
-    private int perSecond;
+    private int operationsPerSecond;
 
     @Option(
             names = "--dir",
@@ -51,18 +51,18 @@ final class SoakCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Soak.Settings settings = bench.isQuick()
-                ? new Soak.Settings(0.5, QUICK_SAMPLES, 2_000, perSecond)
-                : new Soak.Settings(
+        SoakBenchmark.Settings settings = bench.isQuick()
+                ? new SoakBenchmark.Settings(0.5, QUICK_SAMPLES, 2_000, operationsPerSecond)
+                : new SoakBenchmark.Settings(
                         minutes,
-                        Math.clamp(Math.round(minutes * SAMPLES_A_MINUTE), QUICK_SAMPLES, SAMPLES),
+                        Math.clamp(Math.round(minutes * SAMPLES_PER_MINUTE), QUICK_SAMPLES, MAX_SAMPLES),
                         points,
-                        perSecond);
-        Soak.Result result = Soak.run(directory, settings, bench.writer());
-        bench.finish(result.report(), "soak");
-        bench.writer().println(result.isFlat() ? "Resource usage is stable" : "RESOURCE GROWTH: see the rows where 'flat' is 0");
+                        operationsPerSecond);
+        SoakBenchmark.Result result = SoakBenchmark.run(directory, settings, bench.writer());
+        bench.publishReport(result.report(), "soak");
+        bench.writer().println(result.isStable() ? "Resource usage is stable" : "RESOURCE GROWTH: see the rows where 'flat' is 0");
         bench.writer()
                 .println(result.hasErrors() ? "UNEXPECTED ERRORS occurred" : "No unexpected errors");
-        return result.isFlat() && !result.hasErrors() ? 0 : 1;
+        return result.isStable() && !result.hasErrors() ? 0 : 1;
     }
 }

@@ -35,7 +35,7 @@ final class StoresCommand implements Callable<Integer> {
             defaultValue = "glove-100",
             description =
                     "Dataset: glove-100, minilm-384, mnist-784, or random-DIMENSION for generated data" + " (default: ${DEFAULT-VALUE}).")
-    private String set;
+    private String datasetName;
 
     @Option(names = "--rows", defaultValue = "50000", description = "Points to store (default: ${DEFAULT-VALUE}).")
     private int rows;
@@ -47,7 +47,7 @@ final class StoresCommand implements Callable<Integer> {
             names = "--recall",
             defaultValue = "0.95",
             description = "Target recall used to tune the other systems' ef (default: ${DEFAULT-VALUE}).")
-    private double recall;
+    private double targetRecall;
 
     @Option(names = "--postgres", paramLabel = "DIR", description = "Directory that contains postgres and initdb.")
     private @Nullable Path postgres;
@@ -56,14 +56,14 @@ final class StoresCommand implements Callable<Integer> {
     private @Nullable Path redis;
 
     @Option(names = "--no-peers", description = "Benchmark Grape only.")
-    private boolean alone;
+    private boolean noPeers;
 
     @Option(
             names = "--work",
             paramLabel = "DIR",
             defaultValue = "target/bench/vectors",
             description = "Directory for prepared datasets (default: ${DEFAULT-VALUE}).")
-    private Path work;
+    private Path workDirectory;
 
     @Option(
             names = "--dir",
@@ -76,26 +76,26 @@ final class StoresCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         boolean quick = bench.isQuick();
         Path home = Path.of(System.getProperty("grape.home", "."));
-        VectorSet prepared = VectorSets.prepare(
-                quick ? "random-32" : set, home.resolve("data/full"), work, quick ? QUICK_ROWS : rows);
+        VectorSet dataset = VectorSets.prepare(
+                quick ? "random-32" : datasetName, home.resolve("data/full"), workDirectory, quick ? QUICK_ROWS : rows);
         Settings settings = new Settings(
                 quick ? 1 : seconds,
                 quick ? 2 : 4,
                 quick ? 50 : 100,
-                recall,
-                directoryOf("postgres", postgres),
-                directoryOf("redis-server", redis));
-        bench.finish(StoresBenchmark.run(directory, prepared, settings, bench.writer()), "stores");
+                targetRecall,
+                findProgramDirectory("postgres", postgres),
+                findProgramDirectory("redis-server", redis));
+        bench.publishReport(StoresBenchmark.run(directory, dataset, settings, bench.writer()), "stores");
         return 0;
     }
 
-    private @Nullable Path directoryOf(String program, @Nullable Path named) {
-        if (named != null || alone) {
-            return alone ? null : named;
+    private @Nullable Path findProgramDirectory(String program, @Nullable Path configured) {
+        if (configured != null || noPeers) {
+            return noPeers ? null : configured;
         }
         return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(Path::of)
-                .filter(each -> Files.isExecutable(each.resolve(program)))
+                .filter(candidate -> Files.isExecutable(candidate.resolve(program)))
                 .findFirst()
                 .orElseGet(() -> {
                     bench.writer().println("Skipping " + program + ": not found on the PATH");

@@ -30,7 +30,7 @@ final class SystemCommand implements Callable<Integer> {
             defaultValue = "glove-100",
             description =
                     "Datasets: glove-100, minilm-384, mnist-784, or random-DIMENSION for generated data" + " (default: ${DEFAULT-VALUE}).")
-    private List<String> sets;
+    private List<String> datasetNames;
 
     @Option(names = "--rows", defaultValue = "330000", description = "Points to store (default: ${DEFAULT-VALUE}).")
     private int rows;
@@ -48,17 +48,17 @@ final class SystemCommand implements Callable<Integer> {
     private int inFlight;
 
     @Option(names = "--no-peers", description = "Skip Lucene.")
-    private boolean alone;
+    private boolean noPeers;
 
     @Option(names = "--data", paramLabel = "DIR", description = "Directory with the files downloaded by bin/fetch-data.")
-    private @Nullable Path data;
+    private @Nullable Path dataDirectory;
 
     @Option(
             names = "--work",
             paramLabel = "DIR",
             defaultValue = "target/bench/vectors",
             description = "Directory for prepared datasets (default: ${DEFAULT-VALUE}).")
-    private Path work;
+    private Path workDirectory;
 
     @Option(
             names = "--dir",
@@ -70,14 +70,14 @@ final class SystemCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         boolean quick = bench.isQuick();
-        Path files =
-                data == null ? Path.of(System.getProperty("grape.home", ".")).resolve("data/full") : data;
-        for (String name : quick ? List.of("random-32") : sets) {
-            VectorSet set = VectorSets.prepare(name, files, work, quick ? QUICK_ROWS : rows);
+        Path sourceDirectory =
+                dataDirectory == null ? Path.of(System.getProperty("grape.home", ".")).resolve("data/full") : dataDirectory;
+        for (String name : quick ? List.of("random-32") : datasetNames) {
+            VectorSet dataset = VectorSets.prepare(name, sourceDirectory, workDirectory, quick ? QUICK_ROWS : rows);
             SystemBenchmark.Settings settings = quick
-                    ? new SystemBenchmark.Settings(3, 2, !alone)
-                    : new SystemBenchmark.Settings(seconds, inFlight, !alone);
-            bench.finish(SystemBenchmark.run(directory, set, settings, bench.writer()), "system-" + name);
+                    ? new SystemBenchmark.Settings(3, 2, !noPeers)
+                    : new SystemBenchmark.Settings(seconds, inFlight, !noPeers);
+            bench.publishReport(SystemBenchmark.run(directory, dataset, settings, bench.writer()), "system-" + name);
         }
         return 0;
     }

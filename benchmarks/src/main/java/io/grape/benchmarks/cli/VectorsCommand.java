@@ -35,10 +35,10 @@ final class VectorsCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "glove-100",
             description = "Datasets: glove-100, glove-100-dot, minilm-384 or mnist-784 (default: ${DEFAULT-VALUE}).")
-    private List<String> sets;
+    private List<String> datasetNames;
 
     @Option(names = "--rows", defaultValue = "2147483647", description = "Maximum number of rows per dataset (default: all).")
-    private int rows;
+    private int maxRows;
 
     @Option(
             names = "--peers",
@@ -58,21 +58,21 @@ final class VectorsCommand implements Callable<Integer> {
             paramLabel = "DIR",
             defaultValue = "target/bench/vectors",
             description = "Directory for datasets and indexes (default: ${DEFAULT-VALUE}).")
-    private Path work;
+    private Path workDirectory;
 
     @Override
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         Path home = Path.of(System.getProperty("grape.home", "."));
         List<VectorsResult> results = new ArrayList<>();
-        for (String set : sets) {
-            Plan plan = new Plan(set, rows, peers, phase, home, work, bench.isQuick());
+        for (String datasetName : datasetNames) {
+            Plan plan = new Plan(datasetName, maxRows, peers, phase, home, workDirectory, bench.isQuick());
             VectorsBenchmark.run(plan, out).ifPresent(results::add);
         }
         for (VectorsResult result : results) {
             List<Report> reports = result.reports();
             for (int i = 0; i < reports.size(); i++) {
-                bench.finish(reports.get(i), "vectors-" + result.name() + "-" + i);
+                bench.publishReport(reports.get(i), "vectors-" + result.name() + "-" + i);
             }
         }
         return 0;

@@ -1,7 +1,7 @@
 package io.grape.benchmarks.cluster;
 
-import io.grape.benchmarks.process.Program;
-import io.grape.cli.demo.ClusterWatch;
+import io.grape.benchmarks.process.Subprocess;
+import io.grape.cli.demo.ClusterMonitor;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
@@ -33,13 +33,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BenchCluster implements AutoCloseable {
     /** The heap and garbage collector options that {@code ./grape} uses. */
-    public static final List<String> DEFAULT_HEAP = List.of("-Xms192m", "-Xmn128m", "-Xmx512m", "-XX:+UseSerialGC");
+    public static final List<String> DEFAULT_JVM_OPTIONS = List.of("-Xms192m", "-Xmn128m", "-Xmx512m", "-XX:+UseSerialGC");
 
     /** Timeout for operations that normally take seconds, with a margin for busy machines. */
-    public static final Duration PATIENCE = Duration.ofMinutes(5);
+    public static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private static final long LINKED_AFTER_NS = Duration.ofSeconds(1).toNanos();
-    private static final Pattern WARM = Pattern.compile("Kernel warm-up finished");
+    private static final long INDEX_SETTLE_NS = Duration.ofSeconds(1).toNanos();
+    private static final Pattern WARM_UP_FINISHED = Pattern.compile("Kernel warm-up finished");
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private final LocalCluster cluster;
@@ -55,41 +55,41 @@ public final class BenchCluster implements AutoCloseable {
      * @param options JVM options, including the heap size
      * @param yaml complete YAML sections to append to each node's configuration
      */
-    public record Wanted(
+    public record Config(
             int nodes, int groups, int replicas, int shards, String policy, List<String> options, String yaml) {
         /** Three nodes with sync policy {@code force} and otherwise default settings. */
-        public static final Wanted THREE = new Wanted(3, 0, 0, 0, "force", DEFAULT_HEAP, "");
+        public static final Config THREE_NODES = new Config(3, 0, 0, 0, "force", DEFAULT_JVM_OPTIONS, "");
 
         /** Makes an immutable copy of the list. */
-        public Wanted {
+        public Config {
             options = List.copyOf(options);
         }
 
         /** Returns a copy with the given YAML sections. */
-        public Wanted withYaml(String sections) {
-            return new Wanted(nodes, groups, replicas, shards, policy, options, sections);
+        public Config withYaml(String sections) {
+            return new Config(nodes, groups, replicas, shards, policy, options, sections);
         }
 
         /** Returns a copy with the given number of groups. */
-        public Wanted withGroups(int count) {
-            return new Wanted(nodes, count, replicas, shards, policy, options, yaml);
+        public Config withGroups(int count) {
+            return new Config(nodes, count, replicas, shards, policy, options, yaml);
         }
 
         /** Returns a copy with the given number of shards. */
-        public Wanted withShards(int count) {
-            return new Wanted(nodes, groups, replicas, count, policy, options, yaml);
+        public Config withShards(int count) {
+            return new Config(nodes, groups, replicas, count, policy, options, yaml);
         }
 
         /** Returns a copy with the given JVM options appended. */
-        public Wanted withOptions(List<String> more) {
-            List<String> all = new ArrayList<>(options);
-            all.addAll(more);
-            return new Wanted(nodes, groups, replicas, shards, policy, all, yaml);
+        public Config withOptions(List<String> extraOptions) {
+            List<String> combined = new ArrayList<>(options);
+            combined.addAll(extraOptions);
+            return new Config(nodes, groups, replicas, shards, policy, combined, yaml);
         }
 
         /** Returns a copy with the given replication factor. */
-        public Wanted withReplicas(int count) {
-            return new Wanted(nodes, groups, count, shards, policy, options, yaml);
+        public Config withReplicas(int count) {
+            return new Config(nodes, groups, count, shards, policy, options, yaml);
         }
     }
 
@@ -102,27 +102,27 @@ public final class BenchCluster implements AutoCloseable {
      *
      * @throws IOException if a node cannot be started
      */
-    public static BenchCluster start(Path directory, Wanted wanted) throws IOException {
-        LocalCluster cluster = create(directory, wanted);
+    public static BenchCluster start(Path directory, Config config) throws IOException {
+        LocalCluster cluster = create(directory, config);
         cluster.startAll();
         return new BenchCluster(cluster);
     }
 
-    private static LocalCluster create(Path directory, Wanted wanted) throws IOException {
-        Path home = Directories.fresh(directory.toAbsolutePath());
-        ClusterSpec spec = new ClusterSpec(wanted.nodes(), home, NodeProgram.of(wanted.options()), wanted.policy());
+    private static LocalCluster create(Path directory, Config config) throws IOException {
+        Path home = Directories.recreate(directory.toAbsolutePath());
+        ClusterSpec spec = new ClusterSpec(config.nodes(), home, NodeLaunchCommand.of(config.options()), config.policy());
         LocalCluster cluster = LocalCluster.create(spec, false);
-        for (int node = 1; node <= wanted.nodes(); node++) {
-            Path file = configuration(home, node);
-            NodeYaml.setOfCluster(file, "groups", wanted.groups());
-            NodeYaml.setOfCluster(file, "replicas", wanted.replicas());
-            NodeYaml.setOfCluster(file, "shards", wanted.shards());
-            Files.writeString(file, wanted.yaml(), StandardOpenOption.APPEND);
+        for (int node = 1; node <= config.nodes(); node++) {
+            Path file = configFile(home, node);
+            NodeYaml.setClusterKey(file, "groups", config.groups());
+            NodeYaml.setClusterKey(file, "replicas", config.replicas());
+            NodeYaml.setClusterKey(file, "shards", config.shards());
+            Files.writeString(file, config.yaml(), StandardOpenOption.APPEND);
         }
         return cluster;
     }
 
-    private static Path configuration(Path home, int node) {
+    private static Path configFile(Path home, int node) {
         return home.resolve("node-" + node).resolve("node.yaml");
     }
 
@@ -143,88 +143,88 @@ public final class BenchCluster implements AutoCloseable {
 
     /** Connects a client with the given request timeout. Blocks until a node responds. */
     public GrapeClient connect(Duration requestTimeout) {
-        return ClusterWatch.connect(cluster, PATIENCE, requestTimeout);
+        return ClusterMonitor.connect(cluster, TIMEOUT, requestTimeout);
     }
 
     /** Connects a client that allows the maximum number of in-flight requests. */
-    public GrapeClient connectBusy(Duration requestTimeout) {
+    public GrapeClient connectWithMaxInFlight(Duration requestTimeout) {
         connect(requestTimeout).close();
         return GrapeClient.connect(ClientConfig.builder()
                 .endpoints(cluster.endpoints())
-                .connectTimeout(PATIENCE)
+                .connectTimeout(TIMEOUT)
                 .requestTimeout(requestTimeout)
                 .maxInFlight(ClientConfig.MAX_IN_FLIGHT_LIMIT)
                 .build());
     }
 
     /** Creates a collection, retrying while the groups elect their leaders. */
-    public CollectionInfo collection(GrapeClient client, String name, int dimension, Metric metric) {
-        long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+    public CollectionInfo createCollection(GrapeClient client, String name, int dimension, Metric metric) {
+        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             cluster.requireRunning();
             try {
                 return client.createCollection(name, dimension, metric);
-            } catch (GrapeException notYet) {
-                if (notYet.code() != ErrorCode.TIMED_OUT || System.nanoTime() - deadlineNs > 0) {
-                    throw notYet;
+            } catch (GrapeException e) {
+                if (e.code() != ErrorCode.TIMED_OUT || System.nanoTime() - deadlineNs > 0) {
+                    throw e;
                 }
             }
         }
     }
 
-    /** Writes {@code ids} placeholder points, to ensure that every group has a leader and has created its store. */
-    public void awaitWritable(GrapeClient client, CollectionInfo collection, int ids) {
+    /** Writes {@code pointCount} placeholder points, to ensure that every group has a leader and has created its store. */
+    public void awaitWritable(GrapeClient client, CollectionInfo collection, int pointCount) {
         float[] vector = new float[collection.dimension()];
         Arrays.fill(vector, 1);
-        load(client, collection, ids, id -> {
+        load(client, collection, pointCount, id -> {
             vector[0] = id;
             return vector;
         });
         }
 
-        /** Upserts {@code ids} points with consecutive ids from 0, in batches. Throws if any is rejected. */
-        public static void load(GrapeClient client, CollectionInfo collection, int ids, IntFunction<float[]> vectors) {
-        FirstRefusal refusal = new FirstRefusal();
-        try (BatchIngestor ingestor = new BatchIngestor(client, collection, 128, 32, refusal)) {
-            for (int id = 0; id < ids; id++) {
+        /** Upserts {@code pointCount} points with consecutive ids from 0, in batches. Throws if any is rejected. */
+        public static void load(GrapeClient client, CollectionInfo collection, int pointCount, IntFunction<float[]> vectors) {
+        FirstErrorListener listener = new FirstErrorListener();
+        try (BatchIngestor ingestor = new BatchIngestor(client, collection, 128, 32, listener)) {
+            for (int id = 0; id < pointCount; id++) {
                 ingestor.add(id, vectors.apply(id), null);
             }
             ingestor.flush();
             if (ingestor.failed() > 0) {
                 throw new GrapeException(
                         ErrorCode.TIMED_OUT,
-                        "failed to write " + ingestor.failed() + " of " + ids + " points: " + refusal.error);
+                        "failed to write " + ingestor.failed() + " of " + pointCount + " points: " + listener.error);
             }
         }
     }
 
     /** Records the first error. The ingestor itself counts the failures. */
-    private static final class FirstRefusal implements BatchIngestor.Listener {
+    private static final class FirstErrorListener implements BatchIngestor.Listener {
         private volatile @Nullable GrapeException error;
 
         @Override
         public void onAcknowledged(long[] ids, int count, WriteResult result) {}
 
         @Override
-        public void onFailed(long[] ids, int count, GrapeException refused) {
+        public void onFailed(long[] ids, int count, GrapeException cause) {
             if (error == null) {
-                error = refused;
+                error = cause;
             }
         }
     }
 
     /** Waits until every node has finished its warm-up. */
-    public void awaitWarm() {
+    public void awaitWarmUp() {
         for (int node : cluster.nodeIds()) {
-            Await.until("the warm-up of node " + node, PATIENCE, () -> {
+            Await.until("the warm-up of node " + node, TIMEOUT, () -> {
                 cluster.requireRunning();
-                return logOf(node).stream().anyMatch(WARM.asPredicate());
+                return readLog(node).stream().anyMatch(WARM_UP_FINISHED.asPredicate());
             });
         }
     }
 
     /** Returns the lines that a node has logged. */
-    public List<String> logOf(int node) {
+    public List<String> readLog(int node) {
         try {
             return Files.readAllLines(cluster.log(node));
         } catch (IOException ex) {
@@ -238,21 +238,21 @@ public final class BenchCluster implements AutoCloseable {
      *
      * @return the {@link System#nanoTime} at which a backlog was last observed
      */
-    public long awaitLinked(Duration patience) {
-        long[] busyNs = {System.nanoTime()};
-        Await.until("indexing to finish", patience, () -> {
+    public long awaitIndexed(Duration timeout) {
+        long[] lastBacklogNs = {System.nanoTime()};
+        Await.until("indexing to finish", timeout, () -> {
             // Poll infrequently: scraping takes CPU from indexing, which is being timed.
-            LockSupport.parkNanos(LINKED_AFTER_NS / 4);
+            LockSupport.parkNanos(INDEX_SETTLE_NS / 4);
             try {
                 if (sum(scrape(), "grape_unindexed_points") > 0) {
-                    busyNs[0] = System.nanoTime();
+                    lastBacklogNs[0] = System.nanoTime();
                 }
-                return System.nanoTime() - busyNs[0] >= LINKED_AFTER_NS;
-            } catch (IOException busy) {
-                throw new UncheckedIOException(busy);
+                return System.nanoTime() - lastBacklogNs[0] >= INDEX_SETTLE_NS;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         });
-        return busyNs[0];
+        return lastBacklogNs[0];
     }
 
     /** Returns the total CPU time and resident memory of all nodes. */
@@ -260,9 +260,9 @@ public final class BenchCluster implements AutoCloseable {
         double cpuSeconds = 0;
         long residentBytes = 0;
         for (int node = 1; node <= size(); node++) {
-            ProcStat one = ProcStat.of(cluster.pid(node));
-            cpuSeconds += one.cpuSeconds();
-            residentBytes += one.residentBytes();
+            ProcStat stat = ProcStat.of(cluster.pid(node));
+            cpuSeconds += stat.cpuSeconds();
+            residentBytes += stat.residentBytes();
         }
         return new ProcStat(cpuSeconds, residentBytes);
     }
@@ -288,7 +288,7 @@ public final class BenchCluster implements AutoCloseable {
 
     /** Sends a signal, such as STOP or CONT, to a node. */
     public void signal(int node, String name) throws IOException {
-        Program.run("kill", "-" + name, Long.toString(cluster.pid(node)));
+        Subprocess.run("kill", "-" + name, Long.toString(cluster.pid(node)));
     }
 
     @Override

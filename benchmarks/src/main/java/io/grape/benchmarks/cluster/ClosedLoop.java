@@ -1,6 +1,6 @@
 package io.grape.benchmarks.cluster;
 
-import io.grape.benchmarks.report.StolenTime;
+import io.grape.benchmarks.report.StealTime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -16,12 +16,12 @@ import org.HdrHistogram.SynchronizedHistogram;
  * <p>Requests are sent on the calling thread and complete on the client's thread.
  */
 public final class ClosedLoop {
-    private static final long HIGHEST_NS = TimeUnit.MINUTES.toNanos(2);
+    private static final long MAX_LATENCY_NS = TimeUnit.MINUTES.toNanos(2);
     private static final int DRAIN_SECONDS = 60;
 
     private final int window;
     private final LongFunction<CompletableFuture<?>> request;
-    private long sent;
+    private long nextRequestNumber;
 
     /**
      * @param window number of requests to keep in flight
@@ -34,43 +34,43 @@ public final class ClosedLoop {
 
     /** Sends requests for the given duration, then waits for the outstanding responses. */
     public OpenLoop.Outcome run(double seconds) {
-        Histogram latencyNs = new SynchronizedHistogram(HIGHEST_NS, 3);
-        AtomicLong failed = new AtomicLong();
-        Semaphore free = new Semaphore(window);
-        StolenTime before = StolenTime.now();
-        long beginNs = System.nanoTime();
-        long endNs = beginNs + (long) (seconds * 1e9);
+        Histogram latencyNs = new SynchronizedHistogram(MAX_LATENCY_NS, 3);
+        AtomicLong failures = new AtomicLong();
+        Semaphore permits = new Semaphore(window);
+        StealTime initialStealTime = StealTime.now();
+        long startNs = System.nanoTime();
+        long endNs = startNs + (long) (seconds * 1e9);
         String failure = "";
         try {
             while (System.nanoTime() - endNs < 0) {
-                if (!free.tryAcquire(10, TimeUnit.MILLISECONDS)) {
+                if (!permits.tryAcquire(10, TimeUnit.MILLISECONDS)) {
                     continue;
                 }
-                long offeredNs = System.nanoTime();
-                var _ = OpenLoop.send(request, sent++).whenComplete((result, refused) -> {
-                    if (refused == null) {
-                        latencyNs.recordValue(Math.clamp(System.nanoTime() - offeredNs, 0, HIGHEST_NS));
+                long sentNs = System.nanoTime();
+                var _ = OpenLoop.send(request, nextRequestNumber++).whenComplete((result, error) -> {
+                    if (error == null) {
+                        latencyNs.recordValue(Math.clamp(System.nanoTime() - sentNs, 0, MAX_LATENCY_NS));
                     } else {
-                        failed.incrementAndGet();
+                        failures.incrementAndGet();
                     }
-                    free.release();
+                    permits.release();
                 });
             }
-            if (!free.tryAcquire(window, DRAIN_SECONDS, TimeUnit.SECONDS)) {
-                failed.addAndGet(window - free.availablePermits());
+            if (!permits.tryAcquire(window, DRAIN_SECONDS, TimeUnit.SECONDS)) {
+                failures.addAndGet(window - permits.availablePermits());
                 failure = "timed out waiting for outstanding responses";
             }
-        } catch (InterruptedException wakeUp) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             failure = "interrupted";
         }
-        double tookSeconds = (System.nanoTime() - beginNs) / 1e9;
+        double elapsedSeconds = (System.nanoTime() - startNs) / 1e9;
         return new OpenLoop.Outcome(
                 latencyNs,
-                failed.get(),
-                tookSeconds,
-                tookSeconds,
+                failures.get(),
+                elapsedSeconds,
+                elapsedSeconds,
                 failure,
-                StolenTime.now().percentSince(before));
+                StealTime.now().percentSince(initialStealTime));
     }
 }

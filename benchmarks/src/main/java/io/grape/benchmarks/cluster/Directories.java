@@ -11,7 +11,7 @@ public final class Directories {
     private Directories() {}
 
     /** Deletes a directory and its contents, if it exists. */
-    public static void remove(Path directory) throws IOException {
+    public static void deleteRecursively(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;
         }
@@ -23,8 +23,8 @@ public final class Directories {
     }
 
     /** Creates an empty directory, deleting any existing one first. */
-    public static Path fresh(Path directory) throws IOException {
-        remove(directory);
+    public static Path recreate(Path directory) throws IOException {
+        deleteRecursively(directory);
         return Files.createDirectories(directory);
     }
 }

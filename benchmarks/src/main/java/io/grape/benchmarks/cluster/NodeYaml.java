@@ -14,7 +14,7 @@ public final class NodeYaml {
      * @param value value to set, or 0 to keep the default
      * @throws IOException if the file cannot be written
      */
-    public static void setOfCluster(Path file, String key, int value) throws IOException {
+    public static void setClusterKey(Path file, String key, int value) throws IOException {
         if (value > 0) {
             String text = Files.readString(file);
             Files.writeString(file, text.replace("cluster:\n", "cluster:\n  " + key + ": " + value + "\n"));

@@ -1,6 +1,6 @@
 package io.grape.benchmarks.cluster;
 
-import io.grape.benchmarks.report.StolenTime;
+import io.grape.benchmarks.report.StealTime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Requests are sent on the calling thread and complete on the client's thread.
  */
 public final class OpenLoop {
-    private static final long HIGHEST_NS = TimeUnit.MINUTES.toNanos(2);
-    private static final long DRAIN_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long MAX_LATENCY_NS = TimeUnit.MINUTES.toNanos(2);
+    private static final long DRAIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
-    private final int perSecond;
+    private final int requestsPerSecond;
     private final LongFunction<CompletableFuture<?>> request;
-    private long sent;
+    private long nextRequestNumber;
 
     /**
      * The results of one measurement interval.
@@ -32,50 +32,50 @@ public final class OpenLoop {
      * @param latencyNs latencies of successful requests, measured from their scheduled times
      * @param failed number of requests that were rejected, timed out, or were scheduled but never sent
      * @param seconds length of the interval
-     * @param untilAnswered time from the start of the interval to the last response
+     * @param elapsedSeconds time from the start of the interval to the last response
      * @param failure first error message, or empty if there was none
-     * @param stolenPercent CPU steal time during the interval, in percent
+     * @param stealPercent CPU steal time during the interval, in percent
      */
     public record Outcome(
             Histogram latencyNs,
             long failed,
             double seconds,
-            double untilAnswered,
+            double elapsedSeconds,
             String failure,
-            double stolenPercent) {
+            double stealPercent) {
         /** Returns a latency percentile in milliseconds. */
-        public double millis(double percentile) {
+        public double percentileMs(double percentile) {
             return latencyNs.getValueAtPercentile(percentile) / 1e6;
         }
 
         /** The results of a zero-length interval. */
-        public static final Outcome NONE = new Outcome(new Histogram(HIGHEST_NS, 3), 0, 0, 0, "", 0);
+        public static final Outcome EMPTY = new Outcome(new Histogram(MAX_LATENCY_NS, 3), 0, 0, 0, "", 0);
 
         /** Returns the combined results of this interval and {@code next}. */
         public Outcome plus(Outcome next) {
-            Histogram both = latencyNs.copy();
-            both.add(next.latencyNs);
+            Histogram merged = latencyNs.copy();
+            merged.add(next.latencyNs);
             return new Outcome(
-                    both,
+                    merged,
                     failed + next.failed,
                     seconds + next.seconds,
-                    untilAnswered + next.untilAnswered,
+                    elapsedSeconds + next.elapsedSeconds,
                     failure.isEmpty() ? next.failure : failure,
-                    (stolenPercent * seconds + next.stolenPercent * next.seconds) / (seconds + next.seconds));
+                    (stealPercent * seconds + next.stealPercent * next.seconds) / (seconds + next.seconds));
         }
 
         /** Returns the number of successful responses per second. */
-        public double perSecond() {
-            return latencyNs.getTotalCount() / untilAnswered;
+        public double responsesPerSecond() {
+            return latencyNs.getTotalCount() / elapsedSeconds;
         }
     }
 
     /**
-     * @param perSecond target request rate
+     * @param requestsPerSecond target request rate
      * @param request sends the request with the given sequence number asynchronously
      */
-    public OpenLoop(int perSecond, LongFunction<CompletableFuture<?>> request) {
-        this.perSecond = perSecond;
+    public OpenLoop(int requestsPerSecond, LongFunction<CompletableFuture<?>> request) {
+        this.requestsPerSecond = requestsPerSecond;
         this.request = request;
     }
 
@@ -83,65 +83,65 @@ public final class OpenLoop {
     static CompletableFuture<?> send(LongFunction<CompletableFuture<?>> request, long number) {
         try {
             return request.apply(number);
-        } catch (RuntimeException refused) {
-            return CompletableFuture.failedFuture(refused);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
         }
     }
 
     /** Sends requests for the given duration, then waits for the outstanding responses. */
     public Outcome run(double seconds) {
         long endNs = System.nanoTime() + (long) (seconds * 1e9);
-        return until(() -> System.nanoTime() - endNs >= 0);
+        return runUntil(() -> System.nanoTime() - endNs >= 0);
     }
 
-    /** Sends requests until {@code ended} returns true, then waits for the outstanding responses. */
-    public Outcome until(BooleanSupplier ended) {
-        Histogram latencyNs = new SynchronizedHistogram(HIGHEST_NS, 3);
+    /** Sends requests until {@code shouldStop} returns true, then waits for the outstanding responses. */
+    public Outcome runUntil(BooleanSupplier shouldStop) {
+        Histogram latencyNs = new SynchronizedHistogram(MAX_LATENCY_NS, 3);
         AtomicLong failed = new AtomicLong();
-        AtomicLong answered = new AtomicLong();
-        AtomicReference<@Nullable Throwable> first = new AtomicReference<>();
-        long intervalNs = TimeUnit.SECONDS.toNanos(1) / perSecond;
-        StolenTime before = StolenTime.now();
-        long beginNs = System.nanoTime();
+        AtomicLong completed = new AtomicLong();
+        AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
+        long intervalNs = TimeUnit.SECONDS.toNanos(1) / requestsPerSecond;
+        StealTime initialStealTime = StealTime.now();
+        long startNs = System.nanoTime();
         long endNs = Long.MAX_VALUE;
-        long here = 0;
+        long sentCount = 0;
         // The sender can block on a client request slot. Requests scheduled before the end are still sent; otherwise
         // the highest latencies would go unrecorded.
-        for (long dueNs = 0; dueNs < endNs; dueNs = here * intervalNs) {
-            long sinceNs = System.nanoTime() - beginNs;
-            if (endNs == Long.MAX_VALUE && ended.getAsBoolean()) {
-                endNs = sinceNs;
-            } else if (endNs != Long.MAX_VALUE && sinceNs - endNs > DRAIN_NS) {
+        for (long dueNs = 0; dueNs < endNs; dueNs = sentCount * intervalNs) {
+            long elapsedNs = System.nanoTime() - startNs;
+            if (endNs == Long.MAX_VALUE && shouldStop.getAsBoolean()) {
+                endNs = elapsedNs;
+            } else if (endNs != Long.MAX_VALUE && elapsedNs - endNs > DRAIN_TIMEOUT_NS) {
                 break;
-            } else if (dueNs > sinceNs) {
-                LockSupport.parkNanos(dueNs - sinceNs);
+            } else if (dueNs > elapsedNs) {
+                LockSupport.parkNanos(dueNs - elapsedNs);
             } else {
-                long intendedNs = beginNs + dueNs;
-                var _ = send(request, sent++).whenComplete((result, failure) -> {
+                long intendedNs = startNs + dueNs;
+                var _ = send(request, nextRequestNumber++).whenComplete((result, failure) -> {
                     if (failure == null) {
-                        latencyNs.recordValue(Math.clamp(System.nanoTime() - intendedNs, 0, HIGHEST_NS));
+                        latencyNs.recordValue(Math.clamp(System.nanoTime() - intendedNs, 0, MAX_LATENCY_NS));
                     } else {
-                        first.compareAndSet(null, failure);
+                        firstFailure.compareAndSet(null, failure);
                         failed.incrementAndGet();
                     }
-                    answered.incrementAndGet();
+                    completed.incrementAndGet();
                 });
-                here++;
+                sentCount++;
             }
         }
-        long due = Math.max(here, endNs / intervalNs);
-        long drainNs = System.nanoTime();
-        while (answered.get() < here && System.nanoTime() - drainNs < DRAIN_NS) {
+        long scheduledCount = Math.max(sentCount, endNs / intervalNs);
+        long drainStartNs = System.nanoTime();
+        while (completed.get() < sentCount && System.nanoTime() - drainStartNs < DRAIN_TIMEOUT_NS) {
             LockSupport.parkNanos(intervalNs);
         }
-        double untilAnswered = (System.nanoTime() - beginNs) / 1e9;
-        Throwable failure = first.get();
+        double elapsedSeconds = (System.nanoTime() - startNs) / 1e9;
+        Throwable failure = firstFailure.get();
         return new Outcome(
                 latencyNs,
-                failed.get() + due - answered.get(),
+                failed.get() + scheduledCount - completed.get(),
                 endNs / 1e9,
-                untilAnswered,
+                elapsedSeconds,
                 failure == null ? "" : failure.toString(),
-                StolenTime.now().percentSince(before));
+                StealTime.now().percentSince(initialStealTime));
     }
 }

@@ -12,12 +12,12 @@ import java.nio.file.Path;
  */
 public record ProcStat(double cpuSeconds, long residentBytes) {
     /** USER_HZ, which is 100 on all Linux platforms that Java supports. */
-    private static final double TICKS = 100;
+    private static final double TICKS_PER_SECOND = 100;
 
     /** Field index counted from after the parenthesized command name, which may contain spaces; see proc(5). */
-    private static final int USER_TICKS = 11;
+    private static final int UTIME_FIELD = 11;
 
-    private static final int KERNEL_TICKS = 12;
+    private static final int STIME_FIELD = 12;
 
     /**
      * Reads the current usage of a process.
@@ -25,15 +25,15 @@ public record ProcStat(double cpuSeconds, long residentBytes) {
      * @throws IOException if the process or {@code /proc} does not exist
      */
     public static ProcStat of(long processId) throws IOException {
-        Path home = Path.of("/proc", Long.toString(processId));
+        Path procDirectory = Path.of("/proc", Long.toString(processId));
         return new ProcStat(
-                cpuSeconds(Files.readString(home.resolve("stat"))),
-                residentBytes(Files.readString(home.resolve("status"))));
+                cpuSeconds(Files.readString(procDirectory.resolve("stat"))),
+                residentBytes(Files.readString(procDirectory.resolve("status"))));
     }
 
     static double cpuSeconds(String stat) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-        return (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[KERNEL_TICKS])) / TICKS;
+        return (Long.parseLong(fields[UTIME_FIELD]) + Long.parseLong(fields[STIME_FIELD])) / TICKS_PER_SECOND;
     }
 
     static long residentBytes(String status) {

@@ -26,19 +26,19 @@ public final class Scrape {
      * @throws IOException if the request fails
      */
     public static Scrape of(String endpoint) throws IOException {
-        return parse(page(endpoint, "/metrics"));
+        return parse(fetchPage(endpoint, "/metrics"));
     }
 
     /** Fetches a page from a node's HTTP server. */
-    public static String page(String endpoint, String path) throws IOException {
+    public static String fetchPage(String endpoint, String path) throws IOException {
         try (HttpClient client = HttpClient.newHttpClient()) {
             HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + endpoint + path))
                     .timeout(TIMEOUT)
                     .build();
             return client.send(request, BodyHandlers.ofString()).body();
-        } catch (InterruptedException wakeUp) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while fetching " + path + " from " + endpoint, wakeUp);
+            throw new IOException("interrupted while fetching " + path + " from " + endpoint, e);
         }
     }
 

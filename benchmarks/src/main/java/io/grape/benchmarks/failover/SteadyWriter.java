@@ -16,25 +16,25 @@ import java.util.concurrent.locks.LockSupport;
  * acknowledgements. Writes run on a dedicated thread, controlled from one other thread.
  */
 final class SteadyWriter implements AutoCloseable {
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long WRITE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final GrapeClient client;
     private final CollectionInfo collection;
-    private final long id;
+    private final long pointId;
     private final Thread thread;
     private final AtomicLong acknowledged = new AtomicLong();
-    private final AtomicLong refused = new AtomicLong();
-    private volatile long lastNs = System.nanoTime();
-    private volatile long longestNs;
-    private volatile boolean isHeld;
+    private final AtomicLong failedWrites = new AtomicLong();
+    private volatile long lastAckNs = System.nanoTime();
+    private volatile long maxGapNs;
+    private volatile boolean isPaused;
     private volatile boolean stopped;
 
-    /** @param id id of a point in the target group */
-    SteadyWriter(List<String> endpoints, String collection, long id) {
+    /** @param pointId id of a point in the target group */
+    SteadyWriter(List<String> endpoints, String collection, long pointId) {
         this.client =
                 GrapeClient.connect(ClientConfig.builder().endpoints(endpoints).build());
         this.collection = client.collection(collection);
-        this.id = id;
+        this.pointId = pointId;
         this.thread = new Thread(this::write, "steady-writer");
         thread.setDaemon(true);
         thread.start();
@@ -43,46 +43,46 @@ final class SteadyWriter implements AutoCloseable {
     private void write() {
         float[] vector = new float[collection.dimension()];
         while (!stopped) {
-            if (!isHeld) {
+            if (!isPaused) {
                 write(vector);
             }
-            LockSupport.parkNanos(PAUSE_NS);
+            LockSupport.parkNanos(WRITE_INTERVAL_NS);
         }
     }
 
     private void write(float[] vector) {
         try {
             vector[0] = acknowledged.get() + 1;
-            client.upsert(collection, new PointBatch(vector.length).add(id, vector));
+            client.upsert(collection, new PointBatch(vector.length).add(pointId, vector));
             long nowNs = System.nanoTime();
-            longestNs = Math.max(longestNs, nowNs - lastNs);
-            lastNs = nowNs;
+            maxGapNs = Math.max(maxGapNs, nowNs - lastAckNs);
+            lastAckNs = nowNs;
             acknowledged.incrementAndGet();
-        } catch (GrapeException | CompletionException again) {
-            refused.incrementAndGet();
+        } catch (GrapeException | CompletionException e) {
+            failedWrites.incrementAndGet();
         }
     }
 
-    /** Stops issuing writes until {@link #release}. */
-    void hold() {
-        isHeld = true;
+    /** Stops issuing writes until {@link #resume}. */
+    void pause() {
+        isPaused = true;
     }
 
-    void release() {
-        isHeld = false;
+    void resume() {
+        isPaused = false;
     }
 
     /** Resets the longest gap. If the writer is paused, the next gap is measured from now. */
-    void begin() {
-        longestNs = 0;
-        if (isHeld) {
-            lastNs = System.nanoTime();
+    void resetMaxGap() {
+        maxGapNs = 0;
+        if (isPaused) {
+            lastAckNs = System.nanoTime();
         }
     }
 
     /** Returns the longest time between two acknowledged writes. */
-    long longestNs() {
-        return longestNs;
+    long maxGapNs() {
+        return maxGapNs;
     }
 
     /** Returns how many writes were acknowledged. */
@@ -91,8 +91,8 @@ final class SteadyWriter implements AutoCloseable {
     }
 
     /** Returns the number of writes that failed after all retries. */
-    long refused() {
-        return refused.get();
+    long failedWrites() {
+        return failedWrites.get();
     }
 
     @Override
@@ -100,7 +100,7 @@ final class SteadyWriter implements AutoCloseable {
         stopped = true;
         try {
             thread.join();
-        } catch (InterruptedException wakeUp) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         client.close();

@@ -1,10 +1,10 @@
 package io.grape.benchmarks.ingest;
 
 import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.BenchCluster.Wanted;
+import io.grape.benchmarks.cluster.BenchCluster.Config;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.ProcStat;
-import io.grape.benchmarks.report.Machine;
+import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
 import io.grape.cli.demo.cluster.LocalCluster;
@@ -35,15 +35,15 @@ import java.util.Random;
 
 /** Measures how fast {@code grape ingest} imports a file into one node and into three. Each round starts a new cluster. */
 public final class IngestBenchmark {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final int MOST_NODES = 3;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final int MAX_NODES = 3;
     private static final String COLLECTION = "points";
     private static final List<Column> COLUMNS = List.of(
-            Column.higher("points/s", 0),
-            Column.lower("seconds", 1),
-            Column.lower("CPU us/point", 1));
+            Column.higherIsBetter("points/s", 0),
+            Column.lowerIsBetter("seconds", 1),
+            Column.lowerIsBetter("CPU us/point", 1));
 
-    private final Path home;
+    private final Path workDir;
     private final Settings settings;
     private final PrintWriter progress;
     /** Results of each round, by row name. */
@@ -60,8 +60,8 @@ public final class IngestBenchmark {
     public record Settings(int points, int dimension, int rounds, int inFlight) {
     }
 
-    private IngestBenchmark(Path home, Settings settings, PrintWriter progress) {
-        this.home = home;
+    private IngestBenchmark(Path workDir, Settings settings, PrintWriter progress) {
+        this.workDir = workDir;
         this.settings = settings;
         this.progress = progress;
     }
@@ -74,13 +74,13 @@ public final class IngestBenchmark {
      * @throws IOException if a process or the disk fails
      */
     public static Report run(Path directory, Settings settings, PrintWriter progress) throws IOException {
-        Path home = directory.toAbsolutePath().resolve("ingest");
-        Directories.remove(home);
-        Files.createDirectories(home);
+        Path workDir = directory.toAbsolutePath().resolve("ingest");
+        Directories.deleteRecursively(workDir);
+        Files.createDirectories(workDir);
         try {
-            return new IngestBenchmark(home, settings, progress).measure();
+            return new IngestBenchmark(workDir, settings, progress).measure();
         } finally {
-            Directories.remove(home);
+            Directories.deleteRecursively(workDir);
         }
     }
 
@@ -88,44 +88,44 @@ public final class IngestBenchmark {
         Path file = writeFile();
         for (int round = 0; round < settings.rounds(); round++) {
             ingest(1, file);
-            ingest(MOST_NODES, file);
+            ingest(MAX_NODES, file);
         }
         Report report = new Report("File import", COLUMNS)
-                .facts(Machine.describe(home))
-                .fact("points", settings.points() + " with " + settings.dimension() + " dimensions")
-                .fact("requests in flight", Integer.toString(settings.inFlight()))
-                .fact("nodes", "processes that share this machine and disk, sync policy force");
-        rounds.forEach(report::rounds);
+                .metadata(MachineInfo.describe(workDir))
+                .metadata("points", settings.points() + " with " + settings.dimension() + " dimensions")
+                .metadata("requests in flight", Integer.toString(settings.inFlight()))
+                .metadata("nodes", "processes that share this machine and disk, sync policy force");
+        rounds.forEach(report::addRounds);
         return report;
     }
 
-    private static String cluster(int nodes) {
+    private static String rowName(int nodes) {
         return nodes == 1 ? "one node" : nodes + " nodes, " + nodes + " replicas";
     }
 
     /** Imports the file twice: first into a cold cluster, then again after JIT warm-up. */
     private void ingest(int nodes, Path file) throws IOException {
-        Path directory = home.resolve("nodes");
-        Wanted wanted = new Wanted(nodes, 0, 0, 0, "force", BenchCluster.DEFAULT_HEAP, "");
-        try (BenchCluster cluster = BenchCluster.start(directory, wanted);
-                GrapeClient client = cluster.connect(PATIENCE)) {
-            ingest(cluster, client, file, cluster(nodes) + ", just started");
+        Path directory = workDir.resolve("nodes");
+        Config spec = new Config(nodes, 0, 0, 0, "force", BenchCluster.DEFAULT_JVM_OPTIONS, "");
+        try (BenchCluster cluster = BenchCluster.start(directory, spec);
+                GrapeClient client = cluster.connect(TIMEOUT)) {
+            ingest(cluster, client, file, rowName(nodes) + ", just started");
             client.dropCollection(COLLECTION);
-            cluster.awaitWarm();
-            ingest(cluster, client, file, cluster(nodes));
+            cluster.awaitWarmUp();
+            ingest(cluster, client, file, rowName(nodes));
         } finally {
-            Directories.remove(directory);
+            Directories.deleteRecursively(directory);
         }
     }
 
     private void ingest(BenchCluster cluster, GrapeClient client, Path file, String name) throws IOException {
         client.createCollection(COLLECTION, settings.dimension(), Metric.EUCLIDEAN);
         double cpuBefore = cpuSeconds(cluster);
-        IngestResult result = take(cluster.processes(), file);
+        IngestResult result = importFile(cluster.processes(), file);
         double cpuMicros = (cpuSeconds(cluster) - cpuBefore) * 1e6 / settings.points();
-        long held = client.collection(COLLECTION).points();
-        if (held != settings.points() || result.points() != settings.points()) {
-            throw new IOException("import is incomplete: collection has " + held + " points, expected " + settings.points());
+        long storedPoints = client.collection(COLLECTION).points();
+        if (storedPoints != settings.points() || result.points() != settings.points()) {
+            throw new IOException("import is incomplete: collection has " + storedPoints + " points, expected " + settings.points());
         }
         double seconds = result.elapsedNs() / 1e9;
         double rate = settings.points() / seconds;
@@ -133,29 +133,29 @@ public final class IngestBenchmark {
         progress.printf(Locale.ROOT, "%s: %,.0f points/s%n", name, rate).flush();
     }
 
-    private IngestResult take(LocalCluster cluster, Path file) throws IOException {
-        IngestSettings how = new IngestSettings(
+    private IngestResult importFile(LocalCluster cluster, Path file) throws IOException {
+        IngestSettings ingestSettings = new IngestSettings(
                 settings.inFlight(),
                 Double.POSITIVE_INFINITY,
                 null,
-                PATIENCE,
+                TIMEOUT,
                 Duration.ofSeconds(1),
-                home.resolve(COLLECTION + ".state"),
-                home.resolve(COLLECTION + ".rejects"));
+                workDir.resolve(COLLECTION + ".state"),
+                workDir.resolve(COLLECTION + ".rejects"));
         IngestRun.Request request = new IngestRun.Request(
                 file, ReadOptions.DEFAULTS, COLLECTION, Metric.EUCLIDEAN, 1024, IngestRun.Resume.NEVER);
-        IngestProgress silent = new IngestProgress(new PrintWriter(Writer.nullWriter()), false, System.nanoTime());
+        IngestProgress noProgress = new IngestProgress(new PrintWriter(Writer.nullWriter()), false, System.nanoTime());
         return new IngestRun(
                         () -> ClientConfig.builder()
                                 .endpoints(cluster.endpoints())
-                                .connectTimeout(PATIENCE),
+                                .connectTimeout(TIMEOUT),
                         request,
-                        how)
-                .run(silent);
+                        ingestSettings)
+                .run(noProgress);
     }
 
     private Path writeFile() throws IOException {
-        Path file = home.resolve("points.fvecs");
+        Path file = workDir.resolve("points.fvecs");
         Random random = new Random(20_26);
         ByteBuffer row = ByteBuffer.allocate(Integer.BYTES + settings.dimension() * Float.BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN);

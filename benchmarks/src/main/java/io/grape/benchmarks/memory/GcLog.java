@@ -13,16 +13,16 @@ import java.util.regex.Pattern;
  * @param pauses pauses in chronological order
  */
 record GcLog(List<Pause> pauses) {
-    private static final Pattern LINE = Pattern.compile("\\[(\\d+\\.\\d+)s] GC\\(\\d+\\) Pause (.*) (\\d+\\.\\d+)ms");
+    private static final Pattern PAUSE_LINE = Pattern.compile("\\[(\\d+\\.\\d+)s] GC\\(\\d+\\) Pause (.*) (\\d+\\.\\d+)ms");
 
     /**
      * A stop-the-world pause.
      *
-     * @param atSeconds time since JVM start
-     * @param what collection type, cause and heap sizes
-     * @param ms duration in milliseconds
+     * @param uptimeSeconds time since JVM start
+     * @param description collection type, cause and heap sizes
+     * @param durationMs duration in milliseconds
      */
-    record Pause(double atSeconds, String what, double ms) {}
+    record Pause(double uptimeSeconds, String description, double durationMs) {}
 
     GcLog {
         pauses = List.copyOf(pauses);
@@ -34,7 +34,7 @@ record GcLog(List<Pause> pauses) {
 
     static GcLog parse(List<String> lines) {
         return new GcLog(lines.stream()
-                .map(LINE::matcher)
+                .map(PAUSE_LINE::matcher)
                 .filter(Matcher::matches)
                 .map(line ->
                         new Pause(Double.parseDouble(line.group(1)), line.group(2), Double.parseDouble(line.group(3))))
@@ -42,11 +42,11 @@ record GcLog(List<Pause> pauses) {
     }
 
     /** Returns a log without the first {@code count} pauses. */
-    GcLog after(int count) {
+    GcLog skip(int count) {
         return new GcLog(pauses.subList(Math.min(count, pauses.size()), pauses.size()));
     }
 
-    double longestMs() {
-        return pauses.stream().mapToDouble(Pause::ms).max().orElse(0);
+    double maxPauseMs() {
+        return pauses.stream().mapToDouble(Pause::durationMs).max().orElse(0);
     }
 }

@@ -1,6 +1,6 @@
 package io.grape.benchmarks.micro;
 
-import io.grape.codecs.FrameCheck;
+import io.grape.codecs.FrameValidator;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
@@ -44,7 +44,7 @@ public class CodecBenchmark {
     private byte[] payload;
 
     @Setup
-    public void encode() {
+    public void setUp() {
         payload = new byte[count * Math.max(DIMENSION * Float.BYTES, ENTRY_LENGTH)];
         buffer = new UnsafeBuffer(new byte[payload.length + 64 * count + 1024]);
         upsertFrame = copy(frames.upsert(buffer, count, DIMENSION, payload));
@@ -62,13 +62,13 @@ public class CodecBenchmark {
     }
 
     @Benchmark
-    public ErrorCode checkUpsert() {
-        return FrameCheck.check(upsertFrame, 0, upsertFrame.capacity());
+    public ErrorCode validateUpsert() {
+        return FrameValidator.validate(upsertFrame, 0, upsertFrame.capacity());
     }
 
     @Benchmark
-    public ErrorCode checkAppend() {
-        return FrameCheck.check(appendFrame, 0, appendFrame.capacity());
+    public ErrorCode validateAppend() {
+        return FrameValidator.validate(appendFrame, 0, appendFrame.capacity());
     }
 
     /** Reads all point ids without reading or copying the vectors. */
@@ -78,7 +78,7 @@ public class CodecBenchmark {
         long sum = upsert.sequence();
         UpsertDecoder.PointsDecoder points = upsert.points();
         while (points.hasNext()) {
-            sum += points.next().id().least();
+            sum += points.next().id().low();
         }
         return sum + upsert.vectorsLength();
     }

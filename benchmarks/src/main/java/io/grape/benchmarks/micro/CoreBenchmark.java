@@ -36,7 +36,7 @@ public class CoreBenchmark {
     private static final int REPLICAS = 3;
     private static final int ENTRY_BYTES = 512;
     private static final short COMMAND = 1;
-    private static final long TURN_NS = 100_000;
+    private static final long CYCLE_NS = 100_000;
     private static final int EXCHANGES = 3;
 
     /** Proposals per duty cycle, which are replicated in a single append. */
@@ -47,28 +47,28 @@ public class CoreBenchmark {
     private final RingLog[] logs = new RingLog[REPLICAS];
     private final RaftOutput[] outputs = new RaftOutput[REPLICAS];
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[ENTRY_BYTES]);
-    private RaftGroup alone;
-    private RingLog aloneLog;
+    private RaftGroup singleVoter;
+    private RingLog singleVoterLog;
     private long nowNs;
 
     /** Creates both groups and elects node 0 as their leader. */
     @Setup(Level.Trial)
-    public void elect() {
+    public void electLeaders() {
         for (int i = 0; i < REPLICAS; i++) {
             logs[i] = new RingLog();
             outputs[i] = new RaftOutput();
             groups[i] = new RaftGroup(RaftConfig.of(1, i, List.of(0, 1, 2)), logs[i], HardState.NEW, 0);
         }
-        aloneLog = new RingLog();
-        alone = new RaftGroup(RaftConfig.of(2, 0, List.of(0)), aloneLog, HardState.NEW, 0);
+        singleVoterLog = new RingLog();
+        singleVoter = new RaftGroup(RaftConfig.of(2, 0, List.of(0)), singleVoterLog, HardState.NEW, 0);
         nowNs = TimeUnit.SECONDS.toNanos(3);
         groups[0].tick(nowNs, outputs[0]);
         for (int i = 0; i < 2 * REPLICAS; i++) {
             exchange();
         }
-        alone.tick(nowNs, outputs[0]);
-        turnAlone();
-        if (groups[0].role() != Role.LEADER || alone.role() != Role.LEADER) {
+        singleVoter.tick(nowNs, outputs[0]);
+        flushSingleVoter();
+        if (groups[0].role() != Role.LEADER || singleVoter.role() != Role.LEADER) {
             throw new IllegalStateException("no leader was elected during setup");
         }
     }
@@ -76,7 +76,7 @@ public class CoreBenchmark {
     /** Commits a batch on a leader and two followers, and returns the commit index. */
     @Benchmark
     public long proposeAppendAndCommit() {
-        nowNs += TURN_NS;
+        nowNs += CYCLE_NS;
         for (int i = 0; i < entries; i++) {
             groups[0].propose(COMMAND, payload, 0, ENTRY_BYTES, nowNs, outputs[0]);
         }
@@ -89,19 +89,19 @@ public class CoreBenchmark {
 
     /** Commits a batch in a single-voter group, and returns the commit index. */
     @Benchmark
-    public long proposeAlone() {
-        nowNs += TURN_NS;
+    public long proposeSingleVoter() {
+        nowNs += CYCLE_NS;
         for (int i = 0; i < entries; i++) {
-            alone.propose(COMMAND, payload, 0, ENTRY_BYTES, nowNs, outputs[0]);
+            singleVoter.propose(COMMAND, payload, 0, ENTRY_BYTES, nowNs, outputs[0]);
         }
-        alone.tick(nowNs, outputs[0]);
-        turnAlone();
-        return alone.commitIndex();
+        singleVoter.tick(nowNs, outputs[0]);
+        flushSingleVoter();
+        return singleVoter.commitIndex();
     }
 
-    private void turnAlone() {
-        alone.endOfBatch(nowNs, outputs[0]);
-        alone.onDurable(aloneLog.termAt(aloneLog.lastIndex()), aloneLog.lastIndex(), nowNs, outputs[0]);
+    private void flushSingleVoter() {
+        singleVoter.endOfBatch(nowNs, outputs[0]);
+        singleVoter.onDurable(singleVoterLog.termAt(singleVoterLog.lastIndex()), singleVoterLog.lastIndex(), nowNs, outputs[0]);
         outputs[0].clear();
     }
 

@@ -6,7 +6,7 @@ import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.query.SearchParameters;
 import java.io.IOException;
 import java.nio.ByteOrder;
@@ -51,7 +51,7 @@ public class GraphBenchmark {
     public int dimension;
 
     @Param({"32", "128"})
-    public int beam;
+    public int ef;
 
     @Param({"EUCLIDEAN"})
     public Metric metric = Metric.EUCLIDEAN;
@@ -62,18 +62,18 @@ public class GraphBenchmark {
     private UnsafeBuffer vectors;
     private UnsafeBuffer queries;
     private final UnsafeBuffer noPayload = new UnsafeBuffer(new byte[0]);
-    private final SearchParameters how = new SearchParameters();
-    private final RoaringBitmap half = new RoaringBitmap();
-    private int query;
-    private int written;
+    private final SearchParameters parameters = new SearchParameters();
+    private final RoaringBitmap evenRows = new RoaringBitmap();
+    private int queryIndex;
+    private int lastWrittenId;
 
     /** Populates the collection and builds its index. */
     @Setup(Level.Trial)
-    public void fill() throws IOException {
+    public void setUp() throws IOException {
         directory = Files.createTempDirectory("graph-benchmark");
         PointStoreConfig config = new PointStoreConfig(
                 directory,
-                new VectorShape(dimension, metric),
+                new VectorParams(dimension, metric),
                 SEGMENT_ROWS,
                 EXTENT_BYTES,
                 BUDGET_BYTES,
@@ -83,26 +83,26 @@ public class GraphBenchmark {
         collection = VectorCollection.open(config, index);
         searcher = collection.newSearcher();
         SplittableRandom random = new SplittableRandom(5);
-        vectors = random(random, points);
-        queries = random(random, QUERIES);
+        vectors = randomVectors(random, points);
+        queries = randomVectors(random, QUERIES);
         for (int id = 0; id < points; id++) {
             add(id);
             if ((id & 1) == 0) {
-                half.add(id);
+                evenRows.add(id);
             }
         }
-        long linked = 1;
-        while (linked > 0) {
-            linked = collection.buildWork(1_000);
+        long workCount = 1;
+        while (workCount > 0) {
+            workCount = collection.buildWork(1_000);
         }
     }
 
-    private UnsafeBuffer random(SplittableRandom random, int rows) {
-        UnsafeBuffer filled = new UnsafeBuffer(new byte[rows * dimension * Float.BYTES]);
-        for (int at = 0; at < filled.capacity(); at += Float.BYTES) {
-            filled.putFloat(at, (float) random.nextGaussian(), ByteOrder.LITTLE_ENDIAN);
+    private UnsafeBuffer randomVectors(SplittableRandom random, int rows) {
+        UnsafeBuffer buffer = new UnsafeBuffer(new byte[rows * dimension * Float.BYTES]);
+        for (int offset = 0; offset < buffer.capacity(); offset += Float.BYTES) {
+            buffer.putFloat(offset, (float) random.nextGaussian(), ByteOrder.LITTLE_ENDIAN);
         }
-        return filled;
+        return buffer;
     }
 
     private void add(int id) {
@@ -110,40 +110,40 @@ public class GraphBenchmark {
     }
 
     private long search() {
-        query = (query + 1) % QUERIES;
-        return searcher.search(queries, query * dimension * Float.BYTES, K, how);
+        queryIndex = (queryIndex + 1) % QUERIES;
+        return searcher.search(queries, queryIndex * dimension * Float.BYTES, K, parameters);
     }
 
     /** Searches the graph without a filter. */
     @Benchmark
     public long graphSearch() {
-        how.reset().beam(beam);
+        parameters.reset().ef(ef);
         return search();
     }
 
     /** Searches the graph with a filter that matches every second row. */
     @Benchmark
-    public long graphSearchOfHalf() {
-        how.reset().beam(beam).rows(half);
+    public long graphSearchWithRowFilter() {
+        parameters.reset().ef(ef).rows(evenRows);
         return search();
     }
 
     /** Searches the graph with eight ids excluded. */
     @Benchmark
-    public long graphSearchWithoutSome() {
-        how.reset().beam(beam).idsMean(SearchParameters.Ids.DENIED);
+    public long graphSearchWithDeniedIds() {
+        parameters.reset().ef(ef).idFilterMode(SearchParameters.IdFilterMode.DENIED);
         for (int id = 0; id < 8; id++) {
-            how.ids().add(0, id);
+            parameters.ids().add(0, id);
         }
         return search();
     }
 
     /** Looks up and scores eight allowed ids. */
     @Benchmark
-    public long searchAmongSome() {
-        how.reset().idsMean(SearchParameters.Ids.ALLOWED);
+    public long searchWithAllowedIds() {
+        parameters.reset().idFilterMode(SearchParameters.IdFilterMode.ALLOWED);
         for (int id = 0; id < 8; id++) {
-            how.ids().add(0, id);
+            parameters.ids().add(0, id);
         }
         return search();
     }
@@ -151,21 +151,21 @@ public class GraphBenchmark {
     /** Scores every point. */
     @Benchmark
     public long exactSearch() {
-        how.reset().exact(true);
+        parameters.reset().exact(true);
         return search();
     }
 
     /** Overwrites a point. Excludes graph insertion, which the index builder does asynchronously. */
     @Benchmark
     public long add() {
-        written = (written + 1) % points;
-        add(written);
-        return written;
+        lastWrittenId = (lastWrittenId + 1) % points;
+        add(lastWrittenId);
+        return lastWrittenId;
     }
 
     /** Closes the collection and deletes its files. */
     @TearDown(Level.Trial)
-    public void remove() throws IOException {
+    public void tearDown() throws IOException {
         searcher.close();
         collection.close();
         try (var files = Files.list(directory)) {

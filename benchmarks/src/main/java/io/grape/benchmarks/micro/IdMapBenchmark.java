@@ -34,30 +34,30 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 1)
 @Fork(2)
 public class IdMapBenchmark {
-    private static final int DRAWN = 1 << 16;
+    private static final int SAMPLE_SIZE = 1 << 16;
 
     @Param({"65536", "1048576"})
     public int entries;
 
     private Path directory = Path.of("");
-    private IdMap chronicle;
+    private IdMap idMap;
     private final PointKey key = new PointKey();
     private final RowEntry entry = new RowEntry();
-    private final long[] drawn = new long[DRAWN];
+    private final long[] sampledIds = new long[SAMPLE_SIZE];
     private int next;
 
     /** Fills the map. */
     @Setup(Level.Trial)
-    public void fill() throws IOException {
+    public void setUp() throws IOException {
         directory = Files.createTempDirectory("id-map");
         DiskBudget budget = new DiskBudget(Long.MAX_VALUE / 2, path -> Long.MAX_VALUE / 2);
-        chronicle = new IdMapOpener(directory, budget, new ReaderPins(), new NoRows()).open(0, 0, 2L * entries);
+        idMap = new IdMapOpener(directory, budget, new ReaderPins(), new NoRows()).open(0, 0, 2L * entries);
         for (int row = 0; row < entries; row++) {
-            chronicle.put(key.set(0, id(row)), entry.set(0, row, 1));
+            idMap.put(key.set(0, id(row)), entry.set(0, row, 1));
         }
         SplittableRandom random = new SplittableRandom(7);
-        for (int i = 0; i < DRAWN; i++) {
-            drawn[i] = id(random.nextInt(entries));
+        for (int i = 0; i < SAMPLE_SIZE; i++) {
+            sampledIds[i] = id(random.nextInt(entries));
         }
     }
 
@@ -66,25 +66,25 @@ public class IdMapBenchmark {
         return row * 1_000_003L;
     }
 
-    private long draw() {
-        next = (next + 1) & (DRAWN - 1);
-        return drawn[next];
+    private long nextId() {
+        next = (next + 1) & (SAMPLE_SIZE - 1);
+        return sampledIds[next];
     }
 
     @Benchmark
     public long chronicleMap() {
-        chronicle.get(key.set(0, draw()), entry);
+        idMap.get(key.set(0, nextId()), entry);
         return entry.ordinal();
     }
 
     /** Looks up an absent id. */
     @Benchmark
     public boolean chronicleMapMiss() {
-        return chronicle.get(key.set(1, draw()), entry);
+        return idMap.get(key.set(1, nextId()), entry);
     }
 
     /** Returns the map's file size per entry of capacity. */
-    double chronicleBytesAnEntry() throws IOException {
+    double fileBytesPerEntry() throws IOException {
         long bytes = 0;
         try (var files = Files.list(directory)) {
             for (Path file : files.toList()) {
@@ -97,8 +97,8 @@ public class IdMapBenchmark {
 
     /** Closes the map and deletes its files. */
     @TearDown(Level.Trial)
-    public void remove() throws IOException {
-        chronicle.close();
+    public void tearDown() throws IOException {
+        idMap.close();
         try (var files = Files.list(directory)) {
             for (Path file : files.toList()) {
                 Files.delete(file);
@@ -114,7 +114,7 @@ public class IdMapBenchmark {
         }
 
         @Override
-        public boolean read(long row, PointKey into, RowEntry value) {
+        public boolean read(long row, PointKey target, RowEntry value) {
             return false;
         }
     }

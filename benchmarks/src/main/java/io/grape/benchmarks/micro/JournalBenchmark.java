@@ -39,7 +39,7 @@ public class JournalBenchmark {
     private static final int ENTRY_BYTES = 512;
     private static final int SEGMENT_BYTES = 16 << 20;
     private static final short COMMAND = 1;
-    private static final int KEPT = 256;
+    private static final int COMPACTION_INTERVAL = 256;
 
     @Param({"1", "16", "256"})
     public int entries;
@@ -51,7 +51,7 @@ public class JournalBenchmark {
 
     /** Opens an empty journal in a temporary directory. */
     @Setup(Level.Trial)
-    public void open() throws IOException {
+    public void setUp() throws IOException {
         directory = Files.createTempDirectory("journal-benchmark");
         journal = Journal.open(
                 JournalConfig.defaults(directory.resolve("journal"), 1, 0).withSizes(SEGMENT_BYTES, 4 << 20, 1 << 20));
@@ -66,9 +66,9 @@ public class JournalBenchmark {
         }
         journal.flush();
         long index = group.lastIndex();
-        if (index > KEPT && index % KEPT < entries) {
+        if (index > COMPACTION_INTERVAL && index % COMPACTION_INTERVAL < entries) {
             // A segment is released only after it has been synced and no log references it.
-            journal.force();
+            journal.sync();
             group.appliedThrough(index - 1);
             group.compactTo(index - 1, 1);
             journal.maintain();
@@ -78,7 +78,7 @@ public class JournalBenchmark {
 
     /** Closes the journal and deletes its files. */
     @TearDown(Level.Trial)
-    public void remove() throws IOException {
+    public void tearDown() throws IOException {
         journal.close();
         try (Stream<Path> files = Files.walk(directory)) {
             List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();

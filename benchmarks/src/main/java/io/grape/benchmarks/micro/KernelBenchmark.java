@@ -33,7 +33,7 @@ public class KernelBenchmark {
     @Param({"100", "384"})
     public int dimension;
 
-    private final DistanceKernel kernel = Kernels.chosen();
+    private final DistanceKernel kernel = Kernels.distanceKernel();
     private final float[] scores = new float[ROWS];
     private MemorySegment query;
     private MemorySegment rows;
@@ -42,7 +42,7 @@ public class KernelBenchmark {
 
     /** Generates a random query and random rows. */
     @Setup(Level.Trial)
-    public void fill() {
+    public void setUp() {
         Arena arena = Arena.ofAuto();
         stride = DistanceKernel.strideBytes(dimension);
         query = arena.allocate(stride, DistanceKernel.ROW_ALIGNMENT_BYTES);
@@ -56,24 +56,24 @@ public class KernelBenchmark {
         }
     }
 
-    private long row() {
+    private long nextRowOffset() {
         next = (next + 1) % ROWS;
         return (long) next * stride;
     }
 
     @Benchmark
     public float dot() {
-        return kernel.dot(query, rows, row(), stride);
+        return kernel.dot(query, rows, nextRowOffset(), stride);
     }
 
     @Benchmark
     public float squaredDistance() {
-        return kernel.squaredDistance(query, rows, row(), stride);
+        return kernel.squaredDistance(query, rows, nextRowOffset(), stride);
     }
 
     /** Scores all 64 rows in one call. */
     @Benchmark
-    public float squaredDistanceOfAll() {
+    public float squaredDistanceBulk() {
         kernel.squaredDistance(query, rows, 0, stride, ROWS, scores);
         return scores[ROWS - 1];
     }

@@ -1,6 +1,6 @@
 package io.grape.benchmarks.micro;
 
-import io.grape.benchmarks.report.Machine;
+import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
 import io.grape.platform.JavaCommand;
@@ -30,7 +30,7 @@ import org.openjdk.jmh.runner.options.TimeValue;
  * <p>Quick mode runs three 250 ms iterations in one fork. It is a smoke test and does not give reliable results.
  */
 public final class MicroBenchmarks {
-    private static final String ALLOCATED = "gc.alloc.rate.norm";
+    private static final String ALLOCATION_METRIC = "gc.alloc.rate.norm";
 
     private MicroBenchmarks() {}
 
@@ -42,17 +42,17 @@ public final class MicroBenchmarks {
      */
     public static Report run(List<String> patterns, boolean quick, Path out) throws RunnerException, IOException {
         Map<String, String> machine =
-                Machine.describe(Files.createDirectories(out.toAbsolutePath().getParent()));
+                MachineInfo.describe(Files.createDirectories(out.toAbsolutePath().getParent()));
         return report(measure(patterns, quick, out))
-                .facts(machine)
-                .fact("rounds", "the iterations of all forks; JMH's means and errors are in " + out);
+                .metadata(machine)
+                .metadata("rounds", "the iterations of all forks; JMH's means and errors are in " + out);
     }
 
     private static Collection<RunResult> measure(List<String> patterns, boolean quick, Path out)
             throws RunnerException {
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .addProfiler(GCProfiler.class)
-                .jvmArgs(JavaCommand.flags().toArray(String[]::new))
+                .jvmArgs(JavaCommand.inheritableFlags().toArray(String[]::new))
                 .shouldFailOnError(true)
                 .resultFormat(ResultFormatType.JSON)
                 .result(out.toString());
@@ -61,12 +61,12 @@ public final class MicroBenchmarks {
             options.include("io\\.grape\\.benchmarks\\.micro\\..*");
         }
         if (quick) {
-            TimeValue quarter = TimeValue.milliseconds(250);
+            TimeValue iterationTime = TimeValue.milliseconds(250);
             options.forks(1)
                     .warmupIterations(3)
-                    .warmupTime(quarter)
+                    .warmupTime(iterationTime)
                     .measurementIterations(3)
-                    .measurementTime(quarter);
+                    .measurementTime(iterationTime);
         }
         return new Runner(options.build()).run();
     }
@@ -77,14 +77,14 @@ public final class MicroBenchmarks {
                         results.stream()
                                 .map(result -> columnOf(result.getPrimaryResult()))
                                 .distinct(),
-                        Stream.of(Column.lower("B/op", 3)))
+                        Stream.of(Column.lowerIsBetter("B/op", 3)))
                 .toList();
         Report report = new Report("JMH microbenchmarks", columns);
         for (RunResult result : results) {
-            report.rounds(
+            report.addRounds(
                     name(result),
                     result.getAggregatedResult().getIterationResults().stream()
-                            .map(iteration -> figures(iteration, columns))
+                            .map(iteration -> values(iteration, columns))
                             .toList());
         }
         return report;
@@ -92,19 +92,19 @@ public final class MicroBenchmarks {
 
     private static Column columnOf(Result<?> score) {
         String unit = score.getScoreUnit();
-        return unit.startsWith("ops/") ? Column.higher(unit, 2) : Column.lower(unit, 2);
+        return unit.startsWith("ops/") ? Column.higherIsBetter(unit, 2) : Column.lowerIsBetter(unit, 2);
     }
 
-    private static double[] figures(IterationResult iteration, List<Column> columns) {
-        double[] figures = new double[columns.size()];
-        Arrays.fill(figures, Double.NaN);
+    private static double[] values(IterationResult iteration, List<Column> columns) {
+        double[] values = new double[columns.size()];
+        Arrays.fill(values, Double.NaN);
         Result<?> score = iteration.getPrimaryResult();
-        figures[columns.indexOf(columnOf(score))] = score.getScore();
-        Result<?> allocated = iteration.getSecondaryResults().get(ALLOCATED);
+        values[columns.indexOf(columnOf(score))] = score.getScore();
+        Result<?> allocated = iteration.getSecondaryResults().get(ALLOCATION_METRIC);
         if (allocated != null) {
-            figures[figures.length - 1] = allocated.getScore();
+            values[values.length - 1] = allocated.getScore();
         }
-        return figures;
+        return values;
     }
 
     private static String name(RunResult result) {

@@ -5,7 +5,7 @@ import io.grape.shards.planner.PlanRequest;
 import io.grape.shards.planner.Planner;
 import io.grape.shards.table.NodeSpec;
 import io.grape.shards.table.Placement;
-import io.grape.shards.table.TableFill;
+import io.grape.shards.table.RingPlacement;
 import io.grape.shards.table.Topology;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -41,24 +41,24 @@ public class PlannerBenchmark {
     private PlanRequest join;
 
     @Setup
-    public void place() {
+    public void setUp() {
         topology = topology(nodes);
-        Placement placed = TableFill.fill(topology, shards, REPLICATION_FACTOR);
-        join = PlanRequest.of(topology(nodes + 1), placed);
+        Placement placement = RingPlacement.place(topology, shards, REPLICATION_FACTOR);
+        join = PlanRequest.of(topology(nodes + 1), placement);
     }
 
     @Benchmark
-    public Plan planAJoin() {
+    public Plan planJoin() {
         return Planner.plan(join);
     }
 
     @Benchmark
-    public Placement fillATable() {
-        return TableFill.fill(topology, shards, REPLICATION_FACTOR);
+    public Placement initialPlacement() {
+        return RingPlacement.place(topology, shards, REPLICATION_FACTOR);
     }
 
     @Benchmark
-    public Topology buildTheRing() {
+    public Topology buildRing() {
         return topology(nodes);
     }
 

@@ -1,7 +1,7 @@
 package io.grape.benchmarks.micro;
 
 import io.grape.raft.core.RaftLog;
-import io.grape.raft.core.identity.LifeTable;
+import io.grape.raft.core.identity.IncarnationTable;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -11,14 +11,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * isolation.
  */
 final class RingLog implements RaftLog {
-    static final int MOST_BYTES = 512;
+    static final int MAX_ENTRY_BYTES = 512;
     private static final int SLOTS = 1 << 12;
 
-    private final LifeTable lives = new LifeTable();
+    private final IncarnationTable incarnations = new IncarnationTable();
     private final long[] terms = new long[SLOTS];
     private final int[] lengths = new int[SLOTS];
-    private final UnsafeBuffer payloads = new UnsafeBuffer(new byte[SLOTS * MOST_BYTES]);
-    private long last;
+    private final UnsafeBuffer payloads = new UnsafeBuffer(new byte[SLOTS * MAX_ENTRY_BYTES]);
+    private long lastIndex;
 
     private static int slot(long index) {
         return (int) (index & (SLOTS - 1));
@@ -26,12 +26,12 @@ final class RingLog implements RaftLog {
 
     @Override
     public long firstIndex() {
-        return Math.max(1, last - SLOTS + 1);
+        return Math.max(1, lastIndex - SLOTS + 1);
     }
 
     @Override
     public long lastIndex() {
-        return last;
+        return lastIndex;
     }
 
     @Override
@@ -39,7 +39,7 @@ final class RingLog implements RaftLog {
         if (index == 0) {
             return 0;
         }
-        return index < firstIndex() || index > last ? NULL_TERM : terms[slot(index)];
+        return index < firstIndex() || index > lastIndex ? NULL_TERM : terms[slot(index)];
     }
 
     @Override
@@ -55,21 +55,21 @@ final class RingLog implements RaftLog {
     @Override
     public int copyPayload(long index, MutableDirectBuffer target, int targetOffset) {
         int length = lengths[slot(index)];
-        target.putBytes(targetOffset, payloads, slot(index) * MOST_BYTES, length);
+        target.putBytes(targetOffset, payloads, slot(index) * MAX_ENTRY_BYTES, length);
         return length;
     }
 
     @Override
     public void append(long index, long term, short entryType, DirectBuffer payload, int offset, int length) {
-        last = index;
+        lastIndex = index;
         terms[slot(index)] = term;
         lengths[slot(index)] = length;
-        payloads.putBytes(slot(index) * MOST_BYTES, payload, offset, length);
+        payloads.putBytes(slot(index) * MAX_ENTRY_BYTES, payload, offset, length);
     }
 
     @Override
     public void truncateFrom(long index) {
-        last = index - 1;
+        lastIndex = index - 1;
     }
 
     @Override
@@ -78,17 +78,17 @@ final class RingLog implements RaftLog {
     }
 
     @Override
-    public void life(int nodeId, long diskId, long incarnation, int state) {
-        lives.put(nodeId, diskId, incarnation, state);
+    public void recordIncarnation(int nodeId, long diskId, long incarnation, int state) {
+        incarnations.put(nodeId, diskId, incarnation, state);
     }
 
     @Override
-    public LifeTable lives() {
-        return lives;
+    public IncarnationTable incarnations() {
+        return incarnations;
     }
 
     @Override
-    public boolean livesAreDurable() {
+    public boolean areIncarnationsDurable() {
         return true;
     }
 
@@ -103,7 +103,7 @@ final class RingLog implements RaftLog {
     }
 
     @Override
-    public void repaired() {
+    public void markRepaired() {
         // No-op: this log is never corrupt.
     }
 

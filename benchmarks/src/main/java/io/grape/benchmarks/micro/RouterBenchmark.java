@@ -38,7 +38,7 @@ public class RouterBenchmark {
     private long id;
 
     @Setup
-    public void fill() {
+    public void setUp() {
         SplittableRandom random = new SplittableRandom(1);
         List<ShardGroup> groups = new ArrayList<>();
         for (int groupId = 0; groupId < GROUPS; groupId++) {

@@ -32,8 +32,8 @@ public final class SampleFrames {
                     .payloadLength(0)
                     .expectedVersion(UpsertEncoder.PointsEncoder.expectedVersionNullValue())
                     .id()
-                    .most(0)
-                    .least(i);
+                    .high(0)
+                    .low(i);
         }
         upsert.putVectors(vectors, 0, points * dimension * Float.BYTES).putPayloads(vectors, 0, 0);
         return MessageHeaderEncoder.ENCODED_LENGTH + upsert.encodedLength();

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * {@link #close} or when this JVM shuts down.
  */
 public final class ChildJvm implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Process process;
     private final Path log;
@@ -65,7 +65,7 @@ public final class ChildJvm implements AutoCloseable {
     }
 
     /** Returns the output written so far. */
-    public List<String> printed() throws IOException {
+    public List<String> outputLines() throws IOException {
         return Files.readAllLines(log);
     }
 
@@ -74,15 +74,15 @@ public final class ChildJvm implements AutoCloseable {
      *
      * @throws IOException on timeout or a non-zero exit code; the message includes the last lines of output
      */
-    public void await(Duration timeout) throws IOException {
+    public void awaitExit(Duration timeout) throws IOException {
         try {
             if (process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS) && process.exitValue() == 0) {
                 return;
             }
-        } catch (InterruptedException wakeUp) {
+        } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        List<String> lines = printed();
+        List<String> lines = outputLines();
         throw new IOException((isRunning() ? "still running after " + timeout : "exit code " + process.exitValue())
                 + "; " + log + " ends with:\n"
                 + String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size())));
@@ -91,18 +91,18 @@ public final class ChildJvm implements AutoCloseable {
     /** Terminates the process with SIGTERM, followed by SIGKILL after 10 seconds. */
     @Override
     public void close() {
-        end(process, PATIENCE);
+        terminate(process, STOP_TIMEOUT);
         hook.close();
     }
 
     /** Terminates a process with SIGTERM, followed by SIGKILL if it does not exit within the timeout. */
-    public static void end(Process process, Duration patience) {
+    public static void terminate(Process process, Duration timeout) {
         process.destroy();
         try {
-            if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly().waitFor();
             }
-        } catch (InterruptedException wakeUp) {
+        } catch (InterruptedException e) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
         }

@@ -13,7 +13,7 @@ public final class Jcmd {
      * @throws IOException if {@code jcmd} fails
      */
     public static String run(long pid, String... commands) throws IOException {
-        return Program.run(
+        return Subprocess.run(
                 Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
                 "-J-XX:TieredStopAtLevel=1",
                 "-J-XX:+UseSerialGC",

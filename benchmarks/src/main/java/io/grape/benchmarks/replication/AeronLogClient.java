@@ -17,15 +17,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class AeronLogClient implements LogClient, EgressListener {
     private static final long KEEP_ALIVE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final Outcomes outcomes;
+    private final CommitListener listener;
     private final MediaDriver driver;
     private final AeronCluster cluster;
     private final UnsafeBuffer entry = new UnsafeBuffer(new byte[1 << 16]);
     private int entryBytes = Long.BYTES;
     private long nextKeepAliveNs = System.nanoTime();
 
-    AeronLogClient(String ingressEndpoints, String idleStrategy, Outcomes outcomes) {
-        this.outcomes = outcomes;
+    AeronLogClient(String ingressEndpoints, String idleStrategy, CommitListener listener) {
+        this.listener = listener;
         IdleMode idle = IdleMode.of(idleStrategy);
         // The driver directory is in shared memory, as it is for Grape.
         this.driver = MediaDriver.launch(AeronTuning.driver(CommonContext.generateRandomDirName(), idle));
@@ -37,21 +37,21 @@ final class AeronLogClient implements LogClient, EgressListener {
                     .ingressChannel("aeron:udp?term-length=4m")
                     .ingressEndpoints(ingressEndpoints)
                     .messageTimeoutNs(TimeUnit.SECONDS.toNanos(30)));
-        } catch (RuntimeException failed) {
+        } catch (RuntimeException ex) {
             // The driver thread would otherwise prevent the JVM from exiting.
             driver.close();
-            throw failed;
+            throw ex;
         }
     }
 
     @Override
-    public void entryBytes(int bytes) {
+    public void setEntryBytes(int bytes) {
         entryBytes = Math.max(Long.BYTES, bytes);
     }
 
     @Override
-    public boolean offer(long correlation) {
-        entry.putLong(0, correlation);
+    public boolean offer(long correlationId) {
+        entry.putLong(0, correlationId);
         return cluster.offer(entry, 0, entryBytes) > 0;
     }
 
@@ -68,7 +68,7 @@ final class AeronLogClient implements LogClient, EgressListener {
     @Override
     public void onMessage(
             long clusterSessionId, long timestamp, DirectBuffer buffer, int offset, int length, Header header) {
-        outcomes.committed(buffer.getLong(offset));
+        listener.onCommit(buffer.getLong(offset));
     }
 
     @Override

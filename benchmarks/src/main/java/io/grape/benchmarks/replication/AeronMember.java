@@ -31,7 +31,7 @@ import org.agrona.concurrent.ShutdownSignalBarrier;
  * <p>Arguments: member id, comma-separated ports of all members, data directory, file sync level, idle strategy.
  */
 final class AeronMember {
-    static final int PORTS = 5;
+    static final int PORTS_PER_MEMBER = 5;
     private static final String HOST = "localhost";
 
     /** MTU of the control streams, whose 64 KiB terms are too small for large datagrams. */
@@ -55,8 +55,8 @@ final class AeronMember {
         try (ShutdownSignalBarrier barrier = new ShutdownSignalBarrier();
                 ClusteredMediaDriver driver = ClusteredMediaDriver.launch(
                         AeronTuning.driver(driverDirectory, idle),
-                        archive(driverDirectory, directory, port(ports, member, 4), syncLevel, idle),
-                        module(driverDirectory, directory, archive, syncLevel, idle)
+                        archiveContext(driverDirectory, directory, port(ports, member, 4), syncLevel, idle),
+                        consensusModuleContext(driverDirectory, directory, archive, syncLevel, idle)
                                 .clusterMemberId(member)
                                 .clusterMembers(members(ports)));
                 ClusteredServiceContainer service =
@@ -65,14 +65,14 @@ final class AeronMember {
                                 .archiveContext(archive.clone())
                                 .clusterDir(directory.resolve("cluster").toFile())
                                 .idleStrategySupplier(idle::newStrategy)
-                                .clusteredService(new Acknowledge()))) {
+                                .clusteredService(new AckService()))) {
             System.out.println("started " + driver.consensusModule().context().clusterMemberId() + " "
                     + service.context().serviceId());
             barrier.await();
         }
     }
 
-    private static Archive.Context archive(
+    private static Archive.Context archiveContext(
             String driverDirectory, Path directory, int port, int syncLevel, IdleMode idle) {
         return new Archive.Context()
                 .aeronDirectoryName(driverDirectory)
@@ -88,7 +88,7 @@ final class AeronMember {
                 .catalogFileSyncLevel(syncLevel);
     }
 
-    private static ConsensusModule.Context module(
+    private static ConsensusModule.Context consensusModuleContext(
             String driverDirectory, Path directory, AeronArchive.Context archive, int syncLevel, IdleMode idle) {
         return new ConsensusModule.Context()
                 .aeronDirectoryName(driverDirectory)
@@ -103,16 +103,16 @@ final class AeronMember {
                 .fileSyncLevel(syncLevel);
     }
 
-    static int port(List<Integer> ports, int member, int which) {
-        return ports.get(member * PORTS + which);
+    static int port(List<Integer> ports, int member, int portIndex) {
+        return ports.get(member * PORTS_PER_MEMBER + portIndex);
     }
 
     private static String members(List<Integer> ports) {
         List<String> members = new ArrayList<>();
         for (int member = 0; member < ReplicationBenchmark.MEMBERS; member++) {
             StringBuilder text = new StringBuilder().append(member);
-            for (int which = 0; which < PORTS; which++) {
-                text.append(',').append(HOST).append(':').append(port(ports, member, which));
+            for (int portIndex = 0; portIndex < PORTS_PER_MEMBER; portIndex++) {
+                text.append(',').append(HOST).append(':').append(port(ports, member, portIndex));
             }
             members.add(text.toString());
         }
@@ -120,7 +120,7 @@ final class AeronMember {
     }
 
     /** Returns the ingress endpoints of all members. */
-    static String ingress(List<Integer> ports) {
+    static String ingressEndpoints(List<Integer> ports) {
         List<String> endpoints = new ArrayList<>();
         for (int member = 0; member < ReplicationBenchmark.MEMBERS; member++) {
             endpoints.add(member + "=" + HOST + ":" + port(ports, member, 0));
@@ -132,7 +132,7 @@ final class AeronMember {
      * Echoes only the first eight bytes of each committed message, because Grape's responses do not include the entry
      * either.
      */
-    private static final class Acknowledge implements ClusteredService {
+    private static final class AckService implements ClusteredService {
         private IdleStrategy idle;
 
         @Override

@@ -1,9 +1,9 @@
 package io.grape.benchmarks.replication;
 
 import io.grape.benchmarks.cluster.ProcStat;
-import io.grape.benchmarks.replication.CellLine.Conditions;
-import io.grape.benchmarks.replication.LoadLoop.Cell;
-import io.grape.benchmarks.report.StolenTime;
+import io.grape.benchmarks.replication.TrialResult.CpuUsage;
+import io.grape.benchmarks.replication.LoadGenerator.TrialStats;
+import io.grape.benchmarks.report.StealTime;
 import io.grape.transport.driver.IdleMode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The client process. Connects, warms up, runs every trial of a {@link Load} and prints one result line per trial.
+ * The client process. Connects, warms up, runs every trial of a {@link Workload} and prints one result line per trial.
  *
  * <p>Arguments: system name, member addresses, comma-separated member process ids, then the workload arguments.
  */
@@ -28,42 +28,42 @@ final class ClientMain {
     private ClientMain() {}
 
     public static void main(String[] arguments) {
-        Load load = Load.of(Arrays.asList(arguments).subList(3, arguments.length));
-        LoadLoop loop = new LoadLoop(IdleMode.of(load.idle()).newStrategy());
+        Workload workload = Workload.parse(Arrays.asList(arguments).subList(3, arguments.length));
+        LoadGenerator generator = new LoadGenerator(IdleMode.of(workload.idleStrategy()).newStrategy());
         long[] processIds = LongStream.concat(
                         LongStream.of(ProcessHandle.current().pid()),
                         Stream.of(arguments[2].split(",", -1)).mapToLong(Long::parseLong))
                 .toArray();
-        try (LogClient client = connect(arguments, load, loop)) {
-            run(load, loop, client, () -> cpuSeconds(processIds), System.out::println);
+        try (LogClient client = connect(arguments, workload, generator)) {
+            run(workload, generator, client, () -> cpuSeconds(processIds), System.out::println);
         }
     }
 
     /**
-     * Warms up and runs every trial, emitting a {@link CellLine} for each and the last error if any entries failed.
+     * Warms up and runs every trial, emitting a {@link TrialResult} for each and the last error if any entries failed.
      *
-     * @param used cumulative CPU seconds of the members and the client
+     * @param cpuTime cumulative CPU seconds of the members and the client
      */
-    static void run(Load load, LoadLoop loop, LogClient client, DoubleSupplier used, Consumer<String> lines) {
+    static void run(Workload workload, LoadGenerator generator, LogClient client, DoubleSupplier cpuTime, Consumer<String> lines) {
         // Prepare every entry size up front: a new request type after the warm-up would cause deoptimization.
-        load.sizes().forEach(client::entryBytes);
-        for (double left = load.warmUpSeconds(); left > 0; left -= WARM_UP_PASS_SECONDS) {
-            warmUpPass(load, loop, client, Math.min(left, WARM_UP_PASS_SECONDS));
+        workload.entrySizes().forEach(client::setEntryBytes);
+        for (double remainingSeconds = workload.warmUpSeconds(); remainingSeconds > 0; remainingSeconds -= WARM_UP_PASS_SECONDS) {
+            warmUpPass(workload, generator, client, Math.min(remainingSeconds, WARM_UP_PASS_SECONDS));
         }
-        for (int size : load.sizes()) {
-            client.entryBytes(size);
+        for (int size : workload.entrySizes()) {
+            client.setEntryBytes(size);
             double saturation = 0;
-            for (Offer offer : load.offers()) {
-                double usedBefore = used.getAsDouble();
-                StolenTime before = StolenTime.now();
-                Cell cell = offer(loop, client, offer, saturation, load.seconds());
-                Conditions conditions = new Conditions(
-                        StolenTime.now().percentSince(before), used.getAsDouble() - usedBefore);
-                saturation = saturation(saturation, offer, cell);
-                lines.accept(new CellLine(size, offer, cell.perSecond(), cell.failed(), conditions, cell.latencyNs())
-                        .print());
-                if (cell.failed() > 0) {
-                    lines.accept(cell.failed() + " entries of " + size + " B failed at " + offer.title() + "; last error: " + cell.failure());
+            for (LoadLevel level : workload.levels()) {
+                double cpuBefore = cpuTime.getAsDouble();
+                StealTime before = StealTime.now();
+                TrialStats stats = runTrial(generator, client, level, saturation, workload.seconds());
+                CpuUsage cpuUsage = new CpuUsage(
+                        StealTime.now().percentSince(before), cpuTime.getAsDouble() - cpuBefore);
+                saturation = updateSaturation(saturation, level, stats);
+                lines.accept(new TrialResult(size, level, stats.perSecond(), stats.failed(), cpuUsage, stats.latencyNs())
+                        .format());
+                if (stats.failed() > 0) {
+                    lines.accept(stats.failed() + " entries of " + size + " B failed at " + level.label() + "; last error: " + stats.lastError());
                 }
             }
         }
@@ -73,54 +73,54 @@ final class ClientMain {
      * Spends half of the time in a closed loop, which triggers JIT compilation fastest, and half running every trial,
      * so that no code path is first taken during measurement.
      */
-    private static void warmUpPass(Load load, LoadLoop loop, LogClient client, double seconds) {
-        double halfOfASize = seconds / 2 / load.sizes().size();
-        for (int size : load.sizes()) {
-            client.entryBytes(size);
-            loop.withWindow(client, load.windows().stream().reduce(WARM_UP_WINDOW, Math::max), halfOfASize);
+    private static void warmUpPass(Workload workload, LoadGenerator generator, LogClient client, double seconds) {
+        double phaseSeconds = seconds / 2 / workload.entrySizes().size();
+        for (int size : workload.entrySizes()) {
+            client.setEntryBytes(size);
+            generator.runClosedLoop(client, workload.windows().stream().reduce(WARM_UP_WINDOW, Math::max), phaseSeconds);
             double saturation = 0;
-            for (Offer offer : load.offers()) {
-                Cell cell = offer(
-                        loop,
+            for (LoadLevel level : workload.levels()) {
+                TrialStats stats = runTrial(
+                        generator,
                         client,
-                        offer,
+                        level,
                         saturation,
-                        halfOfASize / load.offers().size());
-                saturation = saturation(saturation, offer, cell);
+                        phaseSeconds / workload.levels().size());
+                saturation = updateSaturation(saturation, level, stats);
             }
         }
     }
 
-    private static Cell offer(LoadLoop loop, LogClient client, Offer offer, double saturation, double seconds) {
-        return switch (offer.kind()) {
-            case RATE -> loop.atRate(client, offer.amount(), seconds);
-            case WINDOW -> loop.withWindow(client, offer.amount(), seconds);
-            case SHARE -> loop.atRate(client, (int) Math.max(1, saturation * offer.amount() / 100), seconds);
+    private static TrialStats runTrial(LoadGenerator generator, LogClient client, LoadLevel level, double saturation, double seconds) {
+        return switch (level.kind()) {
+            case RATE -> generator.runOpenLoop(client, level.amount(), seconds);
+            case WINDOW -> generator.runClosedLoop(client, level.amount(), seconds);
+            case SATURATION_PERCENT -> generator.runOpenLoop(client, (int) Math.max(1, saturation * level.amount() / 100), seconds);
         };
     }
 
     /** Returns the highest closed-loop throughput so far, including the given trial. */
-    private static double saturation(double before, Offer offer, Cell cell) {
-        return offer.kind() == Offer.Kind.WINDOW ? Math.max(before, cell.perSecond()) : before;
+    private static double updateSaturation(double before, LoadLevel level, TrialStats stats) {
+        return level.kind() == LoadLevel.Kind.WINDOW ? Math.max(before, stats.perSecond()) : before;
     }
 
-    private static LogClient connect(String[] arguments, Load load, LoadLoop loop) {
+    private static LogClient connect(String[] arguments, Workload workload, LoadGenerator generator) {
         return switch (arguments[0]) {
-            case GrapeContender.NAME -> new GrapeLogClient(List.of(arguments[1].split(",", -1)), load.idle(), loop);
-            case AeronContender.NAME -> new AeronLogClient(arguments[1], load.idle(), loop);
-            default -> client(RaftLibrary.named(arguments[0]).orElseThrow(), arguments[1], loop);
+            case GrapeSystem.NAME -> new GrapeLogClient(List.of(arguments[1].split(",", -1)), workload.idleStrategy(), generator);
+            case AeronSystem.NAME -> new AeronLogClient(arguments[1], workload.idleStrategy(), generator);
+            default -> newLibraryClient(RaftLibrary.forOption(arguments[0]).orElseThrow(), arguments[1], generator);
         };
     }
 
-    /** Uses reflection because {@link LibraryContender} compiles the client class on demand. */
-    private static LogClient client(RaftLibrary library, String endpoints, LoadLoop loop) {
+    /** Uses reflection because {@link RaftLibrarySystem} compiles the client class on demand. */
+    private static LogClient newLibraryClient(RaftLibrary library, String endpoints, LoadGenerator generator) {
         try {
             return Class.forName(library.clientClass())
                     .asSubclass(LogClient.class)
-                    .getDeclaredConstructor(String.class, LogClient.Outcomes.class)
-                    .newInstance(endpoints, loop);
-        } catch (ReflectiveOperationException failed) {
-            throw new IllegalStateException("cannot create the " + library.title() + " client", failed);
+                    .getDeclaredConstructor(String.class, LogClient.CommitListener.class)
+                    .newInstance(endpoints, generator);
+        } catch (ReflectiveOperationException ex) {
+            throw new IllegalStateException("cannot create the " + library.displayName() + " client", ex);
         }
     }
 

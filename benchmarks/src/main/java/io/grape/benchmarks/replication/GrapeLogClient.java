@@ -19,15 +19,15 @@ import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
  * size. Entries are acknowledged after commit and apply. Point ids wrap around to keep the collection small.
  */
 final class GrapeLogClient implements LogClient {
-    static final int IDS = 8192;
+    static final int ID_COUNT = 8192;
 
     /** Long enough for the members to start on a busy machine. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(90);
 
     private final GrapeClient client;
     private final CallbackClient callbacks;
-    private final Outcomes outcomes;
-    private final ManyToManyConcurrentArrayQueue<Reply> replies =
+    private final CommitListener listener;
+    private final ManyToManyConcurrentArrayQueue<PooledCallback> callbackPool =
             new ManyToManyConcurrentArrayQueue<>(2 * ClientConfig.MAX_IN_FLIGHT_LIMIT);
     private final Map<Integer, CollectionInfo> collections = new HashMap<>();
 
@@ -36,24 +36,24 @@ final class GrapeLogClient implements LogClient {
     private float[] vector;
 
     /** Holds the correlation id of one in-flight entry and returns to the pool on completion. */
-    private final class Reply implements WriteCallback {
-        private volatile long correlation;
+    private final class PooledCallback implements WriteCallback {
+        private volatile long correlationId;
 
         @Override
         public void onWritten(int groupId, long index, int changed, boolean duplicate) {
-            outcomes.committed(correlation);
-            replies.offer(this);
+            listener.onCommit(correlationId);
+            callbackPool.offer(this);
         }
 
         @Override
         public void onError(ErrorCode code, String text) {
-            outcomes.failed(correlation, code + ": " + text);
-            replies.offer(this);
+            listener.onFailure(correlationId, code + ": " + text);
+            callbackPool.offer(this);
         }
     }
 
-    GrapeLogClient(List<String> endpoints, String idleStrategy, Outcomes outcomes) {
-        this.outcomes = outcomes;
+    GrapeLogClient(List<String> endpoints, String idleStrategy, CommitListener listener) {
+        this.listener = listener;
         this.client = GrapeClient.connect(ClientConfig.builder()
                 .endpoints(endpoints)
                 .idleStrategy(idleStrategy)
@@ -62,14 +62,14 @@ final class GrapeLogClient implements LogClient {
                 .maxInFlight(ClientConfig.MAX_IN_FLIGHT_LIMIT)
                 .build());
         this.callbacks = client.callbacks(Duration.ofSeconds(10));
-        for (int i = 0; i < replies.capacity(); i++) {
-            replies.offer(new Reply());
+        for (int i = 0; i < callbackPool.capacity(); i++) {
+            callbackPool.offer(new PooledCallback());
         }
-        entryBytes(Float.BYTES);
+        setEntryBytes(Float.BYTES);
     }
 
     @Override
-    public void entryBytes(int bytes) {
+    public void setEntryBytes(int bytes) {
         int dimension = Math.max(1, bytes / Float.BYTES);
         collection = collections.computeIfAbsent(
                 dimension, _ -> client.createCollection("replication-" + dimension, dimension, Metric.DOT));
@@ -78,19 +78,19 @@ final class GrapeLogClient implements LogClient {
     }
 
     @Override
-    public boolean offer(long correlation) {
-        Reply reply = replies.poll();
-        if (reply == null) {
+    public boolean offer(long correlationId) {
+        PooledCallback callback = callbackPool.poll();
+        if (callback == null) {
             return false;
         }
-        reply.correlation = correlation;
-        vector[0] = correlation;
+        callback.correlationId = correlationId;
+        vector[0] = correlationId;
         batch.clear();
-        batch.add(correlation % IDS, vector);
-        if (callbacks.upsert(collection, batch, reply)) {
+        batch.add(correlationId % ID_COUNT, vector);
+        if (callbacks.upsert(collection, batch, callback)) {
             return true;
         }
-        replies.offer(reply);
+        callbackPool.offer(callback);
         return false;
     }
 

@@ -6,24 +6,24 @@ package io.grape.benchmarks.replication;
  */
 interface LogClient extends AutoCloseable {
     /** Receives exactly one callback per entry. */
-    interface Outcomes {
+    interface CommitListener {
         /** Called when the entry has committed. */
-        void committed(long correlation);
+        void onCommit(long correlationId);
 
         /** Called when the entry was rejected or its outcome is unknown. */
-        void failed(long correlation, String why);
+        void onFailure(long correlationId, String reason);
     }
 
     /** Sets the size of subsequent entries. Must be called with no entries in flight. */
-    void entryBytes(int bytes);
+    void setEntryBytes(int bytes);
 
     /**
      * Tries to send an entry without blocking.
      *
-     * @param correlation id passed back to the {@link Outcomes}
+     * @param correlationId id passed back to the {@link CommitListener}
      * @return false under backpressure, in which case the caller may retry
      */
-    boolean offer(long correlation);
+    boolean offer(long correlationId);
 
     /**
      * Delivers pending completions and returns their number. Returns 0 if the client delivers them on its own thread.

@@ -23,16 +23,16 @@ enum RaftLibrary {
     RATIS("ratis", "Apache Ratis 3.3.0", "ratis", "Ratis", List.of());
 
     private final String option;
-    private final String title;
+    private final String displayName;
     private final String directory;
     private final String classPrefix;
 
     @SuppressWarnings("ImmutableEnumChecker") // Stream.toList returns an unmodifiable list
     private final List<String> jvmOptions;
 
-    RaftLibrary(String option, String title, String directory, String classPrefix, List<String> openedPackages) {
+    RaftLibrary(String option, String displayName, String directory, String classPrefix, List<String> openedPackages) {
         this.option = option;
-        this.title = title;
+        this.displayName = displayName;
         this.directory = directory;
         this.classPrefix = LogClient.class.getPackageName() + "." + classPrefix;
         this.jvmOptions = openedPackages.stream()
@@ -41,7 +41,7 @@ enum RaftLibrary {
     }
 
     /** Returns the library with the given {@code --peers} value, if any. */
-    static Optional<RaftLibrary> named(String option) {
+    static Optional<RaftLibrary> forOption(String option) {
         return Arrays.stream(values())
                 .filter(library -> library.option.equals(option))
                 .findFirst();
@@ -53,8 +53,8 @@ enum RaftLibrary {
     }
 
     /** Returns the product name and version. */
-    String title() {
-        return title;
+    String displayName() {
+        return displayName;
     }
 
     /** Returns the name of the source directory. */

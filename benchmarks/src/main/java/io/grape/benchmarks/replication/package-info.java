@@ -4,7 +4,7 @@
  * machine with the same durability and, where configurable, the same idle strategy.
  *
  * <p>Start with {@code ReplicationBenchmark}, which launches the processes. {@code ClientMain} is the client process,
- * and {@code LoadLoop} generates the load for every system.
+ * and {@code LoadGenerator} generates the load for every system.
  */
 @NullMarked
 package io.grape.benchmarks.replication;

@@ -21,12 +21,12 @@ import tools.jackson.core.json.JsonFactory;
 public final class Report {
     private final String title;
     private final List<Column> columns;
-    private final Map<String, String> facts = new LinkedHashMap<>();
+    private final Map<String, String> metadata = new LinkedHashMap<>();
     private final List<Row> rows = new ArrayList<>();
     private final List<LineChart> charts = new ArrayList<>();
 
     /** The direction in which a column's values improve. */
-    public enum Better {
+    public enum Direction {
         LOWER,
         HIGHER,
         /** The value is informational and never counts as a regression. */
@@ -40,24 +40,24 @@ public final class Report {
      * @param decimals decimal places in the printed table; the JSON file keeps full precision
      * @param better direction of improvement, used to detect regressions
      */
-    public record Column(String name, int decimals, Better better) {
+    public record Column(String name, int decimals, Direction better) {
         /** Creates an informational column. */
         public Column(String name, int decimals) {
-            this(name, decimals, Better.NEITHER);
+            this(name, decimals, Direction.NEITHER);
         }
 
         /** Creates a column in which lower values are better, such as latency or size. */
-        public static Column lower(String name, int decimals) {
-            return new Column(name, decimals, Better.LOWER);
+        public static Column lowerIsBetter(String name, int decimals) {
+            return new Column(name, decimals, Direction.LOWER);
         }
 
         /** Creates a column in which higher values are better, such as throughput. */
-        public static Column higher(String name, int decimals) {
-            return new Column(name, decimals, Better.HIGHER);
+        public static Column higherIsBetter(String name, int decimals) {
+            return new Column(name, decimals, Direction.HIGHER);
         }
     }
 
-    private record Row(String name, List<Double> figures, List<List<Double>> rounds) {
+    private record Row(String name, List<Double> values, List<List<Double>> rounds) {
     }
 
     /**
@@ -75,23 +75,23 @@ public final class Report {
     }
 
     /** Records a condition that affects the results, such as a data size, policy or version. */
-    public Report fact(String name, String value) {
-        facts.put(name, value);
+    public Report metadata(String name, String value) {
+        metadata.put(name, value);
         return this;
     }
 
     /** Records several metadata entries. */
-    public Report facts(Map<String, String> more) {
-        facts.putAll(more);
+    public Report metadata(Map<String, String> entries) {
+        metadata.putAll(entries);
         return this;
     }
 
     /** Adds a row. NaN denotes a missing value. */
-    public void row(String name, double... figures) {
-        if (figures.length != columns.size()) {
-            throw new IllegalArgumentException("row has " + figures.length + " values for " + columns.size() + " columns");
+    public void addRow(String name, double... values) {
+        if (values.length != columns.size()) {
+            throw new IllegalArgumentException("row has " + values.length + " values for " + columns.size() + " columns");
         }
-        rows.add(new Row(name, DoubleStream.of(figures).boxed().toList(), List.of()));
+        rows.add(new Row(name, DoubleStream.of(values).boxed().toList(), List.of()));
     }
 
     /**
@@ -100,25 +100,25 @@ public final class Report {
      *
      * @param rounds the values of each round; NaN denotes a missing value
      */
-    public void rounds(String name, List<double[]> rounds) {
+    public void addRounds(String name, List<double[]> rounds) {
         double[] medians = new double[columns.size()];
-        List<List<Double>> spread = new ArrayList<>();
+        List<List<Double>> roundsByColumn = new ArrayList<>();
         for (int i = 0; i < medians.length; i++) {
             int column = i;
-            double[] figures = rounds.stream()
+            double[] values = rounds.stream()
                     .mapToDouble(round -> round[column])
-                    .filter(figure -> !Double.isNaN(figure))
+                    .filter(value -> !Double.isNaN(value))
                     .toArray();
-            medians[i] = median(figures);
-            spread.add(DoubleStream.of(figures).boxed().toList());
+            medians[i] = median(values);
+            roundsByColumn.add(DoubleStream.of(values).boxed().toList());
         }
-        row(name, medians);
-        rows.set(rows.size() - 1, new Row(name, rows.getLast().figures(), spread));
+        addRow(name, medians);
+        rows.set(rows.size() - 1, new Row(name, rows.getLast().values(), roundsByColumn));
     }
 
     /** Returns the median, averaging the middle two of an even number of values, or NaN if there are none. */
-    public static double median(double... figures) {
-        double[] sorted = DoubleStream.of(figures).sorted().toArray();
+    public static double median(double... values) {
+        double[] sorted = DoubleStream.of(values).sorted().toArray();
         int middle = sorted.length / 2;
         if (sorted.length == 0) {
             return Double.NaN;
@@ -127,7 +127,7 @@ public final class Report {
     }
 
     /** Adds a chart. */
-    public void chart(LineChart chart) {
+    public void addChart(LineChart chart) {
         charts.add(chart);
     }
 
@@ -151,22 +151,22 @@ public final class Report {
     public void print(PrintWriter out) {
         out.println("## " + title);
         out.println();
-        facts.forEach((name, value) -> out.println("- " + name + ": " + value));
+        metadata.forEach((name, value) -> out.println("- " + name + ": " + value));
         out.println();
-        StringBuilder head = new StringBuilder("| |");
-        StringBuilder rule = new StringBuilder("|---|");
+        StringBuilder header = new StringBuilder("| |");
+        StringBuilder separator = new StringBuilder("|---|");
         for (Column column : columns) {
-            head.append(' ').append(column.name()).append(" |");
-            rule.append("---:|");
+            header.append(' ').append(column.name()).append(" |");
+            separator.append("---:|");
         }
-        out.println(head);
-        out.println(rule);
+        out.println(header);
+        out.println(separator);
         for (Row row : rows) {
             StringBuilder line = new StringBuilder("| ").append(row.name()).append(" |");
             for (int i = 0; i < columns.size(); i++) {
                 line.append(' ')
-                        .append(text(row.figures().get(i), columns.get(i)))
-                        .append(spread(row.rounds().isEmpty() ? List.of() : row.rounds().get(i), columns.get(i)))
+                        .append(formatValue(row.values().get(i), columns.get(i)))
+                        .append(formatRange(row.rounds().isEmpty() ? List.of() : row.rounds().get(i), columns.get(i)))
                         .append(" |");
             }
             out.println(line);
@@ -175,14 +175,14 @@ public final class Report {
         out.flush();
     }
 
-    private static String spread(List<Double> rounds, Column column) {
+    private static String formatRange(List<Double> rounds, Column column) {
         return rounds.size() < 2
                 ? ""
-                : " (" + text(Collections.min(rounds), column) + "-" + text(Collections.max(rounds), column) + ")";
+                : " (" + formatValue(Collections.min(rounds), column) + "-" + formatValue(Collections.max(rounds), column) + ")";
     }
 
-    private static String text(double figure, Column column) {
-        return Double.isNaN(figure) ? "-" : String.format(Locale.ROOT, "%,." + column.decimals() + "f", figure);
+    private static String formatValue(double value, Column column) {
+        return Double.isNaN(value) ? "-" : String.format(Locale.ROOT, "%,." + column.decimals() + "f", value);
     }
 
     /**
@@ -197,7 +197,7 @@ public final class Report {
             json.writeStartObject();
             json.writeStringProperty("title", title);
             json.writeObjectPropertyStart("facts");
-            facts.forEach(json::writeStringProperty);
+            metadata.forEach(json::writeStringProperty);
             json.writeEndObject();
             json.writeArrayPropertyStart("columns");
             for (Column column : columns) {
@@ -218,8 +218,8 @@ public final class Report {
         json.writeStartObject();
         json.writeStringProperty("name", row.name());
         for (int i = 0; i < columns.size(); i++) {
-            if (!Double.isNaN(row.figures().get(i))) {
-                json.writeNumberProperty(columns.get(i).name(), row.figures().get(i));
+            if (!Double.isNaN(row.values().get(i))) {
+                json.writeNumberProperty(columns.get(i).name(), row.values().get(i));
             }
         }
         if (!row.rounds().isEmpty()) {

@@ -1,6 +1,6 @@
 package io.grape.benchmarks.searchunderingest;
 
-import io.grape.benchmarks.cluster.Background;
+import io.grape.benchmarks.cluster.BackgroundTask;
 import io.grape.benchmarks.vectors.data.FloatRows;
 import io.grape.vectors.collection.VectorCollection;
 import java.nio.ByteOrder;
@@ -17,7 +17,7 @@ final class PointFeed {
     private final FloatRows rows;
     private final float[] row;
     private final UnsafeBuffer vector;
-    private int added;
+    private int addedCount;
 
     PointFeed(VectorCollection collection, FloatRows rows, int dimension) {
         this.collection = collection;
@@ -27,28 +27,28 @@ final class PointFeed {
     }
 
     /** Returns the number of points added so far. */
-    int added() {
-        return added;
+    int addedCount() {
+        return addedCount;
     }
 
-    void addThrough(int count) {
-        while (added < count) {
-            rows.read(added, row);
+    void addUpTo(int count) {
+        while (addedCount < count) {
+            rows.read(addedCount, row);
             for (int i = 0; i < row.length; i++) {
                 vector.putFloat(i * Float.BYTES, row[i], ByteOrder.LITTLE_ENDIAN);
             }
-            collection.add(0, added, 1, vector, 0, vector, 0, 0);
-            added++;
+            collection.add(0, addedCount, 1, vector, 0, vector, 0, 0);
+            addedCount++;
         }
     }
 
     /** Adds points at a fixed rate until stopped or until the total reaches {@code count}. */
-    void addAt(int perSecond, int count, Background.Ended ended) {
-        long beginNs = System.nanoTime();
-        int first = added;
-        while (!ended.isEnded() && added < count) {
-            long due = first + (System.nanoTime() - beginNs) * perSecond / TimeUnit.SECONDS.toNanos(1);
-            addThrough((int) Math.min(due, count));
+    void addAtRate(int perSecond, int count, BackgroundTask.StopSignal stopSignal) {
+        long startNs = System.nanoTime();
+        int first = addedCount;
+        while (!stopSignal.isStopped() && addedCount < count) {
+            long due = first + (System.nanoTime() - startNs) * perSecond / TimeUnit.SECONDS.toNanos(1);
+            addUpTo((int) Math.min(due, count));
             LockSupport.parkNanos(PAUSE_NS);
         }
     }

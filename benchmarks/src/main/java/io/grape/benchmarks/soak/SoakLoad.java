@@ -29,53 +29,53 @@ final class SoakLoad implements AutoCloseable {
     static final int DIMENSION = 32;
     static final String COLLECTION = "soak";
 
-    private static final int BATCH = 20;
+    private static final int BATCH_SIZE = 20;
     private static final int K = 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final List<String> endpoints;
     private final int points;
-    private final LongAdder done = new LongAdder();
-    private final Map<String, LongAdder> doneByKind = new TreeMap<>();
-    private final Map<ErrorCode, LongAdder> asked = new TreeMap<>();
-    private final Map<ErrorCode, LongAdder> errors = new TreeMap<>();
+    private final LongAdder completedOperations = new LongAdder();
+    private final Map<String, LongAdder> completedByKind = new TreeMap<>();
+    private final Map<ErrorCode, LongAdder> expectedErrors = new TreeMap<>();
+    private final Map<ErrorCode, LongAdder> unexpectedErrors = new TreeMap<>();
     private final List<Thread> workers;
     private volatile boolean isStopped;
 
     /** An operation that a worker repeats. It returns the name under which it is counted. */
     @FunctionalInterface
-    private interface Turn {
-        String take(GrapeClient client, CollectionInfo collection, Random random);
+    private interface Operation {
+        String execute(GrapeClient client, CollectionInfo collection, Random random);
     }
 
     /**
      * @param endpoints node endpoints
      * @param points number of points, which are overwritten repeatedly
-     * @param perSecond rate of the writer and of the reader
+     * @param operationsPerSecond rate of the writer and of the reader
      */
-    SoakLoad(List<String> endpoints, int points, int perSecond) {
+    SoakLoad(List<String> endpoints, int points, int operationsPerSecond) {
         this.endpoints = endpoints;
         this.points = points;
         for (ErrorCode code : ErrorCode.values()) {
-            asked.put(code, new LongAdder());
-            errors.put(code, new LongAdder());
+            expectedErrors.put(code, new LongAdder());
+            unexpectedErrors.put(code, new LongAdder());
         }
         workers = List.of(
-                worker("writer", perSecond, this::write),
-                worker("reader", perSecond, this::read),
-                worker("scanner", Math.max(1, perSecond / 10), this::scan),
-                worker("visitor", 1, this::visit));
+                newWorker("writer", operationsPerSecond, this::write),
+                newWorker("reader", operationsPerSecond, this::read),
+                newWorker("scanner", Math.max(1, operationsPerSecond / 10), this::scan),
+                newWorker("visitor", 1, this::runShortSession));
     }
 
     /** Creates the collection and inserts the initial points. */
-    void fill() {
+    void populate() {
         try (GrapeClient client = connect()) {
             CollectionInfo collection = client.createCollection(COLLECTION, DIMENSION, Metric.EUCLIDEAN);
             Random random = new Random(1);
             PointBatch batch = new PointBatch(DIMENSION);
             for (int id = 0; id < points; id++) {
-                batch.add(id, vector(random));
-                if (batch.size() == BATCH || id == points - 1) {
+                batch.add(id, randomVector(random));
+                if (batch.size() == BATCH_SIZE || id == points - 1) {
                     client.upsert(collection, batch);
                     batch.clear();
                 }
@@ -95,41 +95,41 @@ final class SoakLoad implements AutoCloseable {
                 .build());
     }
 
-    private Thread worker(String name, int perSecond, Turn turn) {
-        return new Thread(() -> work(name.hashCode(), perSecond, turn), "soak-" + name);
+    private Thread newWorker(String name, int operationsPerSecond, Operation operation) {
+        return new Thread(() -> runWorker(name.hashCode(), operationsPerSecond, operation), "soak-" + name);
     }
 
-    private void work(int seed, int perSecond, Turn turn) {
+    private void runWorker(int seed, int operationsPerSecond, Operation operation) {
         Random random = new Random(seed);
-        long stepNs = TimeUnit.SECONDS.toNanos(1) / perSecond;
+        long intervalNs = TimeUnit.SECONDS.toNanos(1) / operationsPerSecond;
         try (GrapeClient client = connect()) {
             CollectionInfo collection = client.collection(COLLECTION);
             long nextNs = System.nanoTime();
             while (!isStopped) {
                 try {
-                    String kind = turn.take(client, collection, random);
-                    done.increment();
-                    count(kind);
-                } catch (GrapeException refused) {
-                    errors.get(refused.code()).increment();
+                    String kind = operation.execute(client, collection, random);
+                    completedOperations.increment();
+                    recordCompletion(kind);
+                } catch (GrapeException e) {
+                    unexpectedErrors.get(e.code()).increment();
                 }
-                nextNs = Math.max(nextNs + stepNs, System.nanoTime() - TimeUnit.SECONDS.toNanos(1));
+                nextNs = Math.max(nextNs + intervalNs, System.nanoTime() - TimeUnit.SECONDS.toNanos(1));
                 while (!isStopped && System.nanoTime() - nextNs < 0) {
                     LockSupport.parkNanos(nextNs - System.nanoTime());
                 }
             }
-        } catch (GrapeException unreachable) {
-            errors.get(unreachable.code()).increment();
+        } catch (GrapeException e) {
+            unexpectedErrors.get(e.code()).increment();
         }
     }
 
-    private void count(String kind) {
-        synchronized (doneByKind) {
-            doneByKind.computeIfAbsent(kind, any -> new LongAdder()).increment();
+    private void recordCompletion(String kind) {
+        synchronized (completedByKind) {
+            completedByKind.computeIfAbsent(kind, key -> new LongAdder()).increment();
         }
     }
 
-    private static float[] vector(Random random) {
+    private static float[] randomVector(Random random) {
         float[] vector = new float[DIMENSION];
         for (int i = 0; i < DIMENSION; i++) {
             vector[i] = (float) random.nextGaussian();
@@ -142,11 +142,11 @@ final class SoakLoad implements AutoCloseable {
         if (choice == 0) {
             long[] ids = {random.nextInt(points), random.nextInt(points)};
             client.delete(collection, ids);
-            PointBatch back = new PointBatch(DIMENSION);
+            PointBatch reinserted = new PointBatch(DIMENSION);
             for (long id : ids) {
-                back.add(id, vector(random));
+                reinserted.add(id, randomVector(random));
             }
-            client.upsert(collection, back);
+            client.upsert(collection, reinserted);
             return "delete and write back";
         }
         if (choice == 1) {
@@ -154,20 +154,20 @@ final class SoakLoad implements AutoCloseable {
                 client.upsert(
                         collection,
                         new PointBatch(DIMENSION)
-                                .add(random.nextInt(points), vector(random))
+                                .add(random.nextInt(points), randomVector(random))
                                 .ifAbsent());
-            } catch (GrapeException refused) {
-                if (refused.code() != ErrorCode.VERSION_MISMATCH) {
-                    throw refused;
+            } catch (GrapeException e) {
+                if (e.code() != ErrorCode.VERSION_MISMATCH) {
+                    throw e;
                 }
-                asked.get(refused.code()).increment();
+                expectedErrors.get(e.code()).increment();
             }
             return "conditional write";
         }
         PointBatch batch = new PointBatch(DIMENSION);
-        int first = random.nextInt(points - BATCH);
-        for (int i = 0; i < BATCH; i++) {
-            batch.add(first + i, vector(random), new byte[random.nextInt(64)]);
+        int first = random.nextInt(points - BATCH_SIZE);
+        for (int i = 0; i < BATCH_SIZE; i++) {
+            batch.add(first + i, randomVector(random), new byte[random.nextInt(64)]);
         }
         client.upsert(collection, batch);
         return "upsert";
@@ -182,61 +182,61 @@ final class SoakLoad implements AutoCloseable {
             }
             case 1 -> {
                 SearchOptions options = SearchOptions.DEFAULT.denying(random.nextInt(points));
-                client.search(collection, vector(random), K, consistency, options);
+                client.search(collection, randomVector(random), K, consistency, options);
                 yield "filtered search";
             }
             default -> {
-                client.search(collection, vector(random), K, consistency);
+                client.search(collection, randomVector(random), K, consistency);
                 yield "search";
             }
         };
     }
 
     private String scan(GrapeClient client, CollectionInfo collection, Random random) {
-        CollectionClient whole = client.on(collection);
+        CollectionClient collectionClient = client.on(collection);
         return switch (random.nextInt(3)) {
             case 0 -> {
-                whole.count(Consistency.LOCAL);
+                collectionClient.count(Consistency.LOCAL);
                 yield "count";
             }
             case 1 -> {
-                whole.scrollPage(ScrollCursor.START, 50, false, Consistency.LOCAL);
+                collectionClient.scrollPage(ScrollCursor.START, 50, false, Consistency.LOCAL);
                 yield "scroll";
             }
             default -> {
-                whole.searchBatch(
-                        new float[][] {vector(random), vector(random)}, K, SearchOptions.DEFAULT, Consistency.LOCAL);
+                collectionClient.searchBatch(
+                        new float[][] {randomVector(random), randomVector(random)}, K, SearchOptions.DEFAULT, Consistency.LOCAL);
                 yield "batch search";
             }
         };
     }
 
     /** Opens a new session, requests the status or occasionally creates and drops a collection, and disconnects. */
-    private String visit(GrapeClient unused, CollectionInfo collection, Random random) {
-        try (GrapeClient visitor = connect()) {
+    private String runShortSession(GrapeClient unused, CollectionInfo collection, Random random) {
+        try (GrapeClient client = connect()) {
             if (random.nextInt(5) != 0) {
-                visitor.status();
+                client.status();
                 return "visit";
             }
             String name = "visit-" + random.nextInt(3);
-            CollectionInfo made = visitor.createCollection(name, 4, Metric.DOT);
-            visitor.upsert(made, new PointBatch(4).add(1, new float[] {1, 2, 3, 4}));
-            visitor.dropCollection(name);
+            CollectionInfo temporary = client.createCollection(name, 4, Metric.DOT);
+            client.upsert(temporary, new PointBatch(4).add(1, new float[] {1, 2, 3, 4}));
+            client.dropCollection(name);
             return "create and drop collection";
         }
     }
 
     /** Returns the number of completed operations. */
-    long done() {
-        return done.sum();
+    long completedOperations() {
+        return completedOperations.sum();
     }
 
     /** Returns a summary of the completed operations by kind. */
-    String kinds() {
-        synchronized (doneByKind) {
+    String operationSummary() {
+        synchronized (completedByKind) {
             StringBuilder text = new StringBuilder();
-            doneByKind.forEach((kind, times) -> text.append(text.isEmpty() ? "" : ", ")
-                    .append(times.sum())
+            completedByKind.forEach((kind, counter) -> text.append(text.isEmpty() ? "" : ", ")
+                    .append(counter.sum())
                     .append(' ')
                     .append(kind));
             return text.toString();
@@ -244,12 +244,12 @@ final class SoakLoad implements AutoCloseable {
     }
 
     /** Returns a summary of the expected or unexpected errors by code, or "none". */
-    String errors(boolean isAsked) {
+    String errorSummary(boolean expected) {
         StringBuilder text = new StringBuilder();
-        (isAsked ? asked : errors).forEach((code, times) -> {
-            if (times.sum() > 0) {
+        (expected ? expectedErrors : unexpectedErrors).forEach((code, counter) -> {
+            if (counter.sum() > 0) {
                 text.append(text.isEmpty() ? "" : ", ")
-                        .append(times.sum())
+                        .append(counter.sum())
                         .append(' ')
                         .append(code);
             }
@@ -258,7 +258,7 @@ final class SoakLoad implements AutoCloseable {
     }
 
     boolean hasErrors() {
-        return errors.values().stream().anyMatch(each -> each.sum() > 0);
+        return unexpectedErrors.values().stream().anyMatch(counter -> counter.sum() > 0);
     }
 
     @Override
@@ -268,7 +268,7 @@ final class SoakLoad implements AutoCloseable {
             LockSupport.unpark(worker);
             try {
                 worker.join(TIMEOUT.toMillis() * 2);
-            } catch (InterruptedException interrupted) {
+            } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         }

@@ -1,7 +1,7 @@
 package io.grape.benchmarks.stores;
 
 import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.BenchCluster.Wanted;
+import io.grape.benchmarks.cluster.BenchCluster.Config;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Grape with the default settings of {@code ./grape}, on one node or with three replicas. */
-final class GrapeStore implements Store {
-    private static final int OWN_WIDTH = 0;
+final class GrapeStore implements VectorStore {
+    private static final int DEFAULT_EF = 0;
 
     private final int nodes;
     private final BenchCluster cluster;
@@ -26,12 +26,12 @@ final class GrapeStore implements Store {
         this.collection = collection;
     }
 
-    static Store start(int nodes, Path home, int dimension, boolean isAngular) throws IOException {
+    static VectorStore start(int nodes, Path home, int dimension, boolean isAngular) throws IOException {
         BenchCluster cluster =
-                BenchCluster.start(home, new Wanted(nodes, 0, 0, 0, "force", BenchCluster.DEFAULT_HEAP, ""));
+                BenchCluster.start(home, new Config(nodes, 0, 0, 0, "force", BenchCluster.DEFAULT_JVM_OPTIONS, ""));
         try (GrapeClient client = cluster.connect()) {
             CollectionInfo collection =
-                    cluster.collection(client, "points", dimension, isAngular ? Metric.COSINE : Metric.EUCLIDEAN);
+                    cluster.createCollection(client, "points", dimension, isAngular ? Metric.COSINE : Metric.EUCLIDEAN);
             return new GrapeStore(nodes, cluster, collection);
         }
     }
@@ -48,25 +48,25 @@ final class GrapeStore implements Store {
 
     @Override
     public Session connect() {
-        return new OfOne(cluster.connect(), collection);
+        return new GrapeSession(cluster.connect(), collection);
     }
 
     @Override
-    public long complete() {
-        cluster.awaitWarm();
-        return cluster.awaitLinked(BenchCluster.PATIENCE.multipliedBy(6));
+    public long finishIndexing() {
+        cluster.awaitWarmUp();
+        return cluster.awaitIndexed(BenchCluster.TIMEOUT.multipliedBy(6));
     }
 
     @Override
-    public List<Integer> widths() {
-        return List.of(OWN_WIDTH);
+    public List<Integer> efValues() {
+        return List.of(DEFAULT_EF);
     }
 
     @Override
     public double residentBytes() throws IOException {
         double bytes = 0;
         for (int node = 1; node <= nodes; node++) {
-            bytes += SharedMemory.bytes(cluster.processes().pid(node));
+            bytes += ProportionalSetSize.bytes(cluster.processes().pid(node));
         }
         return bytes;
     }
@@ -76,9 +76,9 @@ final class GrapeStore implements Store {
         cluster.close();
     }
 
-    private record OfOne(GrapeClient client, CollectionInfo collection) implements Session {
+    private record GrapeSession(GrapeClient client, CollectionInfo collection) implements Session {
         @Override
-        public void store(long firstId, float[][] vectors) {
+        public void upsert(long firstId, float[][] vectors) {
             PointBatch batch = new PointBatch(collection.dimension());
             for (int i = 0; i < vectors.length; i++) {
                 batch.add(firstId + i, vectors[i]);
@@ -87,13 +87,13 @@ final class GrapeStore implements Store {
         }
 
         @Override
-        public int search(float[] query, int width, int[] found) {
-            List<SearchHit> near = client.search(collection, query, found.length, Consistency.LINEARIZABLE)
+        public int search(float[] query, int ef, int[] resultIds) {
+            List<SearchHit> nearest = client.search(collection, query, resultIds.length, Consistency.LINEARIZABLE)
                     .hits();
-            for (int i = 0; i < near.size(); i++) {
-                found[i] = (int) near.get(i).id();
+            for (int i = 0; i < nearest.size(); i++) {
+                resultIds[i] = (int) nearest.get(i).id();
             }
-            return near.size();
+            return nearest.size();
         }
 
         @Override

@@ -18,7 +18,7 @@ import java.util.List;
  * PostgreSQL with pgvector. The HNSW index is created after the initial load, as the pgvector documentation
  * recommends.
  */
-final class PostgresStore implements Store {
+final class PostgresStore implements VectorStore {
     /** PostgreSQL cannot run as root. */
     private static final String ROOT = "root";
 
@@ -31,11 +31,11 @@ final class PostgresStore implements Store {
     private final String version;
 
     /** Thrown when the PostgreSQL installation does not include the pgvector extension. */
-    static final class NoVectorsException extends IOException {
+    static final class MissingPgvectorException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        NoVectorsException(Path programs) {
-            super("pgvector is not installed for PostgreSQL in " + programs);
+        MissingPgvectorException(Path binDir) {
+            super("pgvector is not installed for PostgreSQL in " + binDir);
         }
     }
 
@@ -49,20 +49,20 @@ final class PostgresStore implements Store {
     /**
      * Initialises and starts a server in an empty directory.
      *
-     * @param programs directory containing {@code postgres} and {@code initdb}, from an installation with pgvector
+     * @param binDir directory containing {@code postgres} and {@code initdb}, from an installation with pgvector
      */
-    static Store start(Path programs, Path home, int dimension, boolean isAngular) throws IOException {
+    static VectorStore start(Path binDir, Path home, int dimension, boolean isAngular) throws IOException {
         Files.createDirectories(home);
         Path data = Files.createDirectory(home.resolve("data"));
-        List<String> asWhom = asWhom(data);
+        List<String> runAsPrefix = runAsPrefix(data);
         ServerProcess.run(
-                command(asWhom, programs.resolve("initdb"), "-D", data, "-U", "grape", "-A", "trust", "--no-locale"),
+                command(runAsPrefix, binDir.resolve("initdb"), "-D", data, "-U", "grape", "-A", "trust", "--no-locale"),
                 home.resolve("initdb.log"));
         int port = FreePorts.find(1).getFirst();
         ServerProcess server = ServerProcess.start(
                 command(
-                        asWhom,
-                        programs.resolve("postgres"),
+                        runAsPrefix,
+                        binDir.resolve("postgres"),
                         "-D",
                         data,
                         "-p",
@@ -84,22 +84,22 @@ final class PostgresStore implements Store {
         String url = "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=grape&reWriteBatchedInserts=true";
         try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement()) {
-            if (!hasVectors(statement)) {
-                throw new NoVectorsException(programs);
+            if (!hasPgvector(statement)) {
+                throw new MissingPgvectorException(binDir);
             }
             statement.execute("CREATE EXTENSION vector");
             statement.execute("CREATE TABLE points (id bigint PRIMARY KEY, embedding vector(" + dimension + "))");
             return new PostgresStore(server, url, isAngular, version(statement));
-        } catch (NoVectorsException absent) {
+        } catch (MissingPgvectorException ex) {
             server.close();
-            throw absent;
-        } catch (SQLException refused) {
+            throw ex;
+        } catch (SQLException ex) {
             server.close();
-            throw new IOException(refused);
+            throw new IOException(ex);
         }
     }
 
-    private static boolean hasVectors(Statement statement) throws SQLException {
+    private static boolean hasPgvector(Statement statement) throws SQLException {
         try (ResultSet row = statement.executeQuery("SELECT 1 FROM pg_available_extensions WHERE name = 'vector'")) {
             return row.next();
         }
@@ -113,7 +113,7 @@ final class PostgresStore implements Store {
         }
     }
 
-    private static List<String> asWhom(Path data) throws IOException {
+    private static List<String> runAsPrefix(Path data) throws IOException {
         if (!ROOT.equals(System.getProperty("user.name"))) {
             return List.of();
         }
@@ -122,8 +122,8 @@ final class PostgresStore implements Store {
         return List.of("setpriv", "--reuid=" + NOBODY, "--regid=nogroup", "--clear-groups");
     }
 
-    private static List<String> command(List<String> asWhom, Path program, Object... arguments) {
-        List<String> command = new ArrayList<>(asWhom);
+    private static List<String> command(List<String> runAsPrefix, Path program, Object... arguments) {
+        List<String> command = new ArrayList<>(runAsPrefix);
         command.add(program.toString());
         for (Object argument : arguments) {
             command.add(argument.toString());
@@ -144,33 +144,33 @@ final class PostgresStore implements Store {
     @Override
     public Session connect() throws IOException {
         try {
-            return new OfOne(DriverManager.getConnection(url));
-        } catch (SQLException refused) {
-            throw new IOException(refused);
+            return new PostgresSession(DriverManager.getConnection(url));
+        } catch (SQLException ex) {
+            throw new IOException(ex);
         }
     }
 
     @Override
-    public long complete() throws IOException {
-        String by = isAngular ? "vector_cosine_ops" : "vector_l2_ops";
+    public long finishIndexing() throws IOException {
+        String operatorClass = isAngular ? "vector_cosine_ops" : "vector_l2_ops";
         try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement()) {
-            statement.execute("CREATE INDEX ON points USING hnsw (embedding " + by + ")");
+            statement.execute("CREATE INDEX ON points USING hnsw (embedding " + operatorClass + ")");
             statement.execute("VACUUM ANALYZE points");
             return System.nanoTime();
-        } catch (SQLException refused) {
-            throw new IOException(refused);
+        } catch (SQLException ex) {
+            throw new IOException(ex);
         }
     }
 
     @Override
-    public List<Integer> widths() {
+    public List<Integer> efValues() {
         return List.of(40, 80, 160, 320, 640, 1000);
     }
 
     @Override
     public double residentBytes() throws IOException {
-        return SharedMemory.bytes(server.pid());
+        return ProportionalSetSize.bytes(server.pid());
     }
 
     @Override
@@ -178,58 +178,58 @@ final class PostgresStore implements Store {
         server.close();
     }
 
-    private final class OfOne implements Session {
+    private final class PostgresSession implements Session {
         private final Connection connection;
-        private final PreparedStatement store;
-        private final PreparedStatement search;
-        private int setWidth;
+        private final PreparedStatement upsertStatement;
+        private final PreparedStatement searchStatement;
+        private int currentEf;
 
-        OfOne(Connection connection) throws SQLException {
+        PostgresSession(Connection connection) throws SQLException {
             this.connection = connection;
             PGvector.registerTypes(connection);
             connection.setAutoCommit(false);
-            store = connection.prepareStatement(
+            upsertStatement = connection.prepareStatement(
                     "INSERT INTO points VALUES (?, ?) ON CONFLICT (id) DO UPDATE SET embedding = EXCLUDED.embedding");
-            search = connection.prepareStatement(
+            searchStatement = connection.prepareStatement(
                     "SELECT id FROM points ORDER BY embedding " + (isAngular ? "<=>" : "<->") + " ? LIMIT ?");
         }
 
         @Override
-        public void store(long firstId, float[][] vectors) throws IOException {
+        public void upsert(long firstId, float[][] vectors) throws IOException {
             try {
                 for (int i = 0; i < vectors.length; i++) {
-                    store.setLong(1, firstId + i);
-                    store.setObject(2, new PGvector(vectors[i]));
-                    store.addBatch();
+                    upsertStatement.setLong(1, firstId + i);
+                    upsertStatement.setObject(2, new PGvector(vectors[i]));
+                    upsertStatement.addBatch();
                 }
-                store.executeBatch();
+                upsertStatement.executeBatch();
                 connection.commit();
-            } catch (SQLException refused) {
-                throw new IOException(refused);
+            } catch (SQLException ex) {
+                throw new IOException(ex);
             }
         }
 
         @Override
-        public int search(float[] query, int width, int[] found) throws IOException {
+        public int search(float[] query, int ef, int[] resultIds) throws IOException {
             try {
-                if (width != setWidth) {
+                if (ef != currentEf) {
                     try (Statement statement = connection.createStatement()) {
-                        statement.execute("SET hnsw.ef_search = " + width);
+                        statement.execute("SET hnsw.ef_search = " + ef);
                     }
-                    setWidth = width;
+                    currentEf = ef;
                 }
-                search.setObject(1, new PGvector(query));
-                search.setInt(2, found.length);
+                searchStatement.setObject(1, new PGvector(query));
+                searchStatement.setInt(2, resultIds.length);
                 int count = 0;
-                try (ResultSet rows = search.executeQuery()) {
+                try (ResultSet rows = searchStatement.executeQuery()) {
                     while (rows.next()) {
-                        found[count++] = (int) rows.getLong(1);
+                        resultIds[count++] = (int) rows.getLong(1);
                     }
                 }
                 connection.commit();
                 return count;
-            } catch (SQLException refused) {
-                throw new IOException(refused);
+            } catch (SQLException ex) {
+                throw new IOException(ex);
             }
         }
 
@@ -237,8 +237,8 @@ final class PostgresStore implements Store {
         public void close() throws IOException {
             try {
                 connection.close();
-            } catch (SQLException refused) {
-                throw new IOException(refused);
+            } catch (SQLException ex) {
+                throw new IOException(ex);
             }
         }
     }

@@ -10,7 +10,7 @@ import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.params.VSimParams;
 
 /** Redis with a vector set, syncing its append-only file before each response. Supports only cosine distance. */
-final class RedisStore implements Store {
+final class RedisStore implements VectorStore {
     private static final String KEY = "points";
     private static final int TIMEOUT_MS = 600_000;
 
@@ -27,14 +27,14 @@ final class RedisStore implements Store {
     /**
      * Starts a server on an empty directory.
      *
-     * @param programs directory with {@code redis-server}, 8.0 or newer
+     * @param binDir directory with {@code redis-server}, 8.0 or newer
      */
-    static Store start(Path programs, Path home) throws IOException {
+    static VectorStore start(Path binDir, Path home) throws IOException {
         Files.createDirectories(home);
         int port = FreePorts.find(1).getFirst();
         ServerProcess server = ServerProcess.start(
                 List.of(
-                        programs.resolve("redis-server").toString(),
+                        binDir.resolve("redis-server").toString(),
                         "--port",
                         Integer.toString(port),
                         "--bind",
@@ -71,23 +71,23 @@ final class RedisStore implements Store {
 
     @Override
     public Session connect() {
-        return new OfOne(new Jedis("127.0.0.1", port, TIMEOUT_MS));
+        return new RedisSession(new Jedis("127.0.0.1", port, TIMEOUT_MS));
     }
 
     @Override
-    public long complete() {
+    public long finishIndexing() {
         // Redis indexes each point before acknowledging it.
         return System.nanoTime();
     }
 
     @Override
-    public List<Integer> widths() {
+    public List<Integer> efValues() {
         return List.of(40, 80, 160, 320, 640, 1280, 2560);
     }
 
     @Override
     public double residentBytes() throws IOException {
-        return SharedMemory.bytes(server.pid());
+        return ProportionalSetSize.bytes(server.pid());
     }
 
     @Override
@@ -95,9 +95,9 @@ final class RedisStore implements Store {
         server.close();
     }
 
-    private record OfOne(Jedis jedis) implements Session {
+    private record RedisSession(Jedis jedis) implements Session {
         @Override
-        public void store(long firstId, float[][] vectors) {
+        public void upsert(long firstId, float[][] vectors) {
             Pipeline pipeline = jedis.pipelined();
             for (int i = 0; i < vectors.length; i++) {
                 pipeline.vadd(KEY, vectors[i], Long.toString(firstId + i));
@@ -106,13 +106,13 @@ final class RedisStore implements Store {
         }
 
         @Override
-        public int search(float[] query, int width, int[] found) {
-            List<String> near =
-                    jedis.vsim(KEY, query, new VSimParams().count(found.length).ef(width));
-            for (int i = 0; i < near.size(); i++) {
-                found[i] = Integer.parseInt(near.get(i));
+        public int search(float[] query, int ef, int[] resultIds) {
+            List<String> nearest =
+                    jedis.vsim(KEY, query, new VSimParams().count(resultIds.length).ef(ef));
+            for (int i = 0; i < nearest.size(); i++) {
+                resultIds[i] = Integer.parseInt(nearest.get(i));
             }
-            return near.size();
+            return nearest.size();
         }
 
         @Override

@@ -14,8 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /** A third-party server process whose output goes to a log file. It is stopped on close or at JVM shutdown. */
 final class ServerProcess implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Process process;
     private final Path log;
@@ -35,13 +35,13 @@ final class ServerProcess implements AutoCloseable {
      */
     static ServerProcess start(List<String> command, Path log, int port) throws IOException {
         ServerProcess server = new ServerProcess(launch(command, log), log);
-        long beginNs = System.nanoTime();
-        while (!answers(port)) {
-            if (!server.process.isAlive() || System.nanoTime() - beginNs > PATIENCE.toNanos()) {
+        long startNs = System.nanoTime();
+        while (!acceptsConnections(port)) {
+            if (!server.process.isAlive() || System.nanoTime() - startNs > TIMEOUT.toNanos()) {
                 server.close();
                 throw server.failure(command);
             }
-            LockSupport.parkNanos(LOOK_NS);
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
         }
         return server;
     }
@@ -53,11 +53,11 @@ final class ServerProcess implements AutoCloseable {
      */
     static void run(List<String> command, Path log) throws IOException {
         try (ServerProcess program = new ServerProcess(launch(command, log), log)) {
-            if (!program.process.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+            if (!program.process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     || program.process.exitValue() != 0) {
                 throw program.failure(command);
             }
-        } catch (InterruptedException wakeUp) {
+        } catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
         }
     }
@@ -69,10 +69,10 @@ final class ServerProcess implements AutoCloseable {
                 .start();
     }
 
-    private static boolean answers(int port) {
+    private static boolean acceptsConnections(int port) {
         try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return true;
-        } catch (IOException notYet) {
+        } catch (IOException ex) {
             return false;
         }
     }
@@ -89,7 +89,7 @@ final class ServerProcess implements AutoCloseable {
     /** Stops the process gracefully, or kills it after a timeout. */
     @Override
     public void close() {
-        ChildJvm.end(process, PATIENCE);
+        ChildJvm.terminate(process, TIMEOUT);
         hook.close();
     }
 }

@@ -2,7 +2,7 @@ package io.grape.benchmarks.stores;
 
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
-import io.grape.benchmarks.report.Machine;
+import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
 import io.grape.benchmarks.vectors.data.Corpus;
@@ -21,22 +21,22 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the same dataset and workloads against each vector store, sequentially on the same machine. */
 public final class StoresBenchmark {
-    private static final int PACED_POINTS_PER_SECOND = 1_000;
+    private static final int THROTTLED_POINTS_PER_SECOND = 1_000;
     private static final int REPLICAS = 3;
     private static final List<Column> COLUMNS = List.of(
-            Column.higher("points/s", 0),
-            Column.higher("points/s, including indexing", 0),
-            Column.higher("recall@10", 3),
-            Column.higher("searches/s", 0),
-            Column.lower("idle p50 ms", 2),
-            Column.lower("idle p99 ms", 2),
-            Column.lower("paced p99 ms", 2),
-            Column.lower("paced / idle", 1),
-            Column.lower("bulk p99 ms", 2),
-            Column.lower("bulk / idle", 1),
-            Column.higher("bulk points/s", 0),
-            Column.lower("not answered", 0),
-            Column.lower("MiB", 0));
+            Column.higherIsBetter("points/s", 0),
+            Column.higherIsBetter("points/s, including indexing", 0),
+            Column.higherIsBetter("recall@10", 3),
+            Column.higherIsBetter("searches/s", 0),
+            Column.lowerIsBetter("idle p50 ms", 2),
+            Column.lowerIsBetter("idle p99 ms", 2),
+            Column.lowerIsBetter("paced p99 ms", 2),
+            Column.lowerIsBetter("paced / idle", 1),
+            Column.lowerIsBetter("bulk p99 ms", 2),
+            Column.lowerIsBetter("bulk / idle", 1),
+            Column.higherIsBetter("bulk points/s", 0),
+            Column.lowerIsBetter("not answered", 0),
+            Column.lowerIsBetter("MiB", 0));
 
     private final VectorSet set;
     private final Corpus corpus;
@@ -50,7 +50,7 @@ public final class StoresBenchmark {
      * @param seconds duration of each workload
      * @param inFlight concurrent searches in the closed-loop workload
      * @param rate searches per second in the open-loop workloads
-     * @param recall target recall for stores whose {@code ef} is tuned
+     * @param targetRecall target recall for stores whose {@code ef} is tuned
      * @param postgres directory of the PostgreSQL binaries, or null to skip PostgreSQL
      * @param redis directory of the Redis binaries, or null to skip Redis
      */
@@ -58,15 +58,15 @@ public final class StoresBenchmark {
             double seconds,
             int inFlight,
             int rate,
-            double recall,
+            double targetRecall,
             @Nullable Path postgres,
             @Nullable Path redis) {}
 
-    private interface Start {
-        Store in(Path home) throws IOException;
+    private interface StoreLauncher {
+        VectorStore start(Path workDir) throws IOException;
     }
 
-    private StoresBenchmark(Path home, VectorSet set, Settings settings, PrintWriter progress) throws IOException {
+    private StoresBenchmark(Path workDir, VectorSet set, Settings settings, PrintWriter progress) throws IOException {
         this.set = set;
         this.corpus = Corpus.open(set);
         this.settings = settings;
@@ -74,17 +74,17 @@ public final class StoresBenchmark {
         this.report = new Report(
                         "Vector stores, " + set.name() + ", " + set.rows() + " points, dimension " + set.dimension(),
                         COLUMNS)
-                .facts(Machine.describe(home))
-                .fact("durability", "writes wait for fsync; Grape with " + REPLICAS + " replicas waits for fsync on two nodes")
-                .fact(
+                .metadata(MachineInfo.describe(workDir))
+                .metadata("durability", "writes wait for fsync; Grape with " + REPLICAS + " replicas waits for fsync on two nodes")
+                .metadata(
                         "writes",
-                        StoreRun.WRITERS + " sessions, batches of " + StoreRun.BATCH + ", closed loop; paced: " + PACED_POINTS_PER_SECOND + " points per second from one session")
-                .fact(
+                        StoreWorkload.WRITERS + " sessions, batches of " + StoreWorkload.BATCH_SIZE + ", closed loop; paced: " + THROTTLED_POINTS_PER_SECOND + " points per second from one session")
+                .metadata(
                         "searches",
-                        "k " + StoreRun.K + "; throughput with " + settings.inFlight() + " in flight; open-loop latency at " + settings.rate() + " per second with no writes, paced writes and bulk writes")
-                .fact(
+                        "k " + StoreWorkload.K + "; throughput with " + settings.inFlight() + " in flight; open-loop latency at " + settings.rate() + " per second with no writes, paced writes and bulk writes")
+                .metadata(
                         "width",
-                        "smallest ef that reaches recall " + settings.recall() + "; Grape uses its default");
+                        "smallest ef that reaches recall " + settings.targetRecall() + "; Grape uses its default");
     }
 
     /**
@@ -96,73 +96,73 @@ public final class StoresBenchmark {
      */
     public static Report run(Path directory, VectorSet set, Settings settings, PrintWriter progress)
             throws IOException {
-        Path home = Directories.fresh(directory.toAbsolutePath());
+        Path workDir = Directories.recreate(directory.toAbsolutePath());
         try {
-            return new StoresBenchmark(home, set, settings, progress).measure(home);
+            return new StoresBenchmark(workDir, set, settings, progress).measure(workDir);
         } finally {
-            Directories.remove(home);
+            Directories.deleteRecursively(workDir);
         }
     }
 
-    private Report measure(Path home) throws IOException {
-        for (Map.Entry<String, Start> each : stores().entrySet()) {
-            Path own = home.resolve(each.getKey());
-            try (Store store = each.getValue().in(own)) {
-                report.fact(store.name(), store.settings());
+    private Report measure(Path workDir) throws IOException {
+        for (Map.Entry<String, StoreLauncher> entry : stores().entrySet()) {
+            Path storeDir = workDir.resolve(entry.getKey());
+            try (VectorStore store = entry.getValue().start(storeDir)) {
+                report.metadata(store.name(), store.settings());
                 measure(store);
-            } catch (PostgresStore.NoVectorsException absent) {
-                say(absent.getMessage() + "; skipping PostgreSQL");
-                report.fact("left out", String.valueOf(absent.getMessage()));
+            } catch (PostgresStore.MissingPgvectorException ex) {
+                printProgress(ex.getMessage() + "; skipping PostgreSQL");
+                report.metadata("left out", String.valueOf(ex.getMessage()));
             }
-            Directories.remove(own);
+            Directories.deleteRecursively(storeDir);
         }
         return report;
     }
 
-    private Map<String, Start> stores() {
-        Map<String, Start> stores = new LinkedHashMap<>();
+    private Map<String, StoreLauncher> stores() {
+        Map<String, StoreLauncher> stores = new LinkedHashMap<>();
         Path postgres = settings.postgres();
         if (postgres != null) {
-            stores.put("postgres", home -> PostgresStore.start(postgres, home, set.dimension(), set.angular()));
+            stores.put("postgres", workDir -> PostgresStore.start(postgres, workDir, set.dimension(), set.isAngular()));
         }
         Path redis = settings.redis();
-        if (redis != null && set.angular()) {
-            stores.put("redis", home -> RedisStore.start(redis, home));
+        if (redis != null && set.isAngular()) {
+            stores.put("redis", workDir -> RedisStore.start(redis, workDir));
         }
-        stores.put("grape-1", home -> GrapeStore.start(1, home, set.dimension(), set.angular()));
-        stores.put("grape-3", home -> GrapeStore.start(REPLICAS, home, set.dimension(), set.angular()));
+        stores.put("grape-1", workDir -> GrapeStore.start(1, workDir, set.dimension(), set.isAngular()));
+        stores.put("grape-3", workDir -> GrapeStore.start(REPLICAS, workDir, set.dimension(), set.isAngular()));
         return stores;
     }
 
-    private void measure(Store store) throws IOException {
-        say(store.name() + ": loading " + set.rows() + " points");
-        try (StoreRun run = new StoreRun(store, corpus)) {
-            double loaded = run.loadAll();
-            long beginNs = System.nanoTime();
-            double indexed = loaded + (store.complete() - beginNs) / 1e9;
-            double recall = run.chooseWidth(settings.recall());
-            report.fact(store.name() + ", width", run.width() == 0 ? "default" : Integer.toString(run.width()));
-            say(store.name() + ": searching at recall " + recall);
-            Outcome most = run.searchAtMost(settings.inFlight(), settings.seconds());
-            run.searchEvery(settings.rate(), settings.seconds() / 4); // let the store settle
-            Beside idle = beside(run, ended -> 0);
-            say(store.name() + ": searching during writes");
-            Beside paced = beside(run, ended -> run.load(PACED_POINTS_PER_SECOND, ended));
-            Beside bulk = beside(run, run::load);
-            report.row(
+    private void measure(VectorStore store) throws IOException {
+        printProgress(store.name() + ": loading " + set.rows() + " points");
+        try (StoreWorkload workload = new StoreWorkload(store, corpus)) {
+            double loadSeconds = workload.loadAll();
+            long startNs = System.nanoTime();
+            double indexedSeconds = loadSeconds + (store.finishIndexing() - startNs) / 1e9;
+            double recall = workload.chooseEf(settings.targetRecall());
+            report.metadata(store.name() + ", width", workload.ef() == 0 ? "default" : Integer.toString(workload.ef()));
+            printProgress(store.name() + ": searching at recall " + recall);
+            Outcome saturated = workload.searchClosedLoop(settings.inFlight(), settings.seconds());
+            workload.searchOpenLoop(settings.rate(), settings.seconds() / 4); // let the store settle
+            MixedResult idle = searchDuringWrites(workload, shouldStop -> 0);
+            printProgress(store.name() + ": searching during writes");
+            MixedResult throttled = searchDuringWrites(workload, shouldStop -> workload.load(THROTTLED_POINTS_PER_SECOND, shouldStop));
+            MixedResult bulk = searchDuringWrites(workload, workload::load);
+            report.addRow(
                     store.name(),
-                    set.rows() / loaded,
-                    set.rows() / indexed,
+                    set.rows() / loadSeconds,
+                    set.rows() / indexedSeconds,
                     recall,
-                    most.perSecond(),
-                    idle.searches().millis(50),
+                    saturated.responsesPerSecond(),
+                    idle.searches().percentileMs(50),
                     idle.p99(),
-                    paced.p99(),
-                    paced.p99() / idle.p99(),
+                    throttled.p99(),
+                    throttled.p99() / idle.p99(),
                     bulk.p99(),
                     bulk.p99() / idle.p99(),
-                    bulk.points() / bulk.searches().untilAnswered(), // writes continue until the last search completes
-                    most.failed() + idle.failed() + paced.failed() + bulk.failed(),
+                    bulk.points() / bulk.searches().elapsedSeconds(), // writes continue until the last search completes
+                    saturated.failed() + idle.failed() + throttled.failed() + bulk.failed(),
                     store.residentBytes() / (1 << 20));
         }
     }
@@ -173,9 +173,9 @@ public final class StoresBenchmark {
      * @param searches open-loop search results
      * @param points number of points written concurrently
      */
-    private record Beside(Outcome searches, long points) {
+    private record MixedResult(Outcome searches, long points) {
         double p99() {
-            return searches.millis(99);
+            return searches.percentileMs(99);
         }
 
         double failed() {
@@ -183,20 +183,20 @@ public final class StoresBenchmark {
         }
     }
 
-    private Beside beside(StoreRun run, ToLongFunction<LongPredicate> writes) {
+    private MixedResult searchDuringWrites(StoreWorkload workload, ToLongFunction<LongPredicate> writes) {
         AtomicBoolean stop = new AtomicBoolean();
-        CompletableFuture<Long> written =
+        CompletableFuture<Long> writtenPoints =
                 CompletableFuture.supplyAsync(() -> writes.applyAsLong(first -> stop.get()), task -> {
                     Thread thread = new Thread(task, "writes");
                     thread.setDaemon(true);
                     thread.start();
                 });
-        Outcome searches = run.searchEvery(settings.rate(), settings.seconds());
+        Outcome searches = workload.searchOpenLoop(settings.rate(), settings.seconds());
         stop.set(true);
-        return new Beside(searches, written.join());
+        return new MixedResult(searches, writtenPoints.join());
     }
 
-    private void say(String line) {
+    private void printProgress(String line) {
         progress.println(line);
         progress.flush();
     }

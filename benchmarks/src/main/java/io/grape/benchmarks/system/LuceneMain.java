@@ -27,22 +27,22 @@ final class LuceneMain {
     private LuceneMain() {}
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        List<String> given = Arrays.asList(arguments);
+        List<String> args = Arrays.asList(arguments);
         VectorSet set = new VectorSet(
-                given.get(0),
-                Integer.parseInt(given.get(1)),
-                Metric.valueOf(given.get(8)),
-                Integer.parseInt(given.get(2)),
-                Integer.parseInt(given.get(3)),
-                Path.of(given.get(4)));
+                args.get(0),
+                Integer.parseInt(args.get(1)),
+                Metric.valueOf(args.get(8)),
+                Integer.parseInt(args.get(2)),
+                Integer.parseInt(args.get(3)),
+                Path.of(args.get(4)));
         Corpus corpus = Corpus.open(set);
-        double seconds = Double.parseDouble(given.get(6));
-        int threads = Integer.parseInt(given.get(7));
-        try (LuceneStore store = new LuceneStore(Path.of(given.get(5)), set.angular());
+        double seconds = Double.parseDouble(args.get(6));
+        int threads = Integer.parseInt(args.get(7));
+        try (LuceneStore store = new LuceneStore(Path.of(args.get(5)), set.isAngular());
                 ExecutorService pool = Executors.newFixedThreadPool(threads)) {
             ingest(store, corpus);
-            for (String width : given.subList(9, given.size())) {
-                search(store, corpus, Integer.parseInt(width), seconds, threads, pool);
+            for (String ef : args.subList(9, args.size())) {
+                search(store, corpus, Integer.parseInt(ef), seconds, threads, pool);
             }
             pool.shutdown();
             if (!pool.awaitTermination(1, TimeUnit.MINUTES)) {
@@ -52,41 +52,41 @@ final class LuceneMain {
     }
 
     private static void ingest(LuceneStore store, Corpus corpus) throws IOException {
-        long beginNs = System.nanoTime();
+        long startNs = System.nanoTime();
         float[] vector = new float[corpus.set().dimension()];
-        for (int row = 0; row < corpus.count(); row++) {
+        for (int row = 0; row < corpus.rowCount(); row++) {
             corpus.read(row, vector);
             store.upsert(row, vector);
         }
         store.commit();
-        double seconds = (System.nanoTime() - beginNs) / 1e9;
+        double seconds = (System.nanoTime() - startNs) / 1e9;
         int segments = store.open();
-        System.out.println(new LuceneLine("ingest", corpus.count() / seconds, 0, 0, 0, 0, segments).print());
+        System.out.println(new LuceneResult("ingest", corpus.rowCount() / seconds, 0, 0, 0, 0, segments).format());
     }
 
     private static void search(
-            LuceneStore store, Corpus corpus, int width, double seconds, int threads, ExecutorService pool)
+            LuceneStore store, Corpus corpus, int ef, double seconds, int threads, ExecutorService pool)
             throws IOException {
         long hits = 0;
-        int[] found = new int[K];
+        int[] resultIds = new int[K];
         for (int i = 0; i < corpus.queryCount(); i++) {
-            int count = store.search(corpus.query(i), width, found);
-            hits += corpus.hits(i, found, count);
+            int count = store.search(corpus.query(i), ef, resultIds);
+            hits += corpus.countHits(i, resultIds, count);
         }
         double recall = hits / (double) (K * corpus.queryCount());
         ClosedLoop loop = new ClosedLoop(
                 threads,
-                number -> CompletableFuture.runAsync(() -> store.searchOnce(corpus.query(number), width), pool));
+                number -> CompletableFuture.runAsync(() -> store.searchAndDiscard(corpus.query(number), ef), pool));
         loop.run(seconds / 4); // same warm-up as for Grape
-        Outcome outcome = loop.run(seconds);
-        System.out.println(new LuceneLine(
-                        "ef " + width,
-                        outcome.perSecond(),
-                        outcome.millis(50),
-                        outcome.millis(99),
-                        outcome.millis(99.9),
-                        outcome.failed(),
+        Outcome result = loop.run(seconds);
+        System.out.println(new LuceneResult(
+                        "ef " + ef,
+                        result.responsesPerSecond(),
+                        result.percentileMs(50),
+                        result.percentileMs(99),
+                        result.percentileMs(99.9),
+                        result.failed(),
                         recall)
-                .print());
+                .format());
     }
 }

@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class LuceneStore implements AutoCloseable {
     private static final int M = 16;
-    private static final int BUILD_BEAM = 100;
+    private static final int EF_CONSTRUCTION = 100;
     private static final int BUFFER_MB = 256;
-    private static final String VECTOR = "v";
-    private static final String ID = "id";
-    private static final String NUMBER = "n";
+    private static final String VECTOR_FIELD = "v";
+    private static final String ID_FIELD = "id";
+    private static final String NUMERIC_ID_FIELD = "n";
 
-    private final Directory files;
+    private final Directory indexDirectory;
     private final IndexWriter writer;
     private final VectorSimilarityFunction similarity;
     private @Nullable DirectoryReader reader;
@@ -48,14 +48,14 @@ final class LuceneStore implements AutoCloseable {
 
     LuceneStore(Path directory, boolean angular) throws IOException {
         similarity = angular ? VectorSimilarityFunction.DOT_PRODUCT : VectorSimilarityFunction.EUCLIDEAN;
-        files = MMapDirectory.open(directory);
+        indexDirectory = MMapDirectory.open(directory);
         writer = new IndexWriter(
-                files,
+                indexDirectory,
                 new IndexWriterConfig()
                         .setCodec(new Lucene104Codec() {
                             @Override
                             public KnnVectorsFormat getKnnVectorsFormatForField(String field) {
-                                return new Lucene99HnswVectorsFormat(M, BUILD_BEAM);
+                                return new Lucene99HnswVectorsFormat(M, EF_CONSTRUCTION);
                             }
                         })
                         .setRAMBufferSizeMB(BUFFER_MB)
@@ -65,10 +65,10 @@ final class LuceneStore implements AutoCloseable {
     void upsert(long id, float[] vector) throws IOException {
         String key = Long.toString(id);
         Document document = new Document();
-        document.add(new StringField(ID, key, Field.Store.NO));
-        document.add(new NumericDocValuesField(NUMBER, id));
-        document.add(new KnnFloatVectorField(VECTOR, vector.clone(), similarity));
-        writer.updateDocument(new Term(ID, key), document);
+        document.add(new StringField(ID_FIELD, key, Field.Store.NO));
+        document.add(new NumericDocValuesField(NUMERIC_ID_FIELD, id));
+        document.add(new KnnFloatVectorField(VECTOR_FIELD, vector.clone(), similarity));
+        writer.updateDocument(new Term(ID_FIELD, key), document);
     }
 
     void commit() throws IOException {
@@ -77,42 +77,42 @@ final class LuceneStore implements AutoCloseable {
 
     /** Opens a reader on the documents written so far and returns the number of segments. */
     int open() throws IOException {
-        DirectoryReader opened = DirectoryReader.open(writer);
-        reader = opened;
-        searcher = new IndexSearcher(opened);
-        return opened.leaves().size();
+        DirectoryReader newReader = DirectoryReader.open(writer);
+        reader = newReader;
+        searcher = new IndexSearcher(newReader);
+        return newReader.leaves().size();
     }
 
-    private IndexSearcher opened() {
-        IndexSearcher open = searcher;
-        if (open == null) {
+    private IndexSearcher requireSearcher() {
+        IndexSearcher current = searcher;
+        if (current == null) {
             throw new IllegalStateException("index is not open");
         }
-        return open;
+        return current;
     }
 
     /** Searches, resolves the hits to point ids and returns their number. */
-    int search(float[] query, int width, int[] found) throws IOException {
-        IndexSearcher open = opened();
-        ScoreDoc[] near = open.search(new KnnFloatVectorQuery(VECTOR, query, width), found.length).scoreDocs;
-        for (int i = 0; i < near.length; i++) {
-            LeafReaderContext leaf = open.getIndexReader()
+    int search(float[] query, int ef, int[] resultIds) throws IOException {
+        IndexSearcher current = requireSearcher();
+        ScoreDoc[] nearest = current.search(new KnnFloatVectorQuery(VECTOR_FIELD, query, ef), resultIds.length).scoreDocs;
+        for (int i = 0; i < nearest.length; i++) {
+            LeafReaderContext leaf = current.getIndexReader()
                     .leaves()
-                    .get(ReaderUtil.subIndex(near[i].doc, open.getIndexReader().leaves()));
-            NumericDocValues numbers = leaf.reader().getNumericDocValues(NUMBER);
-            int inLeaf = near[i].doc - leaf.docBase;
-            if (numbers == null || !numbers.advanceExact(inLeaf)) {
-                throw new IOException("document " + near[i].doc + " has no id doc value");
+                    .get(ReaderUtil.subIndex(nearest[i].doc, current.getIndexReader().leaves()));
+            NumericDocValues ids = leaf.reader().getNumericDocValues(NUMERIC_ID_FIELD);
+            int leafDoc = nearest[i].doc - leaf.docBase;
+            if (ids == null || !ids.advanceExact(leafDoc)) {
+                throw new IOException("document " + nearest[i].doc + " has no id doc value");
             }
-            found[i] = (int) numbers.longValue();
+            resultIds[i] = (int) ids.longValue();
         }
-        return near.length;
+        return nearest.length;
     }
 
     /** Runs {@link #search} and discards the hits. Throws only unchecked exceptions, for use in an executor. */
-    void searchOnce(float[] query, int width) {
+    void searchAndDiscard(float[] query, int ef) {
         try {
-            int count = search(query, width, new int[10]);
+            int count = search(query, ef, new int[10]);
             if (count == 0) {
                 throw new IllegalStateException("search returned no results");
             }
@@ -127,6 +127,6 @@ final class LuceneStore implements AutoCloseable {
             reader.close();
         }
         writer.close();
-        files.close();
+        indexDirectory.close();
     }
 }

@@ -1,12 +1,12 @@
 package io.grape.benchmarks.system;
 
 import io.grape.benchmarks.cluster.BenchCluster;
-import io.grape.benchmarks.cluster.BenchCluster.Wanted;
+import io.grape.benchmarks.cluster.BenchCluster.Config;
 import io.grape.benchmarks.cluster.ClosedLoop;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.process.ChildJvm;
-import io.grape.benchmarks.report.Machine;
+import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
 import io.grape.benchmarks.vectors.data.Corpus;
@@ -29,18 +29,18 @@ import java.util.Map;
 /** Measures ingest and search on three Grape replicas and compares them with Lucene in a single process. */
 public final class SystemBenchmark {
     private static final List<String> LUCENE_HEAP = List.of("-Xms64m", "-Xmx2g");
-    private static final List<Integer> LUCENE_WIDTHS = List.of(32, 64, 128);
+    private static final List<Integer> LUCENE_EF_VALUES = List.of(32, 64, 128);
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration LUCENE_PATIENCE = Duration.ofHours(1);
+    private static final Duration LUCENE_TIMEOUT = Duration.ofHours(1);
     private static final List<Column> COLUMNS = List.of(
-            Column.higher("points/s or searches/s", 0),
-            Column.lower("p50 ms", 2),
-            Column.lower("p99 ms", 2),
-            Column.lower("p99.9 ms", 2),
-            Column.lower("max ms", 1),
-            Column.lower("not answered", 0),
-            Column.higher("recall@10", 3),
-            Column.lower("seconds", 1));
+            Column.higherIsBetter("points/s or searches/s", 0),
+            Column.lowerIsBetter("p50 ms", 2),
+            Column.lowerIsBetter("p99 ms", 2),
+            Column.lowerIsBetter("p99.9 ms", 2),
+            Column.lowerIsBetter("max ms", 1),
+            Column.lowerIsBetter("not answered", 0),
+            Column.higherIsBetter("recall@10", 3),
+            Column.lowerIsBetter("seconds", 1));
 
     private final VectorSet set;
     private final Settings settings;
@@ -70,126 +70,126 @@ public final class SystemBenchmark {
      */
     public static Report run(Path directory, VectorSet set, Settings settings, PrintWriter progress)
             throws IOException {
-        Path home = Directories.fresh(directory.toAbsolutePath());
+        Path workDir = Directories.recreate(directory.toAbsolutePath());
         try {
-            return new SystemBenchmark(set, settings, progress).measure(home);
+            return new SystemBenchmark(set, settings, progress).measure(workDir);
         } finally {
-            Directories.remove(home);
+            Directories.deleteRecursively(workDir);
         }
     }
 
-    private Report measure(Path home) throws IOException {
+    private Report measure(Path workDir) throws IOException {
         Corpus corpus = Corpus.open(set);
         Report report = new Report(
                         "End to end, " + set.name() + ", " + set.rows() + " points, dimension " + set.dimension(),
                         COLUMNS)
-                .facts(Machine.describe(home))
-                .fact("ours", "3 processes on this machine, sync policy force, one group per node, heap 512 MiB each")
-                .fact("ingestion", "batches of 128 points, 32 in flight, acknowledged after fsync on a majority")
-                .fact(
+                .metadata(MachineInfo.describe(workDir))
+                .metadata("ours", "3 processes on this machine, sync policy force, one group per node, heap 512 MiB each")
+                .metadata("ingestion", "batches of 128 points, 32 in flight, acknowledged after fsync on a majority")
+                .metadata(
                         "searches",
-                        "k " + Nodes.K + ", " + settings.inFlight() + " in flight, closed loop, " + settings.seconds() + " s each, default ef");
+                        "k " + ClusterWorkload.K + ", " + settings.inFlight() + " in flight, closed loop, " + settings.seconds() + " s each, default ef");
         if (settings.lucene()) {
-            lucene(home, report);
+            measureLucene(workDir, report);
         }
-        try (BenchCluster cluster = BenchCluster.start(home.resolve("nodes"), Wanted.THREE);
+        try (BenchCluster cluster = BenchCluster.start(workDir.resolve("nodes"), Config.THREE_NODES);
                 GrapeClient client = cluster.connect(REQUEST_TIMEOUT)) {
-            CollectionInfo collection = cluster.collection(
-                    client, "points", set.dimension(), set.angular() ? Metric.COSINE : Metric.EUCLIDEAN);
-            Nodes nodes = new Nodes(cluster, client, collection, corpus);
-            say("Ingesting " + set.rows() + " points");
-            double seconds = nodes.ingestAll();
-            row(report, "Grape, ingestion, x3, force", set.rows() / seconds, seconds);
-            say("Ingest took " + seconds + " s; waiting for indexing");
-            double linked = nodes.awaitLinked();
-            row(
+            CollectionInfo collection = cluster.createCollection(
+                    client, "points", set.dimension(), set.isAngular() ? Metric.COSINE : Metric.EUCLIDEAN);
+            ClusterWorkload workload = new ClusterWorkload(cluster, client, collection, corpus);
+            printProgress("Ingesting " + set.rows() + " points");
+            double seconds = workload.ingestAll();
+            addIngestRow(report, "Grape, ingestion, x3, force", set.rows() / seconds, seconds);
+            printProgress("Ingest took " + seconds + " s; waiting for indexing");
+            double indexingSeconds = workload.awaitIndexed();
+            addIngestRow(
                     report,
                     "Grape, ingestion including indexing",
-                    set.rows() / (seconds + linked),
-                    seconds + linked);
-            searches(report, nodes, client, collection);
+                    set.rows() / (seconds + indexingSeconds),
+                    seconds + indexingSeconds);
+            measureSearches(report, workload, client, collection);
         }
         return report;
     }
 
-    private void say(String line) {
+    private void printProgress(String line) {
         progress.println(line);
         progress.flush();
     }
 
-    private static void row(Report report, String name, double perSecond, double seconds) {
+    private static void addIngestRow(Report report, String name, double perSecond, double seconds) {
         double none = Double.NaN;
-        report.row(name, perSecond, none, none, none, none, none, none, seconds);
+        report.addRow(name, perSecond, none, none, none, none, none, none, seconds);
     }
 
-    private void searches(
-            Report report, Nodes nodes, GrapeClient client, CollectionInfo collection) {
+    private void measureSearches(
+            Report report, ClusterWorkload workload, GrapeClient client, CollectionInfo collection) {
         // Write one extra point to obtain a recent log position for at-least reads.
-        float[] first = new float[set.dimension()];
-        first[0] = 1;
-        WriteResult newest = client.upsert(collection, new PointBatch(set.dimension()).add(set.rows(), first));
+        float[] vector = new float[set.dimension()];
+        vector[0] = 1;
+        WriteResult latestWrite = client.upsert(collection, new PointBatch(set.dimension()).add(set.rows(), vector));
         Map<String, Consistency> levels = new LinkedHashMap<>();
         levels.put("linearizable", Consistency.LINEARIZABLE);
-        levels.put("at least a position", Consistency.atLeast(newest.position()));
+        levels.put("at least a position", Consistency.atLeast(latestWrite.position()));
         levels.put("local", Consistency.LOCAL);
         levels.forEach((name, level) -> {
-            say("Searching with consistency: " + name);
-            double recall = nodes.recall(level);
-            ClosedLoop loop = new ClosedLoop(settings.inFlight(), number -> nodes.search(number, level));
+            printProgress("Searching with consistency: " + name);
+            double recall = workload.recall(level);
+            ClosedLoop loop = new ClosedLoop(settings.inFlight(), number -> workload.search(number, level));
             loop.run(settings.seconds() / 4); // warm-up
-            Outcome outcome = loop.run(settings.seconds());
-            double[] figures = Nodes.figures(outcome);
-            report.row(
+            Outcome result = loop.run(settings.seconds());
+            double[] values = ClusterWorkload.rowValues(result);
+            report.addRow(
                     "Grape, " + name,
-                    figures[0],
-                    figures[1],
-                    figures[2],
-                    figures[3],
-                    figures[4],
-                    figures[5],
+                    values[0],
+                    values[1],
+                    values[2],
+                    values[3],
+                    values[4],
+                    values[5],
                     recall,
-                    outcome.seconds());
+                    result.seconds());
         });
     }
 
-    private void lucene(Path home, Report report) throws IOException {
-        say("Running Lucene in a separate process");
+    private void measureLucene(Path workDir, Report report) throws IOException {
+        printProgress("Running Lucene in a separate process");
         List<String> arguments = new ArrayList<>(List.of(
                 set.name(),
                 Integer.toString(set.dimension()),
                 Integer.toString(set.rows()),
                 Integer.toString(set.queries()),
                 set.directory().toAbsolutePath().toString(),
-                home.resolve("lucene").toString(),
+                workDir.resolve("lucene").toString(),
                 Double.toString(settings.seconds()),
                 Integer.toString(settings.inFlight()),
                 set.metric().name()));
-        LUCENE_WIDTHS.forEach(width -> arguments.add(Integer.toString(width)));
-        try (ChildJvm child = ChildJvm.start(LuceneMain.class, LUCENE_HEAP, home.resolve("lucene.log"), arguments)) {
-            child.await(LUCENE_PATIENCE);
-            for (String line : child.printed()) {
-                LuceneLine.parse(line).ifPresent(figures -> {
-                    String name = "Lucene, one process, " + figures.what();
-                    if (figures.what().equals("ingest")) {
-                        report.fact(
+        LUCENE_EF_VALUES.forEach(ef -> arguments.add(Integer.toString(ef)));
+        try (ChildJvm child = ChildJvm.start(LuceneMain.class, LUCENE_HEAP, workDir.resolve("lucene.log"), arguments)) {
+            child.awaitExit(LUCENE_TIMEOUT);
+            for (String line : child.outputLines()) {
+                LuceneResult.parse(line).ifPresent(result -> {
+                    String name = "Lucene, one process, " + result.operation();
+                    if (result.operation().equals("ingest")) {
+                        report.metadata(
                                 "Lucene",
-                                "10.6, HNSW M 16, efConstruction 100, updates by id from one thread, one final commit, " + (int) figures.extra() + " segments, heap 2 GiB");
-                        row(
+                                "10.6, HNSW M 16, efConstruction 100, updates by id from one thread, one final commit, " + (int) result.recallOrSegments() + " segments, heap 2 GiB");
+                        addIngestRow(
                                 report,
                                 "Lucene, ingestion, x1, one commit",
-                                figures.perSecond(),
-                                set.rows() / figures.perSecond());
+                                result.perSecond(),
+                                set.rows() / result.perSecond());
                         return;
                     }
-                    report.row(
+                    report.addRow(
                             name,
-                            figures.perSecond(),
-                            figures.p50(),
-                            figures.p99(),
-                            figures.p999(),
+                            result.perSecond(),
+                            result.p50Ms(),
+                            result.p99Ms(),
+                            result.p999Ms(),
                             Double.NaN,
-                            (double) figures.failed(),
-                            figures.extra(),
+                            (double) result.failed(),
+                            result.recallOrSegments(),
                             settings.seconds());
                 });
             }

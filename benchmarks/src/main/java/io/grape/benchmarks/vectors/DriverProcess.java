@@ -1,6 +1,6 @@
 package io.grape.benchmarks.vectors;
 
-import io.grape.benchmarks.vectors.contender.ContenderMain;
+import io.grape.benchmarks.vectors.contender.DriverMain;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import io.grape.cli.demo.cluster.ShutdownHook;
 import java.io.BufferedReader;
@@ -17,7 +17,7 @@ import java.util.List;
 
 /** Controls an index driver process through its line protocol. Not thread-safe. */
 final class DriverProcess implements AutoCloseable {
-    private final Contender contender;
+    private final IndexEngine engine;
     private final VectorSet set;
     private final Process process;
     private final BufferedReader in;
@@ -25,19 +25,19 @@ final class DriverProcess implements AutoCloseable {
     private final ShutdownHook hook;
 
     /** Wall-clock and CPU time reported by a driver. */
-    record Spent(long wallNs, long cpuNs) {}
+    record Timing(long wallNs, long cpuNs) {}
 
     /** The result ids and latencies from one pass over all queries. */
     @SuppressWarnings("ArrayRecordComponent") // read once, by one caller
-    record Pass(Spent spent, int[] found, long[] latenciesNs) {}
+    record Pass(Timing timing, int[] resultIds, long[] latenciesNs) {}
 
-    private DriverProcess(Contender contender, VectorSet set, String mode) throws IOException {
-        this.contender = contender;
+    private DriverProcess(IndexEngine engine, VectorSet set, String mode) throws IOException {
+        this.engine = engine;
         this.set = set;
-        Files.createDirectories(contender.directory(set));
+        Files.createDirectories(engine.directory(set));
         // Library logs are written to the index directory.
-        Path log = contender.directory(set).resolve("driver.log");
-        this.process = new ProcessBuilder(contender.command(mode, set))
+        Path log = engine.directory(set).resolve("driver.log");
+        this.process = new ProcessBuilder(engine.command(mode, set))
                 .redirectError(ProcessBuilder.Redirect.to(log.toFile()))
                 .start();
         // A driver does not read stdin during a build, so it could outlive this JVM by minutes.
@@ -47,17 +47,17 @@ final class DriverProcess implements AutoCloseable {
     }
 
     /** Builds an index, replacing any existing one. */
-    static Spent build(Contender contender, VectorSet set) throws IOException {
-        try (DriverProcess driver = new DriverProcess(contender, set, "build")) {
-            return driver.spent("@built");
+    static Timing build(IndexEngine engine, VectorSet set) throws IOException {
+        try (DriverProcess driver = new DriverProcess(engine, set, "build")) {
+            return driver.readTiming("@built");
         }
     }
 
     /** Starts a driver in search mode and waits until it is ready. */
-    static DriverProcess serve(Contender contender, VectorSet set) throws IOException {
-        DriverProcess driver = new DriverProcess(contender, set, "serve");
+    static DriverProcess serve(IndexEngine engine, VectorSet set) throws IOException {
+        DriverProcess driver = new DriverProcess(engine, set, "serve");
         try {
-            driver.answer("@ready");
+            driver.readResponse("@ready");
             return driver;
         } catch (IOException e) {
             driver.close();
@@ -65,27 +65,27 @@ final class DriverProcess implements AutoCloseable {
         }
     }
 
-    Contender contender() {
-        return contender;
+    IndexEngine engine() {
+        return engine;
     }
 
     /** Runs every query once. */
-    Pass search(int beam) throws IOException {
-        commands.write("search " + beam + "\n");
+    Pass search(int ef) throws IOException {
+        commands.write("search " + ef + "\n");
         commands.flush();
-        Spent spent = spent("@done");
+        Timing timing = readTiming("@done");
         ByteBuffer bytes = ByteBuffer.wrap(
-                        Files.readAllBytes(contender.directory(set).resolve("results.bin")))
+                        Files.readAllBytes(engine.directory(set).resolve("results.bin")))
                 .order(ByteOrder.LITTLE_ENDIAN);
-        int[] found = new int[set.queries() * ContenderMain.K];
-        bytes.asIntBuffer().get(found);
+        int[] resultIds = new int[set.queries() * DriverMain.K];
+        bytes.asIntBuffer().get(resultIds);
         long[] latencies = new long[set.queries()];
-        bytes.position(found.length * Integer.BYTES)
+        bytes.position(resultIds.length * Integer.BYTES)
                 .slice()
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .asLongBuffer()
                 .get(latencies);
-        return new Pass(spent, found, latencies);
+        return new Pass(timing, resultIds, latencies);
     }
 
     /** Returns the driver's resident set size, including mapped files, or NaN if unavailable. */
@@ -102,21 +102,21 @@ final class DriverProcess implements AutoCloseable {
         return Double.NaN;
     }
 
-    private Spent spent(String word) throws IOException {
-        List<String> words = List.of(answer(word).split(" "));
-        return new Spent(Long.parseLong(words.get(1)), Long.parseLong(words.get(2)));
+    private Timing readTiming(String prefix) throws IOException {
+        List<String> fields = List.of(readResponse(prefix).split(" "));
+        return new Timing(Long.parseLong(fields.get(1)), Long.parseLong(fields.get(2)));
     }
 
     /** Returns the next line with the given prefix, skipping any output from libraries. */
-    private String answer(String word) throws IOException {
-        List<String> others = new ArrayList<>();
+    private String readResponse(String prefix) throws IOException {
+        List<String> skippedLines = new ArrayList<>();
         for (String line = in.readLine(); line != null; line = in.readLine()) {
-            if (line.startsWith(word)) {
+            if (line.startsWith(prefix)) {
                 return line;
             }
-            others.add(line);
+            skippedLines.add(line);
         }
-        throw new IOException("the " + contender.label() + " driver exited unexpectedly; see " + contender.directory(set).resolve("driver.log") + "; output: " + others);
+        throw new IOException("the " + engine.label() + " driver exited unexpectedly; see " + engine.directory(set).resolve("driver.log") + "; output: " + skippedLines);
     }
 
     @Override

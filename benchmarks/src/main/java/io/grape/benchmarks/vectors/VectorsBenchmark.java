@@ -27,12 +27,12 @@ public final class VectorsBenchmark {
      * Benchmark parameters.
      *
      * @param set dataset name
-     * @param rows maximum number of rows to use
-     * @param peers engines to compare Grape with
+     * @param maxRows maximum number of rows to use
+     * @param baselines engines to compare Grape with
      * @param home repository root, used to locate driver sources and downloaded data
-     * @param work directory for prepared datasets and indexes
+     * @param workDir directory for prepared datasets and indexes
      */
-    public record Plan(String set, int rows, List<String> peers, Phase phase, Path home, Path work, boolean quick) {}
+    public record Plan(String set, int maxRows, List<String> baselines, Phase phase, Path home, Path workDir, boolean quick) {}
 
     /**
      * Runs the benchmark.
@@ -41,10 +41,10 @@ public final class VectorsBenchmark {
      * @throws IOException if files are missing or a driver fails
      */
     public static Optional<VectorsResult> run(Plan plan, PrintWriter out) throws IOException {
-        Files.createDirectories(plan.work());
-        VectorSet set = VectorSets.prepare(plan.set(), plan.home().resolve("data/full"), plan.work(), plan.rows());
-        List<Contender> contenders = new Drivers(plan.home(), plan.work(), out).find(plan.peers());
-        VectorsComparison comparison = new VectorsComparison(set, contenders, out, plan.quick());
+        Files.createDirectories(plan.workDir());
+        VectorSet set = VectorSets.prepare(plan.set(), plan.home().resolve("data/full"), plan.workDir(), plan.maxRows());
+        List<IndexEngine> engines = new Drivers(plan.home(), plan.workDir(), out).find(plan.baselines());
+        VectorsComparison comparison = new VectorsComparison(set, engines, out, plan.quick());
         if (plan.phase() != Phase.SEARCH) {
             comparison.build(plan.phase() == Phase.BUILD);
         }

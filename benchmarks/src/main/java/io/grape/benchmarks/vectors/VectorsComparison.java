@@ -1,6 +1,6 @@
 package io.grape.benchmarks.vectors;
 
-import io.grape.benchmarks.vectors.contender.ContenderMain;
+import io.grape.benchmarks.vectors.contender.DriverMain;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -21,41 +21,41 @@ import java.util.Map;
  * Otherwise, the first few queries would run on CPU caches filled by another engine and dominate the p99 latency.
  */
 public final class VectorsComparison {
-    private static final int[] BEAMS = {
+    private static final int[] EF_VALUES = {
         10, 12, 14, 17, 20, 24, 28, 34, 40, 56, 80, 112, 160, 224, 320, 448, 640, 900, 1280, 1800
     };
-    private static final int[] FEW_BEAMS = {10, 20, 40, 80, 160, 320, 640};
+    private static final int[] QUICK_EF_VALUES = {10, 20, 40, 80, 160, 320, 640};
     private static final int ROUNDS = 5;
     /** Warm-up time per engine. Also applies to native engines, for fairness. */
     private static final long WARM_UP_NS = 5_000_000_000L;
 
     private static final long QUICK_WARM_UP_NS = 500_000_000L;
     /** The sweep stops at the first {@code ef} that reaches this recall. */
-    private static final double ENOUGH = 0.995;
+    private static final double MAX_RECALL = 0.995;
 
     private final VectorSet set;
-    private final List<Contender> contenders;
+    private final List<IndexEngine> engines;
     private final PrintWriter out;
     private final boolean quick;
 
-    VectorsComparison(VectorSet set, List<Contender> contenders, PrintWriter out, boolean quick) {
+    VectorsComparison(VectorSet set, List<IndexEngine> engines, PrintWriter out, boolean quick) {
         this.set = set;
-        this.contenders = contenders;
+        this.engines = engines;
         this.out = out;
         this.quick = quick;
     }
 
     /** Builds the indexes sequentially, keeping existing ones unless a rebuild is requested. */
-    void build(boolean again) throws IOException {
-        for (Contender contender : contenders) {
-            if (again || !BuiltIndex.exists(contender, set)) {
-                BuiltIndex.discard(contender, set);
+    void build(boolean rebuild) throws IOException {
+        for (IndexEngine engine : engines) {
+            if (rebuild || !IndexBuildStats.exists(engine, set)) {
+                IndexBuildStats.deleteIndex(engine, set);
                 double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
-                DriverProcess.Spent spent = DriverProcess.build(contender, set);
-                BuiltIndex.write(contender, set, spent, load);
+                DriverProcess.Timing timing = DriverProcess.build(engine, set);
+                IndexBuildStats.write(engine, set, timing, load);
                 out.printf(
                         "%s: %s built in %.1f s, CPU time %.1f s, load average %.1f%n",
-                        set.name(), contender.label(), spent.wallNs() / 1e9, spent.cpuNs() / 1e9, load);
+                        set.name(), engine.label(), timing.wallNs() / 1e9, timing.cpuNs() / 1e9, load);
                 out.flush();
             }
         }
@@ -63,28 +63,28 @@ public final class VectorsComparison {
 
     /** Measures searches on every index that has been built. */
     VectorsResult search() throws IOException {
-        int[] truth = truth();
-        int[] beams = quick ? FEW_BEAMS : BEAMS;
+        int[] groundTruth = readGroundTruth();
+        int[] efValues = quick ? QUICK_EF_VALUES : EF_VALUES;
         int rounds = quick ? 2 : ROUNDS;
         List<DriverProcess> drivers = new ArrayList<>();
-        Map<Contender, Curve> curves = new LinkedHashMap<>();
-        Map<Contender, Double> resident = new LinkedHashMap<>();
+        Map<IndexEngine, RecallCurve> curves = new LinkedHashMap<>();
+        Map<IndexEngine, Double> resident = new LinkedHashMap<>();
         try {
-            for (Contender contender : contenders) {
-                if (BuiltIndex.exists(contender, set)) {
-                    drivers.add(DriverProcess.serve(contender, set));
-                    curves.put(contender, new Curve(contender.label(), beams));
+            for (IndexEngine engine : engines) {
+                if (IndexBuildStats.exists(engine, set)) {
+                    drivers.add(DriverProcess.serve(engine, set));
+                    curves.put(engine, new RecallCurve(engine.label(), efValues));
                 }
             }
-            int[] last = warmUp(drivers, beams, truth);
+            int[] lastEfIndex = warmUp(drivers, efValues, groundTruth);
             for (int round = 0; round < rounds; round++) {
-                for (int place = 0; place < beams.length; place++) {
+                for (int efIndex = 0; efIndex < efValues.length; efIndex++) {
                     for (int i = 0; i < drivers.size(); i++) {
-                        if (place <= last[i]) {
+                        if (efIndex <= lastEfIndex[i]) {
                             DriverProcess driver = drivers.get(i);
-                            driver.search(beams[place]);
-                            DriverProcess.Pass pass = driver.search(beams[place]);
-                            curve(curves, driver).add(place, pass, recall(pass.found(), truth));
+                            driver.search(efValues[efIndex]);
+                            DriverProcess.Pass pass = driver.search(efValues[efIndex]);
+                            curve(curves, driver).add(efIndex, pass, recall(pass.resultIds(), groundTruth));
                         }
                     }
                 }
@@ -92,67 +92,67 @@ public final class VectorsComparison {
                 out.flush();
             }
             for (DriverProcess driver : drivers) {
-                resident.put(driver.contender(), driver.residentBytes());
+                resident.put(driver.engine(), driver.residentBytes());
             }
         } finally {
             drivers.forEach(DriverProcess::close);
         }
-        Map<Contender, BuiltIndex> built = new LinkedHashMap<>();
-        for (Contender contender : curves.keySet()) {
-            built.put(contender, BuiltIndex.read(contender, set));
+        Map<IndexEngine, IndexBuildStats> buildStats = new LinkedHashMap<>();
+        for (IndexEngine engine : curves.keySet()) {
+            buildStats.put(engine, IndexBuildStats.read(engine, set));
         }
-        return new VectorsResult(set, curves, built, resident);
+        return new VectorsResult(set, curves, buildStats, resident);
     }
 
-    private static Curve curve(Map<Contender, Curve> curves, DriverProcess driver) {
-        Curve curve = curves.get(driver.contender());
+    private static RecallCurve curve(Map<IndexEngine, RecallCurve> curves, DriverProcess driver) {
+        RecallCurve curve = curves.get(driver.engine());
         if (curve == null) {
-            throw new IllegalStateException("no curve for " + driver.contender().label());
+            throw new IllegalStateException("no curve for " + driver.engine().label());
         }
         return curve;
     }
 
     /**
-     * Sweeps each engine up to the first {@code ef} that reaches {@link #ENOUGH}, repeating until the warm-up time
+     * Sweeps each engine up to the first {@code ef} that reaches {@link #MAX_RECALL}, repeating until the warm-up time
      * has elapsed. Returns the index of that {@code ef} for each engine.
      */
-    private int[] warmUp(List<DriverProcess> drivers, int[] beams, int[] truth) throws IOException {
+    private int[] warmUp(List<DriverProcess> drivers, int[] efValues, int[] groundTruth) throws IOException {
         long warmUpNs = quick ? QUICK_WARM_UP_NS : WARM_UP_NS;
-        int[] last = new int[drivers.size()];
-        for (int i = 0; i < last.length; i++) {
+        int[] lastEfIndex = new int[drivers.size()];
+        for (int i = 0; i < lastEfIndex.length; i++) {
             long start = System.nanoTime();
-            last[i] = beams.length - 1;
-            for (int place = 0; place <= last[i]; place++) {
-                DriverProcess.Pass pass = drivers.get(i).search(beams[place]);
-                if (recall(pass.found(), truth) >= ENOUGH) {
-                    last[i] = place;
+            lastEfIndex[i] = efValues.length - 1;
+            for (int efIndex = 0; efIndex <= lastEfIndex[i]; efIndex++) {
+                DriverProcess.Pass pass = drivers.get(i).search(efValues[efIndex]);
+                if (recall(pass.resultIds(), groundTruth) >= MAX_RECALL) {
+                    lastEfIndex[i] = efIndex;
                 }
             }
-            for (int place = 0; System.nanoTime() - start < warmUpNs; place = place == last[i] ? 0 : place + 1) {
-                drivers.get(i).search(beams[place]);
+            for (int efIndex = 0; System.nanoTime() - start < warmUpNs; efIndex = efIndex == lastEfIndex[i] ? 0 : efIndex + 1) {
+                drivers.get(i).search(efValues[efIndex]);
             }
         }
-        return last;
+        return lastEfIndex;
     }
 
-    private int[] truth() throws IOException {
-        int[] truth = new int[set.queries() * VectorSet.TRUTH];
-        ByteBuffer.wrap(Files.readAllBytes(set.truthFile()))
+    private int[] readGroundTruth() throws IOException {
+        int[] groundTruth = new int[set.queries() * VectorSet.GROUND_TRUTH_K];
+        ByteBuffer.wrap(Files.readAllBytes(set.groundTruthFile()))
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .asIntBuffer()
-                .get(truth);
-        return truth;
+                .get(groundTruth);
+        return groundTruth;
     }
 
-    private static double recall(int[] found, int[] truth) {
+    private static double recall(int[] resultIds, int[] groundTruth) {
         int hits = 0;
-        for (int first = 0; first < truth.length; first += VectorSet.TRUTH) {
-            for (int i = first; i < first + ContenderMain.K; i++) {
-                for (int j = first; j < first + VectorSet.TRUTH; j++) {
-                    hits += found[i] == truth[j] ? 1 : 0;
+        for (int first = 0; first < groundTruth.length; first += VectorSet.GROUND_TRUTH_K) {
+            for (int i = first; i < first + DriverMain.K; i++) {
+                for (int j = first; j < first + VectorSet.GROUND_TRUTH_K; j++) {
+                    hits += resultIds[i] == groundTruth[j] ? 1 : 0;
                 }
             }
         }
-        return hits / (double) truth.length;
+        return hits / (double) groundTruth.length;
     }
 }

@@ -2,7 +2,7 @@ package io.grape.benchmarks.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.benchmarks.chaos.nodes.Disks;
+import io.grape.benchmarks.chaos.nodes.DiskMode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -18,24 +18,24 @@ class ChaosScenario {
     private static final long SEED = 2;
 
     /** Excludes long outages, any one of which would use up the whole run. */
-    private static final List<String> FAULTS = Arrays.stream(Episode.Kind.values())
+    private static final List<String> FAULTS = Arrays.stream(FaultEvent.Kind.values())
             .filter(kind -> !kind.breaksStreams())
             .map(Enum::name)
             .toList();
 
     @Test
-    void nothingAcknowledgedIsLostAndEveryHistoryIsLinearizable(@TempDir Path directory) throws IOException {
-        StringWriter told = new StringWriter();
+    void acknowledgedWritesSurviveAndHistoryIsLinearizable(@TempDir Path directory) throws IOException {
+        StringWriter output = new StringWriter();
 
         ChaosRun.Settings settings = new ChaosRun.Settings(
-                SEED, 3, 0, Duration.ofSeconds(12), directory, Disks.bestIn(directory, told::write), null, FAULTS);
+                SEED, 3, 0, Duration.ofSeconds(12), directory, DiskMode.detect(directory, output::write), null, FAULTS);
 
-        ChaosResult result = ChaosRun.run(settings, new PrintWriter(told));
+        ChaosResult result = ChaosRun.run(settings, new PrintWriter(output));
 
         assertThat(result.violations())
-                .as("rerun with: GRAPE_NETWORK=loopback %s%n%s", settings.command(), told)
+                .as("rerun with: GRAPE_NETWORK=loopback %s%n%s", settings.command(), output)
                 .isEmpty();
-        assertThat(result.did()).isNotEmpty();
-        assertThat(result.answered()).isPositive();
+        assertThat(result.faults()).isNotEmpty();
+        assertThat(result.responses()).isPositive();
     }
 }

@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 class AllCommandTest {
-    private static final Set<String> OTHERS = Set.of("all", "compare", "embed");
+    private static final Set<String> NON_BENCHMARK_COMMANDS = Set.of("all", "compare", "embed");
 
     @Test
-    void everyBenchmarkIsRun() {
+    void includesEveryBenchmark() {
         Set<String> benchmarks = new TreeSet<>(
                 new CommandLine(new BenchCommand()).getSubcommands().keySet());
-        benchmarks.removeAll(OTHERS);
-        assertThat(AllCommand.runs(true)).containsOnlyKeys(benchmarks);
-        assertThat(AllCommand.runs(false)).containsOnlyKeys(benchmarks);
+        benchmarks.removeAll(NON_BENCHMARK_COMMANDS);
+        assertThat(AllCommand.argumentsByBenchmark(true)).containsOnlyKeys(benchmarks);
+        assertThat(AllCommand.argumentsByBenchmark(false)).containsOnlyKeys(benchmarks);
     }
 }

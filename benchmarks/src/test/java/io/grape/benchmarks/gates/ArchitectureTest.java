@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ArchitectureTest {
     private static final Repository REPOSITORY = Repository.find();
-    private static final String GENERATED = "io.grape.codecs.sbe";
+    private static final String GENERATED_PACKAGE = "io.grape.codecs.sbe";
 
     /** The consensus core must be deterministic, so that the simulator controls time, I/O and randomness. */
     private static final ArchRule PURE_CORE = ArchRuleDefinition.noClasses()
@@ -56,57 +56,57 @@ class ArchitectureTest {
     private static JavaClasses classes;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeAll
-    static void readTheClassesOfEveryModule() {
-        List<Path> folders = REPOSITORY.modules().stream()
-                .map(module -> REPOSITORY.classes(module, "main"))
+    static void importAllClasses() {
+        List<Path> directories = REPOSITORY.modules().stream()
+                .map(module -> REPOSITORY.classesDirectory(module, "main"))
                 .toList();
-        classes = new ClassFileImporter().importPaths(folders);
+        classes = new ClassFileImporter().importPaths(directories);
     }
 
     @Test
-    void everyModuleHasItsArrowsWrittenDown() {
-        assertThat(ModuleArrows.ALLOWED.keySet()).containsAll(REPOSITORY.modules());
+    void everyModuleHasDependencyRules() {
+        assertThat(ModuleDependencies.ALLOWED.keySet()).containsAll(REPOSITORY.modules());
     }
 
     @Test
-    void everyClassLivesInThePackagesOfItsModule() {
+    void classesBelongToTheirModulePackages() {
         for (String module : REPOSITORY.modules()) {
-            Path folder = REPOSITORY.classes(module, "main");
-            assertThat(new ClassFileImporter().importPaths(folder))
+            Path classesDirectory = REPOSITORY.classesDirectory(module, "main");
+            assertThat(new ClassFileImporter().importPaths(classesDirectory))
                     .as("packages of module %s", module)
                     // Chronicle generates classes into its own package at build time.
                     .filteredOn(type -> !type.getPackageName().startsWith("net.openhft.chronicle"))
-                    .extracting(type -> ModuleArrows.moduleOf(type.getPackageName()))
+                    .extracting(type -> ModuleDependencies.moduleOf(type.getPackageName()))
                     .allMatch(module::equals);
         }
     }
 
     @Test
-    void modulesKnowOnlyWhatTheyMay() {
+    void modulesUseOnlyAllowedDependencies() {
         assertThat(classes.size()).isGreaterThan(50);
-        assertThat(ModuleArrows.violations(classes)).isEmpty();
+        assertThat(ModuleDependencies.violations(classes)).isEmpty();
     }
 
     @Test
-    void noPackagesDependOnEachOther() {
+    void packagesHaveNoCycles() {
         NO_PACKAGE_CYCLES.check(classes);
     }
 
     @Test
-    void theConsensusCoreIsPure() {
+    void consensusCoreIsPure() {
         PURE_CORE.check(classes);
     }
 
     @Test
-    void aForbiddenArrowIsFound() {
+    void detectsForbiddenModuleDependency() {
         JavaClasses bad = compile(
                 "package io.grape.shards; public class Table {}",
                 "package io.grape.codecs; public class Bad { io.grape.shards.Table[] tables; }",
                 "package io.grape.client; public class Good { io.grape.shards.Table table; }");
-        assertThat(ModuleArrows.violations(bad))
+        assertThat(ModuleDependencies.violations(bad))
                 .isNotEmpty()
                 .allMatch(violation -> violation.startsWith("codecs must not depend on shards"));
     }
@@ -116,13 +116,13 @@ class ArchitectureTest {
         JavaClasses bad = compile(
                 "package io.grape.node; public class Config { io.grape.store.Rows rows; }",
                 "package io.grape.store; public class Rows { io.grape.node.Config config; }");
-        assertThat(ModuleArrows.violations(bad))
+        assertThat(ModuleDependencies.violations(bad))
                 .isNotEmpty()
                 .allMatch(violation -> violation.startsWith("node/store must not depend on node/runtime"));
     }
 
     @Test
-    void aPackageCycleIsFound() {
+    void detectsPackageCycle() {
         JavaClasses bad = compile(
                 "package io.grape.shards; public class Top { io.grape.shards.ring.Ring ring; }",
                 "package io.grape.shards.ring; public class Ring { io.grape.shards.Top top; }");
@@ -134,7 +134,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void anImpureCoreIsFound() {
+    void detectsImpureConsensusCore() {
         assertImpure("java.util.Random random;");
         assertImpure("long now() { return System.nanoTime(); }");
         assertImpure("java.nio.channels.FileChannel file;");
@@ -147,8 +147,8 @@ class ArchitectureTest {
     }
 
     private JavaClasses compile(String... sources) {
-        Compiled.into(folder, sources);
-        return new ClassFileImporter().importPath(folder);
+        FixtureCompiler.compile(directory, sources);
+        return new ClassFileImporter().importPath(directory);
     }
 
     /** Assigns each package to its own slice, excluding generated code. */
@@ -156,8 +156,8 @@ class ArchitectureTest {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
             String name = type.getPackageName();
-            boolean ours = !ModuleArrows.moduleOf(name).isEmpty() && !name.startsWith(GENERATED);
-            return ours ? SliceIdentifier.of(name) : SliceIdentifier.ignore();
+            boolean isProjectPackage = !ModuleDependencies.moduleOf(name).isEmpty() && !name.startsWith(GENERATED_PACKAGE);
+            return isProjectPackage ? SliceIdentifier.of(name) : SliceIdentifier.ignore();
         }
 
         @Override

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * precede it with {@code <!-- not run in the tests: reason -->}.
  */
 class DocsExamplesTest {
-    private static final String MARK = "<!-- not run in the tests: ";
+    private static final String SKIP_MARKER = "<!-- not run in the tests: ";
     private static final int DIMENSION = 8;
     private static final int ROWS = 200;
 
@@ -49,21 +49,21 @@ class DocsExamplesTest {
             files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
         }
         for (Path page : pages) {
-            boolean isOpen = false;
-            boolean isMarked = false;
-            String before = "";
+            boolean inShellBlock = false;
+            boolean isSkipped = false;
+            String previousLine = "";
             for (String line : Files.readAllLines(page)) {
-                if (!isOpen && line.equals("```sh")) {
-                    isOpen = true;
-                    isMarked = before.startsWith(MARK) && before.length() > MARK.length() + "-->".length();
-                } else if (isOpen && line.startsWith("```")) {
-                    isOpen = false;
-                } else if (isOpen && !isMarked && !line.isBlank()) {
+                if (!inShellBlock && line.equals("```sh")) {
+                    inShellBlock = true;
+                    isSkipped = previousLine.startsWith(SKIP_MARKER) && previousLine.length() > SKIP_MARKER.length() + "-->".length();
+                } else if (inShellBlock && line.startsWith("```")) {
+                    inShellBlock = false;
+                } else if (inShellBlock && !isSkipped && !line.isBlank()) {
                     examples.add(new Example(
                             root.relativize(page),
                             line.replaceFirst("\\s+#.*", "").strip()));
                 }
-                before = line;
+                previousLine = line;
             }
         }
         return examples;
@@ -90,7 +90,7 @@ class DocsExamplesTest {
         return file.array();
     }
 
-    private void prepare(String endpoint) {
+    private void createSampleCollection(String endpoint) {
         try (GrapeClient client = GrapeClient.connect(ClientConfig.builder()
                 .endpoint(endpoint)
                 .connectTimeout(Duration.ofSeconds(60))
@@ -105,9 +105,9 @@ class DocsExamplesTest {
                 line.replace("words.npy", directory.resolve("words.npy").toString())
                         .split("\\s+")));
         assertThat(arguments.removeFirst()).as(line).isEqualTo("./grape");
-        int given = arguments.indexOf("--endpoints");
-        if (given >= 0) {
-            arguments.set(given + 1, endpoint);
+        int optionIndex = arguments.indexOf("--endpoints");
+        if (optionIndex >= 0) {
+            arguments.set(optionIndex + 1, endpoint);
         } else {
             arguments.addAll(List.of("--endpoints", endpoint));
         }
@@ -115,7 +115,7 @@ class DocsExamplesTest {
     }
 
     @Test
-    void everyCommandOfTheDocsRuns() throws IOException {
+    void documentedCommandsSucceed() throws IOException {
         Files.write(directory.resolve("words.npy"), npy());
         List<Example> examples = examples();
         assertThat(examples).hasSizeGreaterThan(10);
@@ -128,17 +128,17 @@ class DocsExamplesTest {
         try (LocalCluster cluster = LocalCluster.create(spec, false)) {
             cluster.startAll();
             String endpoint = cluster.endpoint(1);
-            prepare(endpoint);
+            createSampleCollection(endpoint);
             // Run ingest commands first, because the others query their data. An import may run more than once.
-            List<Example> inOrder = new ArrayList<>(examples);
-            inOrder.sort((one, other) -> Boolean.compare(
-                    other.line().contains(" ingest "), one.line().contains(" ingest ")));
-            for (Example example : inOrder) {
-                StringWriter printed = new StringWriter();
-                PrintWriter both = new PrintWriter(printed, true);
+            List<Example> ordered = new ArrayList<>(examples);
+            ordered.sort((a, b) -> Boolean.compare(
+                    b.line().contains(" ingest "), a.line().contains(" ingest ")));
+            for (Example example : ordered) {
+                StringWriter output = new StringWriter();
+                PrintWriter writer = new PrintWriter(output, true);
                 int exitCode = GrapeCli.run(
-                        both, both, arguments(example.line(), endpoint).toArray(String[]::new));
-                assertThat(exitCode).as("%s%n%s", example, printed).isZero();
+                        writer, writer, arguments(example.line(), endpoint).toArray(String[]::new));
+                assertThat(exitCode).as("%s%n%s", example, output).isZero();
             }
         }
     }

@@ -17,18 +17,18 @@ class HelpExamplesTest {
     /** Matches the program name as a separate word, but not as part of a file name. */
     private static final Pattern PROGRAM = Pattern.compile("(?<![\\w/.-])(?:\\./)?grape(?=\\s|$)");
 
-    private static final int LEAST_COMMANDS = 40;
+    private static final int MIN_COMMANDS = 40;
 
     private static List<CommandLine> commands(CommandLine command) {
         List<CommandLine> all = new ArrayList<>(List.of(command));
         new HashSet<>(command.getSubcommands().values())
                 .stream()
-                        .filter(each -> !each.getCommandSpec().usageMessage().hidden())
-                        .forEach(each -> all.addAll(commands(each)));
+                        .filter(subcommand -> !subcommand.getCommandSpec().usageMessage().hidden())
+                        .forEach(subcommand -> all.addAll(commands(subcommand)));
         return all;
     }
 
-    private static CommandLine program() {
+    private static CommandLine rootCommand() {
         return GrapeCli.allCommands().setCaseInsensitiveEnumValuesAllowed(true);
     }
 
@@ -40,28 +40,28 @@ class HelpExamplesTest {
     }
 
     @Test
-    void everyCommandHasAnExampleOfItselfInItsHelp() {
-        List<CommandLine> all = commands(program());
-        assertThat(all).hasSizeGreaterThan(LEAST_COMMANDS);
-        Set<String> without = new HashSet<>();
+    void everyCommandHasHelpExample() {
+        List<CommandLine> all = commands(rootCommand());
+        assertThat(all).hasSizeGreaterThan(MIN_COMMANDS);
+        Set<String> missingExamples = new HashSet<>();
         for (CommandLine command : all) {
             String name = command.getCommandSpec().qualifiedName();
             if (examples(command).stream().noneMatch(line -> line.contains(name))) {
-                without.add(name);
+                missingExamples.add(name);
             }
         }
-        assertThat(without)
+        assertThat(missingExamples)
                 .as("commands without an example; add one to the footer or to HelpExamples")
                 .isEmpty();
     }
 
     @Test
-    void everyExampleIsUnderstood() {
-        for (CommandLine command : commands(program())) {
+    void everyExampleParses() {
+        for (CommandLine command : commands(rootCommand())) {
             for (String line : examples(command)) {
-                String own = PROGRAM.split(line)[1].split("[|>#)]")[0].strip();
-                String[] arguments = own.isEmpty() ? new String[0] : own.split("\\s+");
-                assertThat(program().parseArgs(arguments).errors()).as(line).isEmpty();
+                String argumentText = PROGRAM.split(line)[1].split("[|>#)]")[0].strip();
+                String[] arguments = argumentText.isEmpty() ? new String[0] : argumentText.split("\\s+");
+                assertThat(rootCommand().parseArgs(arguments).errors()).as(line).isEmpty();
             }
         }
     }

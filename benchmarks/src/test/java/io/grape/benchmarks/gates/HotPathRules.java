@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * their messages are built only after a bug is detected.
  */
 final class HotPathRules {
-    private static final Set<String> BOXES = Set.of(
+    private static final Set<String> BOXED_TYPES = Set.of(
             "java/lang/Boolean",
             "java/lang/Byte",
             "java/lang/Character",
@@ -44,11 +44,11 @@ final class HotPathRules {
     private HotPathRules() {}
 
     /** Returns the qualified names of all annotated methods. */
-    static List<String> marked(List<Path> classFiles) {
+    static List<String> annotatedMethods(List<Path> classFiles) {
         List<String> names = new ArrayList<>();
         for (Path file : classFiles) {
-            ClassModel model = CallRules.parse(file);
-            model.methods().stream().filter(HotPathRules::isMarked).forEach(method -> names.add(name(model, method)));
+            ClassModel model = ForbiddenApis.parse(file);
+            model.methods().stream().filter(HotPathRules::isAnnotated).forEach(method -> names.add(name(model, method)));
         }
         return names;
     }
@@ -57,9 +57,9 @@ final class HotPathRules {
     static List<String> violations(List<Path> classFiles) {
         List<String> violations = new ArrayList<>();
         for (Path file : classFiles) {
-            ClassModel model = CallRules.parse(file);
+            ClassModel model = ForbiddenApis.parse(file);
             for (MethodModel method : model.methods()) {
-                if (isMarked(method)) {
+                if (isAnnotated(method)) {
                     check(model, method, violations);
                 }
             }
@@ -74,47 +74,47 @@ final class HotPathRules {
         }
         method.code().ifPresent(code -> {
             Label assertionEnd = null;
-            boolean assertionBegins = false;
+            boolean atAssertionStart = false;
             for (CodeElement element : code) {
                 if (element instanceof FieldInstruction field && field.name().equalsString("$assertionsDisabled")) {
-                    assertionBegins = true;
-                } else if (assertionBegins && element instanceof BranchInstruction branch) {
+                    atAssertionStart = true;
+                } else if (atAssertionStart && element instanceof BranchInstruction branch) {
                     assertionEnd = branch.target();
-                    assertionBegins = false;
+                    atAssertionStart = false;
                 } else if (element instanceof LabelTarget target
                         && target.label().equals(assertionEnd)) {
                     assertionEnd = null;
                 }
-                String what = assertionEnd == null ? offence(element) : null;
-                if (what != null) {
-                    violations.add(name + " " + what);
+                String violation = assertionEnd == null ? checkInstruction(element) : null;
+                if (violation != null) {
+                    violations.add(name + " " + violation);
                 }
             }
         });
     }
 
     /** Returns a description of the violation, or null if the instruction is allowed. */
-    private static String offence(CodeElement element) {
+    private static String checkInstruction(CodeElement element) {
         return switch (element) {
-            case NewObjectInstruction made -> objectOffence(made.className().asInternalName());
-            case NewPrimitiveArrayInstruction made -> "allocates an array of " + made.typeKind();
-            case NewReferenceArrayInstruction made ->
-                "allocates an array of " + made.componentType().asInternalName();
-            case NewMultiArrayInstruction made -> "allocates an array of arrays";
+            case NewObjectInstruction allocation -> checkNewObject(allocation.className().asInternalName());
+            case NewPrimitiveArrayInstruction allocation -> "allocates an array of " + allocation.typeKind();
+            case NewReferenceArrayInstruction allocation ->
+                "allocates an array of " + allocation.componentType().asInternalName();
+            case NewMultiArrayInstruction allocation -> "allocates an array of arrays";
             case MonitorInstruction lock when lock.opcode() == Opcode.MONITORENTER -> "takes a lock";
-            case InvokeDynamicInstruction dynamic -> dynamicOffence(dynamic);
-            case InvokeInstruction call -> callOffence(call);
+            case InvokeDynamicInstruction dynamic -> checkInvokeDynamic(dynamic);
+            case InvokeInstruction call -> checkCall(call);
             default -> null;
         };
     }
 
-    private static String objectOffence(String type) {
+    private static String checkNewObject(String type) {
         // javac emits this for exhaustive switches. It is thrown only if the enum changed after compilation.
-        boolean ofTheCompiler = type.equals("java/lang/MatchException");
-        return ofTheCompiler ? null : "allocates a new " + type.replace('/', '.');
+        boolean isCompilerGenerated = type.equals("java/lang/MatchException");
+        return isCompilerGenerated ? null : "allocates a new " + type.replace('/', '.');
     }
 
-    private static String dynamicOffence(InvokeDynamicInstruction dynamic) {
+    private static String checkInvokeDynamic(InvokeDynamicInstruction dynamic) {
         String factory = dynamic.bootstrapMethod().owner().displayName();
         int captured = dynamic.typeSymbol().parameterCount();
         return switch (factory) {
@@ -124,11 +124,11 @@ final class HotPathRules {
         };
     }
 
-    private static String callOffence(InvokeInstruction call) {
+    private static String checkCall(InvokeInstruction call) {
         String owner = call.owner().asInternalName();
         String name = call.name().stringValue();
         String type = call.type().stringValue();
-        if (name.equals("valueOf") && BOXES.contains(owner) && type.indexOf(')') == 2) {
+        if (name.equals("valueOf") && BOXED_TYPES.contains(owner) && type.indexOf(')') == 2) {
             return "boxes into " + owner.replace('/', '.');
         }
         if (name.equals("values") && type.startsWith("()[L")) {
@@ -140,7 +140,7 @@ final class HotPathRules {
         return null;
     }
 
-    private static boolean isMarked(MethodModel method) {
+    private static boolean isAnnotated(MethodModel method) {
         Stream<Annotation> invisible = method.findAttribute(Attributes.runtimeInvisibleAnnotations()).stream()
                 .flatMap(attribute -> attribute.annotations().stream());
         Stream<Annotation> visible = method.findAttribute(Attributes.runtimeVisibleAnnotations()).stream()
@@ -150,6 +150,6 @@ final class HotPathRules {
     }
 
     private static String name(ClassModel model, MethodModel method) {
-        return CallRules.name(model) + "." + method.methodName().stringValue();
+        return ForbiddenApis.className(model) + "." + method.methodName().stringValue();
     }
 }

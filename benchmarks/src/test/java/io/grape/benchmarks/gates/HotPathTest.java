@@ -20,7 +20,7 @@ class HotPathTest {
     private static final Repository REPOSITORY = Repository.find();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void noHotPathAllocatesOrLocks() {
@@ -28,7 +28,7 @@ class HotPathTest {
         for (String module : REPOSITORY.modules()) {
             classFiles.addAll(REPOSITORY.classFiles(module, "main"));
         }
-        assertThat(HotPathRules.marked(classFiles))
+        assertThat(HotPathRules.annotatedMethods(classFiles))
                 .as("methods marked @HotPath")
                 .hasSizeGreaterThan(10);
         assertThat(HotPathRules.violations(classFiles)).isEmpty();
@@ -51,12 +51,12 @@ class HotPathTest {
             long m(java.util.List<String> l) { return l.stream().count(); }             | uses java.util.stream.Stream
             int m(int i) { if (i < 0) throw new IllegalArgumentException(); return i; } | allocates a new java.lang.IllegalArgumentException
             """)
-    void whatAHotPathMayNotDoIsFound(String method, String offence) {
-        assertThat(HotPathRules.violations(compile("@HotPath " + method))).contains("bad.Example.m " + offence);
+    void detectsForbiddenConstructs(String method, String violation) {
+        assertThat(HotPathRules.violations(compile("@HotPath " + method))).contains("bad.Example.m " + violation);
     }
 
     @Test
-    void whatAHotPathMayDoPasses() {
+    void acceptsAllowedConstructs() {
         List<Path> classFiles = compile("""
                 @HotPath
                 int m(int i) {
@@ -74,17 +74,17 @@ class HotPathTest {
                     throw new IllegalArgumentException("i = " + i);
                 }
                 """);
-        assertThat(HotPathRules.marked(classFiles)).containsExactly("bad.Example.m");
+        assertThat(HotPathRules.annotatedMethods(classFiles)).containsExactly("bad.Example.m");
         assertThat(HotPathRules.violations(classFiles)).isEmpty();
     }
 
     @Test
-    void theRuleGoesOnBehindAnAssertion() {
+    void checksCodeAfterAssertion() {
         List<Path> classFiles = compile("@HotPath Object m(int i) { assert i > 0; return new Object(); }");
         assertThat(HotPathRules.violations(classFiles)).containsExactly("bad.Example.m allocates a new java.lang.Object");
     }
 
     private List<Path> compile(String method) {
-        return Compiled.into(folder, ANNOTATION, "package bad; public class Example { " + method + " }");
+        return FixtureCompiler.compile(directory, ANNOTATION, "package bad; public class Example { " + method + " }");
     }
 }

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.grape.benchmarks.process.ChildJvm;
-import io.grape.vectors.graph.simd.CentreScores;
-import io.grape.vectors.graph.simd.CodeSums;
-import io.grape.vectors.graph.simd.LevelRounding;
-import io.grape.vectors.graph.simd.LinkLoads;
-import io.grape.vectors.graph.simd.RowDistances;
-import io.grape.vectors.graph.simd.SignBounds;
-import io.grape.vectors.graph.simd.SignSums;
-import io.grape.vectors.graph.simd.Transforms;
+import io.grape.vectors.graph.simd.CentroidKernel;
+import io.grape.vectors.graph.simd.Int4DotProduct;
+import io.grape.vectors.graph.simd.QuantizationKernel;
+import io.grape.vectors.graph.simd.NeighborCopyKernel;
+import io.grape.vectors.graph.simd.RowDistanceKernel;
+import io.grape.vectors.graph.simd.LowerBoundFilter;
+import io.grape.vectors.graph.simd.BinaryDotProduct;
+import io.grape.vectors.graph.simd.HadamardKernel;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.kernel.FastScan;
 import io.grape.vectors.kernel.Kernels;
@@ -37,9 +37,9 @@ class KernelsWithoutProfilesTest {
         List<String> options = List.of("-XX:-UseTypeProfile");
         try (ChildJvm jvm =
                 ChildJvm.start(Child.class, options, directory.resolve("log"), List.of(directory.toString()))) {
-            jvm.await(Duration.ofMinutes(5));
+            jvm.awaitExit(Duration.ofMinutes(5));
 
-            assertThat(jvm.printed()).anyMatch(line -> line.endsWith("allocation-free: PanamaKernel"));
+            assertThat(jvm.outputLines()).anyMatch(line -> line.endsWith("allocation-free: PanamaKernel"));
         }
     }
 
@@ -48,20 +48,20 @@ class KernelsWithoutProfilesTest {
         private static final int ROWS = 8;
         private static final int BLOCKS = 2;
         private static final int DIMENSION = 100;
-        private static final int CENTRES = 128;
+        private static final int CENTROIDS = 128;
         private static final int NODES = 4;
-        private static final int LINKS = 32;
+        private static final int NEIGHBORS = 32;
         private static final int GROUPS = 2 * FastScan.GROUP_MULTIPLE;
-        private static final int CENTRE_DIMENSION = 4;
+        private static final int CENTROID_DIMENSION = 4;
 
-        private static final int POWER = 64;
+        private static final int TRANSFORM_LENGTH = 64;
 
         private static final long MEMORY_BYTES = 4096;
 
         private Child() {}
 
         public static void main(String[] arguments) {
-            DistanceKernel kernel = Kernels.chosen();
+            DistanceKernel kernel = Kernels.distanceKernel();
             int stride = DistanceKernel.strideBytes(DIMENSION);
             try (Arena arena = Arena.ofShared();
                     MappedFile rows = MappedFile.create(Path.of(arguments[0], "rows"), (long) ROWS * stride)) {
@@ -77,7 +77,7 @@ class KernelsWithoutProfilesTest {
                 FastScan scan = Kernels.fastScan();
                 MemorySegment table = arena.allocate((long) GROUPS * FastScan.GROUP_BYTES, 64);
                 MemorySegment blocks = Arena.ofAuto().allocate((long) BLOCKS * GROUPS * FastScan.GROUP_BYTES, 64);
-                short[] sums = new short[BLOCKS * FastScan.ROWS];
+                short[] sums = new short[BLOCKS * FastScan.BLOCK_ROWS];
                 awaitNoAllocation(() -> scan.scan(table, blocks, 0, GROUPS, BLOCKS, sums));
                 checkScanLoops(sums);
             }
@@ -86,43 +86,43 @@ class KernelsWithoutProfilesTest {
 
         private static void checkGraphLoops(Arena arena) {
             MemorySegment memory = arena.allocate(MEMORY_BYTES, DistanceKernel.ROW_ALIGNMENT_BYTES);
-            long at = memory.address();
+            long address = memory.address();
             long[] addresses = new long[NODES + 1];
-            Arrays.fill(addresses, at);
-            int[] sums = new int[LINKS];
-            awaitNoAllocation(() -> CodeSums.ofLong(at, 2, addresses, 0, NODES, sums));
-            awaitNoAllocation(() -> CodeSums.ofShort(at, addresses, 0, NODES, sums));
-            awaitNoAllocation(() -> LinkLoads.copy(memory, 0, sums, LINKS));
+            Arrays.fill(addresses, address);
+            int[] sums = new int[NEIGHBORS];
+            awaitNoAllocation(() -> Int4DotProduct.multiBlock(address, 2, addresses, 0, NODES, sums));
+            awaitNoAllocation(() -> Int4DotProduct.singleBlock(address, addresses, 0, NODES, sums));
+            awaitNoAllocation(() -> NeighborCopyKernel.copy(memory, 0, sums, NEIGHBORS));
             int bytes = DistanceKernel.strideBytes(DIMENSION);
             float[] distances = new float[1];
-            awaitNoAllocation(() -> distances[0] += RowDistances.byRatio(at, at, 1, bytes)
-                    + RowDistances.byRatio(at, at, 1, bytes + DistanceKernel.ROW_ALIGNMENT_BYTES)
-                    + RowDistances.scaled(at, 1, at, 1, bytes));
-            float[] vector = new float[POWER];
-            int[] levels = new int[POWER];
-            awaitNoAllocation(() -> levels[0] = LevelRounding.round(vector, LevelRounding.bound(POWER), 1, 1, levels));
+            awaitNoAllocation(() -> distances[0] += RowDistanceKernel.sumByRatio(address, address, 1, bytes)
+                    + RowDistanceKernel.sumByRatio(address, address, 1, bytes + DistanceKernel.ROW_ALIGNMENT_BYTES)
+                    + RowDistanceKernel.squaredWithScales(address, 1, address, 1, bytes));
+            float[] vector = new float[TRANSFORM_LENGTH];
+            int[] codes = new int[TRANSFORM_LENGTH];
+            awaitNoAllocation(() -> codes[0] = QuantizationKernel.quantize(vector, QuantizationKernel.loopBound(TRANSFORM_LENGTH), 1, 1, codes));
             awaitNoAllocation(() -> {
-                for (int level = 0; 1 << level < Transforms.lanes(); level++) {
-                    Transforms.lanes(vector, 0, POWER, level);
+                for (int level = 0; 1 << level < HadamardKernel.lanes(); level++) {
+                    HadamardKernel.lanes(vector, 0, TRANSFORM_LENGTH, level);
                 }
-                Transforms.vectors(vector, 0, POWER, POWER / 2);
+                HadamardKernel.butterflyAcrossVectors(vector, 0, TRANSFORM_LENGTH, TRANSFORM_LENGTH / 2);
             });
             long[] products = new long[NODES];
             awaitNoAllocation(() -> {
-                products[0] = SignSums.bits(levels, 0, 0);
-                SignSums.products(at, DistanceKernel.ROW_ALIGNMENT_BYTES, addresses, NODES, products);
+                products[0] = BinaryDotProduct.packBitPlane(codes, 0, 0);
+                BinaryDotProduct.compute(address, DistanceKernel.ROW_ALIGNMENT_BYTES, addresses, NODES, products);
             });
         }
 
         private static void checkScanLoops(short[] sums) {
-            float[] vector = new float[CENTRE_DIMENSION];
-            float[] components = new float[CENTRE_DIMENSION * CENTRES];
-            float[] known = new float[CENTRES];
-            float[] numbers = new float[sums.length];
-            int[] picked = new int[sums.length];
+            float[] vector = new float[CENTROID_DIMENSION];
+            float[] centroids = new float[CENTROID_DIMENSION * CENTROIDS];
+            float[] scores = new float[CENTROIDS];
+            float[] factors = new float[sums.length];
+            int[] selected = new int[sums.length];
             awaitNoAllocation(() -> {
-                CentreScores.score(vector, components, known, known);
-                SignBounds.pick(sums, numbers, numbers, sums.length, 1, 1, 0, picked);
+                CentroidKernel.score(vector, centroids, scores, scores);
+                LowerBoundFilter.select(sums, factors, factors, sums.length, 1, 1, 0, selected);
             });
         }
 
@@ -130,11 +130,11 @@ class KernelsWithoutProfilesTest {
             ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
             long deadlineNs = System.nanoTime() + Duration.ofSeconds(90).toNanos();
             while (System.nanoTime() - deadlineNs < 0) {
-                long before = threads.getCurrentThreadAllocatedBytes();
+                long allocatedBefore = threads.getCurrentThreadAllocatedBytes();
                 for (int i = 0; i < 100; i++) {
                     loop.run();
                 }
-                if (threads.getCurrentThreadAllocatedBytes() == before) {
+                if (threads.getCurrentThreadAllocatedBytes() == allocatedBefore) {
                     return;
                 }
             }

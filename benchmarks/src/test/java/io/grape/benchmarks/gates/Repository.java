@@ -22,11 +22,11 @@ final class Repository {
 
     /** Searches upwards from the working directory for the nearest pom.xml that declares modules. */
     static Repository find() {
-        for (Path folder = Path.of("").toAbsolutePath(); folder != null; folder = folder.getParent()) {
-            Path pom = folder.resolve("pom.xml");
+        for (Path directory = Path.of("").toAbsolutePath(); directory != null; directory = directory.getParent()) {
+            Path pom = directory.resolve("pom.xml");
             List<String> modules = Files.exists(pom) ? modules(pom) : List.of();
             if (!modules.isEmpty()) {
-                return new Repository(folder, modules);
+                return new Repository(directory, modules);
             }
         }
         throw new IllegalStateException(
@@ -43,30 +43,30 @@ final class Repository {
     }
 
     /** Returns a module's hand-written Java files for the source set "main" or "test". */
-    List<Path> sources(String module, String kind) {
-        return files(root.resolve(module).resolve("src").resolve(kind).resolve("java"), ".java");
+    List<Path> sources(String module, String sourceSet) {
+        return files(root.resolve(module).resolve("src").resolve(sourceSet).resolve("java"), ".java");
     }
 
     /** Returns a module's compiler output directory for the source set "main" or "test". */
-    Path classes(String module, String kind) {
-        return root.resolve(module).resolve("target").resolve(kind.equals("main") ? "classes" : "test-classes");
+    Path classesDirectory(String module, String sourceSet) {
+        return root.resolve(module).resolve("target").resolve(sourceSet.equals("main") ? "classes" : "test-classes");
     }
 
     /** Returns a module's class files for the source set "main" or "test". */
-    List<Path> classFiles(String module, String kind) {
-        return files(classes(module, kind), ".class");
+    List<Path> classFiles(String module, String sourceSet) {
+        return files(classesDirectory(module, sourceSet), ".class");
     }
 
     /** Returns a path relative to the repository root. */
-    String name(Path path) {
+    String relativePath(Path path) {
         return root.relativize(path).toString();
     }
 
-    static List<Path> files(Path folder, String suffix) {
-        if (!Files.isDirectory(folder)) {
+    static List<Path> files(Path directory, String suffix) {
+        if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> paths = Files.walk(folder)) {
+        try (Stream<Path> paths = Files.walk(directory)) {
             return paths.filter(path -> path.toString().endsWith(suffix))
                     .sorted()
                     .toList();

@@ -12,23 +12,23 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the retry column of docs/reference/errors.md matches the Java client. */
 class RetryAdvicePageTest {
-    private static final int NAME = 2;
-    private static final int RETRY = 4;
+    private static final int NAME_COLUMN = 2;
+    private static final int RETRY_COLUMN = 4;
 
     @Test
-    void thePageAdvisesWhatTheClientDoes() throws IOException {
+    void documentedRetryAdviceMatchesClient() throws IOException {
         Path page = Repository.find().root().resolve("docs/reference/errors.md");
         List<String[]> rows = Files.readAllLines(page).stream()
                 .filter(line -> line.matches("\\| *\\d+ \\|.*"))
                 .map(line -> line.split(" *\\| *"))
                 .toList();
         assertThat(rows).hasSizeGreaterThan(30).allSatisfy(row -> {
-            RetryAdvice advice = RetryAdvice.of(ErrorCode.valueOf(row[NAME]));
-            assertThat(row[RETRY].replace("-", "no")).as(row[NAME]).isEqualTo(word(advice));
+            RetryAdvice advice = RetryAdvice.of(ErrorCode.valueOf(row[NAME_COLUMN]));
+            assertThat(row[RETRY_COLUMN].replace("-", "no")).as(row[NAME_COLUMN]).isEqualTo(label(advice));
         });
     }
 
-    private static String word(RetryAdvice advice) {
+    private static String label(RetryAdvice advice) {
         return switch (advice) {
             case ANOTHER_NODE -> "elsewhere";
             case LATER -> "later";

@@ -59,10 +59,10 @@ final class SourceRules {
         @Override
         public Void visitMethod(MethodTree method, Void unused) {
             LineMap map = unit.getLineMap();
-            long first = map.getLineNumber(positions.getStartPosition(unit, method));
-            long last = map.getLineNumber(positions.getEndPosition(unit, method));
-            if (last - first + 1 > MAX_METHOD_LINES) {
-                violations.add(file + ":" + first + ": method " + method.getName() + " has " + (last - first + 1) + " lines; the limit is " + MAX_METHOD_LINES);
+            long firstLine = map.getLineNumber(positions.getStartPosition(unit, method));
+            long lastLine = map.getLineNumber(positions.getEndPosition(unit, method));
+            if (lastLine - firstLine + 1 > MAX_METHOD_LINES) {
+                violations.add(file + ":" + firstLine + ": method " + method.getName() + " has " + (lastLine - firstLine + 1) + " lines; the limit is " + MAX_METHOD_LINES);
             }
             return super.visitMethod(method, unused);
         }

@@ -13,19 +13,19 @@ class GcLogTest {
             "[3.000s] GC(1) something else");
 
     @Test
-    void pausesAreFoundWithTheirTimeAndLength() {
+    void parsesPauseTimeAndDuration() {
         GcLog log = GcLog.parse(LINES);
 
         assertThat(log.pauses()).hasSize(2);
-        assertThat(log.pauses().getFirst().atSeconds()).isEqualTo(1.25);
-        assertThat(log.pauses().getFirst().what()).startsWith("Young");
-        assertThat(log.longestMs()).isEqualTo(11);
+        assertThat(log.pauses().getFirst().uptimeSeconds()).isEqualTo(1.25);
+        assertThat(log.pauses().getFirst().description()).startsWith("Young");
+        assertThat(log.maxPauseMs()).isEqualTo(11);
     }
 
     @Test
-    void whatWasBeforeDoesNotCount() {
-        assertThat(GcLog.parse(LINES).after(1).pauses()).hasSize(1);
-        assertThat(GcLog.parse(LINES).after(2).longestMs()).isZero();
-        assertThat(GcLog.parse(LINES).after(5).pauses()).isEmpty();
+    void skipDropsEarlierPauses() {
+        assertThat(GcLog.parse(LINES).skip(1).pauses()).hasSize(1);
+        assertThat(GcLog.parse(LINES).skip(2).maxPauseMs()).isZero();
+        assertThat(GcLog.parse(LINES).skip(5).pauses()).isEmpty();
     }
 }

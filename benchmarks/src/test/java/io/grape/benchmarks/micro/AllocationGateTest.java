@@ -17,38 +17,38 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class AllocationGateTest {
     /** Ratio of measured operations to warm-up operations. */
-    private static final int WARM_UP_PART = 4;
+    private static final int WARM_UP_DIVISOR = 4;
 
     private static final int WINDOWS = 4;
     private static final int OPERATIONS = 200_000;
     /** Non-zero because reading the counter may itself allocate. */
     private static final double ALLOWED_BYTES = 0.01;
 
-    private static final double INDEX_BYTES_AN_ENTRY = 40;
+    private static final double INDEX_BYTES_PER_ENTRY = 40;
 
     private static long sink;
-    private static byte[] kept = {};
+    private static byte[] retained = {};
 
     @Test
     void routingAllocatesNothing() {
         RouterBenchmark router = new RouterBenchmark();
         router.shards = 1024;
-        router.fill();
-        assertAllocates(router::hash, ALLOWED_BYTES);
-        assertAllocates(router::groupOf, ALLOWED_BYTES);
-        assertAllocates(router::shardEpochGroupAndLeader, ALLOWED_BYTES);
+        router.setUp();
+        assertAllocatesAtMost(router::hash, ALLOWED_BYTES);
+        assertAllocatesAtMost(router::groupOf, ALLOWED_BYTES);
+        assertAllocatesAtMost(router::shardEpochGroupAndLeader, ALLOWED_BYTES);
     }
 
     @Test
     void encodingCheckingAndDecodingAllocateNothing() {
         CodecBenchmark codec = new CodecBenchmark();
         codec.count = 16;
-        codec.encode();
-        assertAllocates(codec::encodeUpsert, ALLOWED_BYTES);
-        assertAllocates(codec::encodeAppend, ALLOWED_BYTES);
-        assertAllocates(codec::decodeUpsert, ALLOWED_BYTES);
-        assertAllocates(() -> codec.checkUpsert().value(), ALLOWED_BYTES);
-        assertAllocates(() -> codec.checkAppend().value(), ALLOWED_BYTES);
+        codec.setUp();
+        assertAllocatesAtMost(codec::encodeUpsert, ALLOWED_BYTES);
+        assertAllocatesAtMost(codec::encodeAppend, ALLOWED_BYTES);
+        assertAllocatesAtMost(codec::decodeUpsert, ALLOWED_BYTES);
+        assertAllocatesAtMost(() -> codec.validateUpsert().value(), ALLOWED_BYTES);
+        assertAllocatesAtMost(() -> codec.validateAppend().value(), ALLOWED_BYTES);
     }
 
     @ParameterizedTest
@@ -58,27 +58,27 @@ class AllocationGateTest {
         graph.metric = metric;
         graph.points = 1_000;
         graph.dimension = dimension;
-        graph.beam = 16;
-        graph.fill();
+        graph.ef = 16;
+        graph.setUp();
         try {
-            assertAllocates(graph::graphSearch, ALLOWED_BYTES);
-            assertAllocates(graph::graphSearchOfHalf, ALLOWED_BYTES);
-            assertAllocates(graph::graphSearchWithoutSome, ALLOWED_BYTES);
-            assertAllocates(graph::searchAmongSome, ALLOWED_BYTES);
-            assertAllocates(graph::add, ALLOWED_BYTES);
+            assertAllocatesAtMost(graph::graphSearch, ALLOWED_BYTES);
+            assertAllocatesAtMost(graph::graphSearchWithRowFilter, ALLOWED_BYTES);
+            assertAllocatesAtMost(graph::graphSearchWithDeniedIds, ALLOWED_BYTES);
+            assertAllocatesAtMost(graph::searchWithAllowedIds, ALLOWED_BYTES);
+            assertAllocatesAtMost(graph::add, ALLOWED_BYTES);
         } finally {
-            graph.remove();
+            graph.tearDown();
         }
     }
 
     @Test
-    void theConsensusCoreAllocatesNothing() {
+    void raftCoreAllocatesNothing() {
         for (int entries : new int[] {1, 16, 256}) {
             CoreBenchmark core = new CoreBenchmark();
             core.entries = entries;
-            core.elect();
-            assertAllocates(core::proposeAppendAndCommit, OPERATIONS / (4 * entries), ALLOWED_BYTES);
-            assertAllocates(core::proposeAlone, OPERATIONS / entries, ALLOWED_BYTES);
+            core.electLeaders();
+            assertAllocatesAtMost(core::proposeAppendAndCommit, OPERATIONS / (4 * entries), ALLOWED_BYTES);
+            assertAllocatesAtMost(core::proposeSingleVoter, OPERATIONS / entries, ALLOWED_BYTES);
         }
     }
 
@@ -87,14 +87,14 @@ class AllocationGateTest {
      * bytes per entry.
      */
     @Test
-    void theJournalAllocatesNoMoreThanItsIndex() throws IOException {
+    void journalAllocatesOnlyForItsIndex() throws IOException {
         JournalBenchmark journal = new JournalBenchmark();
         journal.entries = 16;
-        journal.open();
+        journal.setUp();
         try {
-            assertAllocates(journal::appendAndWrite, 4_000, 16 * INDEX_BYTES_AN_ENTRY);
+            assertAllocatesAtMost(journal::appendAndWrite, 4_000, 16 * INDEX_BYTES_PER_ENTRY);
         } finally {
-            journal.remove();
+            journal.tearDown();
         }
     }
 
@@ -102,47 +102,47 @@ class AllocationGateTest {
     void kernelsAllocateNothing() {
         KernelBenchmark kernels = new KernelBenchmark();
         kernels.dimension = 100;
-        kernels.fill();
-        assertAllocates(() -> (long) kernels.dot(), OPERATIONS, ALLOWED_BYTES);
-        assertAllocates(() -> (long) kernels.squaredDistance(), OPERATIONS, ALLOWED_BYTES);
-        assertAllocates(() -> (long) kernels.squaredDistanceOfAll(), OPERATIONS, ALLOWED_BYTES);
+        kernels.setUp();
+        assertAllocatesAtMost(() -> (long) kernels.dot(), OPERATIONS, ALLOWED_BYTES);
+        assertAllocatesAtMost(() -> (long) kernels.squaredDistance(), OPERATIONS, ALLOWED_BYTES);
+        assertAllocatesAtMost(() -> (long) kernels.squaredDistanceBulk(), OPERATIONS, ALLOWED_BYTES);
     }
 
     @Test
-    void lookingAnIdUpAllocatesNothing() throws IOException {
+    void idLookupAllocatesNothing() throws IOException {
         IdMapBenchmark maps = new IdMapBenchmark();
         maps.entries = 1_000;
-        maps.fill();
+        maps.setUp();
         try {
-            assertAllocates(maps::chronicleMap, OPERATIONS, ALLOWED_BYTES);
-            assertAllocates(() -> maps.chronicleMapMiss() ? 1 : 0, OPERATIONS, ALLOWED_BYTES);
+            assertAllocatesAtMost(maps::chronicleMap, OPERATIONS, ALLOWED_BYTES);
+            assertAllocatesAtMost(() -> maps.chronicleMapMiss() ? 1 : 0, OPERATIONS, ALLOWED_BYTES);
         } finally {
-            maps.remove();
+            maps.tearDown();
         }
     }
 
     @Test
-    void theGateSeesAnAllocation() {
+    void detectsAllocatingOperation() {
         assertThat(bytesPerOperation(() -> {
-                    kept = new byte[(int) (sink & 15) + 16];
-                    return kept.length;
+                    retained = new byte[(int) (sink & 15) + 16];
+                    return retained.length;
                 }))
                 .isGreaterThan(16);
     }
 
-    private static void assertAllocates(LongSupplier operation, double atMost) {
-        assertThat(bytesPerOperation(operation)).as("bytes per operation").isLessThanOrEqualTo(atMost);
+    private static void assertAllocatesAtMost(LongSupplier operation, double maxBytes) {
+        assertThat(bytesPerOperation(operation)).as("bytes per operation").isLessThanOrEqualTo(maxBytes);
     }
 
-    private static void assertAllocates(LongSupplier operation, int operations, double atMost) {
-        assertThat(leastBytesPerOperation(operation, operations))
+    private static void assertAllocatesAtMost(LongSupplier operation, int operations, double maxBytes) {
+        assertThat(minBytesPerOperation(operation, operations))
                 .as("bytes per operation")
-                .isLessThanOrEqualTo(atMost);
+                .isLessThanOrEqualTo(maxBytes);
     }
 
     private static double bytesPerOperation(LongSupplier operation) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        run(operation, OPERATIONS / WARM_UP_PART);
+        run(operation, OPERATIONS / WARM_UP_DIVISOR);
         long before = threads.getCurrentThreadAllocatedBytes();
         run(operation, OPERATIONS);
         return (double) (threads.getCurrentThreadAllocatedBytes() - before) / OPERATIONS;
@@ -152,17 +152,17 @@ class AllocationGateTest {
      * Returns the minimum over four measurement windows, for operations too slow to amortise sporadic JVM
      * allocations. Detects allocation on every operation, but may miss rare allocations.
      */
-    private static double leastBytesPerOperation(LongSupplier operation, int operations) {
+    private static double minBytesPerOperation(LongSupplier operation, int operations) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        run(operation, operations / WARM_UP_PART);
-        double least = Double.POSITIVE_INFINITY;
-        for (int window = 0; window < WINDOWS && least > 0; window++) {
+        run(operation, operations / WARM_UP_DIVISOR);
+        double minBytes = Double.POSITIVE_INFINITY;
+        for (int window = 0; window < WINDOWS && minBytes > 0; window++) {
             long before = threads.getCurrentThreadAllocatedBytes();
             run(operation, operations / WINDOWS);
             double bytes = threads.getCurrentThreadAllocatedBytes() - before;
-            least = Math.min(least, bytes / (operations / WINDOWS));
+            minBytes = Math.min(minBytes, bytes / (operations / WINDOWS));
         }
-        return least;
+        return minBytes;
     }
 
     private static void run(LongSupplier operation, int times) {

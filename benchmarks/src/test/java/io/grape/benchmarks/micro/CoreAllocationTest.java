@@ -18,48 +18,48 @@ import org.junit.jupiter.api.Test;
 class CoreAllocationTest {
     private final RaftGroup[] groups = new RaftGroup[3];
     private final RingLog[] logs = {new RingLog(), new RingLog(), new RingLog()};
-    private final RaftOutput[] outs = {new RaftOutput(), new RaftOutput(), new RaftOutput()};
+    private final RaftOutput[] outputs = {new RaftOutput(), new RaftOutput(), new RaftOutput()};
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[512]);
     private long nowNs;
 
     @Test
-    void aProposalFromRingToCommitAllocatesNothing() {
+    void replicatedProposalAllocatesNothing() {
         for (int i = 0; i < 3; i++) {
             groups[i] = new RaftGroup(RaftConfig.of(1, i, List.of(0, 1, 2)), logs[i], HardState.NEW, 0);
         }
         nowNs = 3_000_000_000L;
-        groups[0].tick(nowNs, outs[0]);
+        groups[0].tick(nowNs, outputs[0]);
         for (int i = 0; i < 6; i++) {
             exchange();
         }
         assertThat(groups[0].role()).isEqualTo(Role.LEADER);
         for (int i = 0; i < 20_000; i++) {
-            round();
+            proposeAndRead();
         }
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         // The JVM allocates sporadically, so take the minimum. An allocation in the core would appear in every window.
-        long least = Long.MAX_VALUE;
-        for (int window = 0; window < 10 && least > 0; window++) {
+        long minBytes = Long.MAX_VALUE;
+        for (int window = 0; window < 10 && minBytes > 0; window++) {
             long before = threads.getCurrentThreadAllocatedBytes();
             for (int i = 0; i < 10_000; i++) {
-                round();
+                proposeAndRead();
             }
-            least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+            minBytes = Math.min(minBytes, threads.getCurrentThreadAllocatedBytes() - before);
         }
-        assertThat(least).as("bytes allocated by 10,000 proposals and 10,000 reads").isZero();
+        assertThat(minBytes).as("bytes allocated by 10,000 proposals and 10,000 reads").isZero();
         assertThat(groups[0].commitIndex()).isGreaterThan(30_000);
         assertThat(groups[1].commitIndex()).isEqualTo(groups[0].commitIndex());
     }
 
     @Test
-    void aSingleVoterAllocatesNothingEither() {
+    void singleVoterProposalAllocatesNothing() {
         RaftGroup group = new RaftGroup(RaftConfig.of(1, 0, List.of(0)), logs[0], HardState.NEW, 0);
-        RaftOutput out = outs[0];
+        RaftOutput out = outputs[0];
         nowNs = 3_000_000_000L;
         group.tick(nowNs, out);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long least = Long.MAX_VALUE;
-        for (int window = 0; window < 20 && least > 0; window++) {
+        long minBytes = Long.MAX_VALUE;
+        for (int window = 0; window < 20 && minBytes > 0; window++) {
             long before = threads.getCurrentThreadAllocatedBytes();
             for (int i = 0; i < 10_000; i++) {
                 nowNs += 100_000;
@@ -69,17 +69,17 @@ class CoreAllocationTest {
                 group.onDurable(logs[0].termAt(logs[0].lastIndex()), logs[0].lastIndex(), nowNs, out);
                 out.clear();
             }
-            least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+            minBytes = Math.min(minBytes, threads.getCurrentThreadAllocatedBytes() - before);
         }
-        assertThat(least).isZero();
+        assertThat(minBytes).isZero();
         assertThat(group.commitIndex()).isEqualTo(group.lastIndex()).isGreaterThan(9_000);
     }
 
-    private void round() {
+    private void proposeAndRead() {
         nowNs += 100_000;
-        groups[0].propose((short) 1, payload, 0, 512, nowNs, outs[0]);
-        groups[0].readIndex(nowNs, nowNs, outs[0]);
-        groups[0].tick(nowNs, outs[0]);
+        groups[0].propose((short) 1, payload, 0, 512, nowNs, outputs[0]);
+        groups[0].readIndex(nowNs, nowNs, outputs[0]);
+        groups[0].tick(nowNs, outputs[0]);
         exchange();
         exchange();
         exchange();
@@ -89,18 +89,18 @@ class CoreAllocationTest {
     private void exchange() {
         for (int i = 0; i < 3; i++) {
             RaftGroup group = groups[i];
-            group.endOfBatch(nowNs, outs[i]);
-            group.onDurable(logs[i].termAt(logs[i].lastIndex()), logs[i].lastIndex(), nowNs, outs[i]);
-            deliver(outs[i].sendNow());
-            deliver(outs[i].sendOnceDurable());
-            outs[i].clear();
+            group.endOfBatch(nowNs, outputs[i]);
+            group.onDurable(logs[i].termAt(logs[i].lastIndex()), logs[i].lastIndex(), nowNs, outputs[i]);
+            deliver(outputs[i].sendNow());
+            deliver(outputs[i].sendOnceDurable());
+            outputs[i].clear();
         }
     }
 
     private void deliver(MessageList list) {
         for (int i = 0; i < list.count(); i++) {
             int to = list.destinationNodeId(i);
-            groups[to].step(list.buffer(), list.offset(i), list.length(i), nowNs, outs[to]);
+            groups[to].step(list.buffer(), list.offset(i), list.length(i), nowNs, outputs[to]);
         }
     }
 }

@@ -10,15 +10,15 @@ class IdMapBenchmarkTest {
     void mapFindsRowsWithinItsSpaceBudget() throws IOException {
         IdMapBenchmark maps = new IdMapBenchmark();
         maps.entries = 65_536;
-        maps.fill();
+        maps.setUp();
         try {
             for (int i = 0; i < 1_000; i++) {
                 assertThat(maps.chronicleMapMiss()).isFalse();
             }
             assertThat(maps.chronicleMap()).isBetween(0L, 65_535L);
-            assertThat(maps.chronicleBytesAnEntry()).isBetween(40.0, 56.0);
+            assertThat(maps.fileBytesPerEntry()).isBetween(40.0, 56.0);
         } finally {
-            maps.remove();
+            maps.tearDown();
         }
     }
 }

@@ -2,7 +2,7 @@ package io.grape.benchmarks.pitfalls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.benchmarks.chaos.nodes.ChangedMethod;
+import io.grape.benchmarks.chaos.nodes.MethodReplacement;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.CodeBuilder;
@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 class InjectedStorageBugsScenario {
     /** An injected bug and the number of the pitfall test that must detect it. */
     private enum Bug {
-        FAILED_FORCE_IS_RETRIED(27, "io.grape.raft.journal.Poison", "check", CodeBuilder::return_),
-        SEGMENTS_ARE_SPARSE(29, "io.grape.raft.journal.segment.SegmentMaker", "clear", CodeBuilder::return_),
+        FAILED_SYNC_IS_RETRIED(27, "io.grape.raft.journal.IoFailureLatch", "check", CodeBuilder::return_),
+        SEGMENTS_ARE_SPARSE(29, "io.grape.raft.journal.segment.SegmentAllocator", "clear", CodeBuilder::return_),
         GENERATIONS_SHARE_A_SALT(
                 30,
                 "io.grape.raft.journal.segment.SegmentDescriptor",
@@ -37,39 +37,39 @@ class InjectedStorageBugsScenario {
                 code -> code.iload(2).ireturn()),
         REPEATED_COMMAND_IS_APPLIED_AGAIN(
                 32,
-                "io.grape.store.state.ClientWindow",
+                "io.grape.store.state.DeduplicationWindow",
                 "holds",
                 code -> code.iconst_0().ireturn()),
-        TIME_IS_THAT_OF_THE_REPLICA(35, "io.grape.store.state.ClientTable", "advance", Bug::takeTheLocalClock),
+        REPLICA_USES_LOCAL_CLOCK(35, "io.grape.store.state.DeduplicationTable", "advance", Bug::useLocalClock),
         UNKNOWN_COMMAND_IS_SKIPPED(37, "io.grape.store.state.StateMachine", "onOther", CodeBuilder::return_);
 
-        private final int row;
+        private final int pitfall;
 
         @SuppressWarnings("ImmutableEnumChecker") // immutable record
-        private final ChangedMethod change;
+        private final MethodReplacement replacement;
 
-        Bug(int row, String className, String method, Consumer<CodeBuilder> body) {
-            this.row = row;
-            this.change = new ChangedMethod(className, method, body);
+        Bug(int pitfall, String className, String method, Consumer<CodeBuilder> body) {
+            this.pitfall = pitfall;
+            this.replacement = new MethodReplacement(className, method, body);
         }
 
-        private static void takeTheLocalClock(CodeBuilder code) {
+        private static void useLocalClock(CodeBuilder code) {
             code.aload(0)
                     .invokestatic(
                             ClassDesc.of("java.lang.System"), "nanoTime", MethodTypeDesc.of(ConstantDescs.CD_long))
-                    .putfield(ClassDesc.of("io.grape.store.state.ClientTable"), "timeMs", ConstantDescs.CD_long)
+                    .putfield(ClassDesc.of("io.grape.store.state.DeduplicationTable"), "timeMs", ConstantDescs.CD_long)
                     .return_();
         }
     }
 
     /** Reloads all Grape classes, replacing the given method bodies. */
-    private static final class BrokenLoader extends ClassLoader {
-        private final List<ChangedMethod> changes;
+    private static final class MutatingClassLoader extends ClassLoader {
+        private final List<MethodReplacement> replacements;
 
-        /** @param changes replacements that all target the same class; may be empty */
-        private BrokenLoader(List<ChangedMethod> changes) {
+        /** @param replacements replacements that all target the same class; may be empty */
+        private MutatingClassLoader(List<MethodReplacement> replacements) {
             super(InjectedStorageBugsScenario.class.getClassLoader());
-            this.changes = changes;
+            this.replacements = replacements;
         }
 
         @Override
@@ -78,8 +78,8 @@ class InjectedStorageBugsScenario {
                 return super.loadClass(name, resolve);
             }
             synchronized (getClassLoadingLock(name)) {
-                Class<?> known = findLoadedClass(name);
-                return known != null ? known : define(name);
+                Class<?> loaded = findLoadedClass(name);
+                return loaded != null ? loaded : define(name);
             }
         }
 
@@ -88,27 +88,27 @@ class InjectedStorageBugsScenario {
                 if (in == null) {
                     throw new ClassNotFoundException(name);
                 }
-                boolean isChanged =
-                        changes.stream().anyMatch(change -> change.className().equals(name));
-                byte[] bytes = isChanged ? ChangedMethod.classWith(changes) : in.readAllBytes();
+                boolean isMutated =
+                        replacements.stream().anyMatch(replacement -> replacement.className().equals(name));
+                byte[] bytes = isMutated ? MethodReplacement.transformClass(replacements) : in.readAllBytes();
                 return defineClass(name, bytes, 0, bytes.length);
-            } catch (IOException unreadable) {
-                throw new ClassNotFoundException(name, unreadable);
+            } catch (IOException e) {
+                throw new ClassNotFoundException(name, e);
             }
         }
     }
 
     @Test
-    void everyInjectedBugIsKilledByTheTestOfItsRow() throws Exception {
+    void pitfallTestsDetectEveryInjectedBug() throws Exception {
         List<Bug> survivors = new ArrayList<>();
         for (Bug bug : Bug.values()) {
             // The test must pass without the bug; otherwise a broken class loader would look like a detection.
-            assertThat(noticed(bug.row, List.of()))
-                    .as("pitfall %d without mutation", bug.row)
+            assertThat(runPitfallTest(bug.pitfall, List.of()))
+                    .as("pitfall %d without mutation", bug.pitfall)
                     .isEmpty();
-            String death = noticed(bug.row, List.of(bug.change));
-            System.out.printf(Locale.ROOT, "  %2d %-34s %s%n", bug.row, bug, death.isEmpty() ? "SURVIVES" : death);
-            if (death.isEmpty()) {
+            String failure = runPitfallTest(bug.pitfall, List.of(bug.replacement));
+            System.out.printf(Locale.ROOT, "  %2d %-34s %s%n", bug.pitfall, bug, failure.isEmpty() ? "SURVIVES" : failure);
+            if (failure.isEmpty()) {
                 survivors.add(bug);
             }
         }
@@ -118,23 +118,23 @@ class InjectedStorageBugsScenario {
     }
 
     /** Runs a pitfall test and returns its failure message, or an empty string if it passed. */
-    private static String noticed(int row, List<ChangedMethod> changes) throws Exception {
-        Class<?> tests = new BrokenLoader(changes).loadClass(StoragePitfallsTest.class.getName());
-        Method test = Arrays.stream(tests.getDeclaredMethods())
-                .filter(method -> method.getName().startsWith("pitfall" + row))
+    private static String runPitfallTest(int pitfall, List<MethodReplacement> replacements) throws Exception {
+        Class<?> testClass = new MutatingClassLoader(replacements).loadClass(StoragePitfallsTest.class.getName());
+        Method test = Arrays.stream(testClass.getDeclaredMethods())
+                .filter(method -> method.getName().startsWith("pitfall" + pitfall))
                 .findFirst()
                 .orElseThrow();
-        Constructor<?> constructor = tests.getDeclaredConstructor();
+        Constructor<?> constructor = testClass.getDeclaredConstructor();
         constructor.setAccessible(true);
         test.setAccessible(true);
         try {
             test.invoke(constructor.newInstance());
             return "";
-        } catch (InvocationTargetException failed) {
-            if (failed.getCause() instanceof LinkageError notLoaded) {
-                throw notLoaded;
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof LinkageError linkageError) {
+                throw linkageError;
             }
-            String text = String.valueOf(failed.getCause()).strip().replaceAll("\\s+", " ");
+            String text = String.valueOf(e.getCause()).strip().replaceAll("\\s+", " ");
             return text.substring(0, Math.min(text.length(), 100));
         }
     }

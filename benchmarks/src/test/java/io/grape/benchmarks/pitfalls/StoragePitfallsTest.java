@@ -16,7 +16,7 @@ import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.simulation.world.VirtualDisk;
-import io.grape.store.state.NoStore;
+import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StateSample;
@@ -39,7 +39,7 @@ class StoragePitfallsTest {
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[400]);
     private final List<String> replies = new ArrayList<>();
 
-    private Journal open() {
+    private Journal openJournal() {
         return Journal.openThreadless(
                 JournalConfig.defaults(Path.of("journal"), 1, 0)
                         .withSizes(SEGMENT_BYTES, 2048, 512)
@@ -54,99 +54,99 @@ class StoragePitfallsTest {
     }
 
     @Test
-    void pitfall27AFailedForceIsNeverTriedAgain() {
-        Journal journal = open();
+    void pitfall27FailedSyncIsNeverRetried() {
+        Journal journal = openJournal();
         append(journal);
-        disk.failNextForce();
+        disk.failNextSync();
         for (int i = 0; i < 2; i++) {
-            assertThatThrownBy(journal::force)
+            assertThatThrownBy(journal::sync)
                     .isInstanceOfSatisfying(
                             FaultException.class,
                             fault -> assertThat(fault.severity()).isEqualTo(Severity.FAIL_NODE));
         }
-        assertThat(journal.forcedPosition())
+        assertThat(journal.syncedPosition())
                 .as("synced position must exclude data that the OS may have dropped")
                 .isLessThan(journal.writtenPosition());
     }
 
     @Test
-    void pitfall29AFullDiskIsNoticedWhenASegmentIsMadeAndNotWhenItIsWritten() {
-        Journal journal = open();
-        disk.full(true);
-        List<FaultException> refusals = new ArrayList<>();
-        for (int i = 0; i < 4 * SEGMENT_BYTES / payload.capacity() && refusals.isEmpty(); i++) {
+    void pitfall29FullDiskIsDetectedAtSegmentAllocation() {
+        Journal journal = openJournal();
+        disk.setFull(true);
+        List<FaultException> failures = new ArrayList<>();
+        for (int i = 0; i < 4 * SEGMENT_BYTES / payload.capacity() && failures.isEmpty(); i++) {
             try {
                 append(journal);
-            } catch (FaultException refused) {
-                refusals.add(refused);
+            } catch (FaultException e) {
+                failures.add(e);
             }
         }
-        assertThat(refusals).hasSize(1);
-        assertThat(refusals.getFirst().severity()).isEqualTo(Severity.RETRY);
-        assertThat(refusals.getFirst().code()).isEqualTo(ErrorCode.STORAGE_FULL);
-        journal.force();
-        disk.full(false);
+        assertThat(failures).hasSize(1);
+        assertThat(failures.getFirst().severity()).isEqualTo(Severity.RETRY);
+        assertThat(failures.getFirst().code()).isEqualTo(ErrorCode.STORAGE_FULL);
+        journal.sync();
+        disk.setFull(false);
         journal.maintain();
         journal.flush();
         assertThat(journal.hasStaged()).isFalse();
     }
 
     @Test
-    void pitfall30WhatARecycledSegmentHeldBeforeIsNeverReadAsNew() {
-        Journal journal = open();
+    void pitfall30RecoveryIgnoresStaleDataInRecycledSegment() {
+        Journal journal = openJournal();
         GroupLog log = journal.group(1);
         for (int i = 0; i < 100; i++) {
             append(journal);
             // Later batches record this sync, so recovery would treat even a stale batch as evidence of synced data.
-            journal.force();
+            journal.sync();
             log.hardState(1, 1, log.lastIndex());
             log.appliedThrough(log.lastIndex());
             log.compactTo(log.lastIndex() - 1, 1);
             journal.flush();
-            journal.force();
+            journal.sync();
             journal.maintain();
         }
         assertThat(journal.counters().recycledSegments()).isGreaterThan(10);
         disk.kill();
-        GroupLog recovered = open().group(1);
+        GroupLog recovered = openJournal().group(1);
         assertThat(recovered.firstIndex()).isEqualTo(log.firstIndex());
         assertThat(recovered.lastIndex()).isEqualTo(100);
     }
 
     @Test
-    void pitfall32ARepeatedCommandIsCarriedOutOnceAndAnsweredAsTheFirstTime() {
-        StateMachine machine = machine();
-        create(machine, 1, 1, "a", 2);
-        create(machine, 2, 1, "a", 2);
+    void pitfall32DuplicateCommandIsAppliedOnceAndReturnsOriginalResult() {
+        StateMachine machine = newStateMachine();
+        createCollection(machine, 1, 1, "a", 2);
+        createCollection(machine, 2, 1, "a", 2);
         assertThat(replies).containsExactly("1 at 1", "1 at 1 again");
     }
 
     @Test
-    void pitfall35ReplicasThatAppliedTheSameEntriesAreEqualWhenEverTheyDidSo() {
-        StateMachine one = machine();
-        StateMachine other = machine();
-        for (StateMachine machine : List.of(one, other)) {
-            create(machine, 1, 1, "a", 2);
+    void pitfall35ReplicaStateIsIndependentOfLocalTime() {
+        StateMachine first = newStateMachine();
+        StateMachine second = newStateMachine();
+        for (StateMachine machine : List.of(first, second)) {
+            createCollection(machine, 1, 1, "a", 2);
             TimeAdvanceEncoder advance = new TimeAdvanceEncoder();
             advance.wrapAndApplyHeader(payload, 0, new MessageHeaderEncoder())
                     .elapsedMs(1000)
                     .expiryMs(60_000);
             machine.apply(2, COMMAND, payload, 0, MessageHeaderEncoder.ENCODED_LENGTH + advance.encodedLength());
-            create(machine, 3, 2, "b", 3);
+            createCollection(machine, 3, 2, "b", 3);
         }
-        assertThat(hash(one)).isEqualTo(hash(other));
+        assertThat(hash(first)).isEqualTo(hash(second));
     }
 
     @Test
-    void pitfall37ACommandThatCannotBeAppliedStopsTheReplicaInsteadOfBeingSkipped() {
-        StateMachine machine = machine();
+    void pitfall37UnknownCommandStopsReplica() {
+        StateMachine machine = newStateMachine();
         new MessageHeaderEncoder().wrap(payload, 0).templateId(9999).blockLength(0);
         assertThatThrownBy(() -> machine.apply(1, COMMAND, payload, 0, MessageHeaderEncoder.ENCODED_LENGTH))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("entry 1 holds command 9999");
     }
 
-    private StateMachine machine() {
+    private StateMachine newStateMachine() {
         Replies recorder = new Replies() {
             @Override
             public void written(long session, long correlation, long index, int changed, boolean duplicate) {
@@ -154,14 +154,14 @@ class StoragePitfallsTest {
             }
 
             @Override
-            public void refused(long session, long correlation, ErrorCode code) {
+            public void rejected(long session, long correlation, ErrorCode code) {
                 replies.add(code.name());
             }
         };
-        return new StateMachine(NoStore::create, recorder, 10, 10);
+        return new StateMachine(PlaceholderStore::create, recorder, 10, 10);
     }
 
-    private void create(StateMachine machine, long index, long sequence, String name, int dimension) {
+    private void createCollection(StateMachine machine, long index, long sequence, String name, int dimension) {
         CreateCollectionEncoder create = new CreateCollectionEncoder();
         create.wrapAndApplyHeader(payload, 0, new MessageHeaderEncoder())
                 .sessionId(1)

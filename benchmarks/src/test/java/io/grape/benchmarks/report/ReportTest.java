@@ -17,11 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 class ReportTest {
     private final Report report = new Report(
                     "Two ways", List.of(new Report.Column("per s", 0), new Report.Column("p99 us", 1)))
-            .fact("policy", "force");
+            .metadata("policy", "force");
 
     @Test
-    void theTableHasAColumnForEachFigureAndADashForWhatARowDoesNotHave() {
-        report.row("one \"way\"", 12_345.6, Double.NaN);
+    void tableShowsDashForMissingValue() {
+        report.addRow("one \"way\"", 12_345.6, Double.NaN);
 
         StringWriter text = new StringWriter();
         report.print(new PrintWriter(text));
@@ -34,8 +34,8 @@ class ReportTest {
     }
 
     @Test
-    void theJsonFileHasEveryFigureInFull(@TempDir Path directory) throws IOException {
-        report.row("one \"way\"", 12_345.6, Double.NaN);
+    void jsonKeepsFullPrecision(@TempDir Path directory) throws IOException {
+        report.addRow("one \"way\"", 12_345.6, Double.NaN);
         Path file = directory.resolve("made/on/the/way.json");
 
         report.writeJson(file);
@@ -48,8 +48,8 @@ class ReportTest {
     }
 
     @Test
-    void aRowOfRoundsHasTheMedianAndTheRangeAndTheFileHasEachRound(@TempDir Path directory) throws IOException {
-        report.rounds(
+    void tableShowsMedianAndRangeWhileJsonKeepsEveryRound(@TempDir Path directory) throws IOException {
+        report.addRounds(
                 "ours", List.of(new double[] {10, Double.NaN}, new double[] {30, 2}, new double[] {20, Double.NaN}));
         StringWriter text = new StringWriter();
         report.print(new PrintWriter(text));
@@ -63,8 +63,8 @@ class ReportTest {
 
     @Test
     void chartsAreNumbered(@TempDir Path directory) throws IOException {
-        report.chart(new LineChart("a", Axis.linear("x"), Axis.linear("y"), List.of()));
-        report.chart(new LineChart("b", Axis.linear("x"), Axis.linear("y"), List.of()));
+        report.addChart(new LineChart("a", Axis.linear("x"), Axis.linear("y"), List.of()));
+        report.addChart(new LineChart("b", Axis.linear("x"), Axis.linear("y"), List.of()));
 
         assertThat(report.writeCharts(directory, "ways"))
                 .containsExactly(directory.resolve("ways-0.svg"), directory.resolve("ways-1.svg"))
@@ -72,18 +72,18 @@ class ReportTest {
     }
 
     @Test
-    void aRowWithAnotherNumberOfFiguresIsRefused() {
-        assertThatThrownBy(() -> report.row("short", 1)).hasMessageContaining("1 values for 2 columns");
+    void rejectsRowWithWrongValueCount() {
+        assertThatThrownBy(() -> report.addRow("short", 1)).hasMessageContaining("1 values for 2 columns");
     }
 
     @Test
-    void columnsOfOneNameAreRefused() {
-        List<Report.Column> twice = List.of(new Report.Column("p99 us", 0), new Report.Column("p99 us", 0));
-        assertThatThrownBy(() -> new Report("Two ways", twice)).hasMessageContaining("duplicate column name");
+    void rejectsDuplicateColumnNames() {
+        List<Report.Column> duplicates = List.of(new Report.Column("p99 us", 0), new Report.Column("p99 us", 0));
+        assertThatThrownBy(() -> new Report("Two ways", duplicates)).hasMessageContaining("duplicate column name");
     }
 
     @Test
-    void theMachineIsDescribedWithItsLoad(@TempDir Path directory) throws IOException {
-        assertThat(Machine.describe(directory)).containsKeys("processors", "load average", "jvm", "disk");
+    void machineInfoIncludesLoadAverage(@TempDir Path directory) throws IOException {
+        assertThat(MachineInfo.describe(directory)).containsKeys("processors", "load average", "jvm", "disk");
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LuceneStoreTest {
     @Test
-    void aPointThatIsStoredAgainIsFoundWhereItIsNow(@TempDir Path directory) throws IOException {
+    void upsertReplacesExistingVector(@TempDir Path directory) throws IOException {
         try (LuceneStore store = new LuceneStore(directory, false)) {
             for (int id = 0; id < 50; id++) {
                 store.upsert(id, new float[] {id, 0});
@@ -27,10 +27,10 @@ class LuceneStoreTest {
     }
 
     @Test
-    void aLineComesThroughAsItWasPrinted() {
-        LuceneLine line = new LuceneLine("ef 64", 1_234.5, 0.25, 1.5, 3, 2, 0.97);
+    void resultRoundTripsThroughText() {
+        LuceneResult line = new LuceneResult("ef 64", 1_234.5, 0.25, 1.5, 3, 2, 0.97);
 
-        assertThat(LuceneLine.parse(line.print())).contains(line);
-        assertThat(LuceneLine.parse("unrelated log line")).isEmpty();
+        assertThat(LuceneResult.parse(line.format())).contains(line);
+        assertThat(LuceneResult.parse("unrelated log line")).isEmpty();
     }
 }

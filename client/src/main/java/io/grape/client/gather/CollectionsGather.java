@@ -27,17 +27,17 @@ public final class CollectionsGather extends Gather {
     }
 
     @Override
-    void take(int part, DirectBuffer buffer, int offset) {
+    void merge(int part, DirectBuffer buffer, int offset) {
         var reply = new CollectionsReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         groupId = reply.groupId();
         index = reply.index();
-        for (CollectionsReplyDecoder.CollectionsDecoder each : reply.collections()) {
-            int id = each.collectionId();
+        for (CollectionsReplyDecoder.CollectionsDecoder entry : reply.collections()) {
+            int id = entry.collectionId();
             if (part == 0) {
-                definitions.add(new Definition(id, each.dimension(), each.metric(), each.elementType(), each.name()));
+                definitions.add(new Definition(id, entry.dimension(), entry.metric(), entry.elementType(), entry.name()));
             } else {
-                pointsById.merge(id, each.points(), Long::sum);
-                each.skipName();
+                pointsById.merge(id, entry.points(), Long::sum);
+                entry.skipName();
             }
         }
     }
@@ -48,10 +48,10 @@ public final class CollectionsGather extends Gather {
         var merged = new CollectionsReplyEncoder().wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder());
         merged.groupId(groupId).index(index);
         CollectionsReplyEncoder.CollectionsEncoder out = merged.collectionsCount(definitions.size());
-        for (Definition each : definitions) {
-            out.next().collectionId(each.id()).points(pointsById.getOrDefault(each.id(), 0L));
-            out.dimension(each.dimension()).metric(each.metric()).elementType(each.elementType());
-            out.name(each.name());
+        for (Definition entry : definitions) {
+            out.next().collectionId(entry.id()).points(pointsById.getOrDefault(entry.id(), 0L));
+            out.dimension(entry.dimension()).metric(entry.metric()).elementType(entry.elementType());
+            out.name(entry.name());
         }
         target.onReply(merged.sbeTemplateId(), frame, 0, merged.limit());
     }

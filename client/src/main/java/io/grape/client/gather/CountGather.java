@@ -20,7 +20,7 @@ public final class CountGather extends CoveringGather {
     }
 
     @Override
-    void take(int part, DirectBuffer buffer, int offset) {
+    void merge(int part, DirectBuffer buffer, int offset) {
         var reply = new CountReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         groupId = reply.groupId();
         index = reply.index();

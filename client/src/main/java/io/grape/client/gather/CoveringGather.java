@@ -2,7 +2,7 @@ package io.grape.client.gather;
 
 import io.grape.client.session.ReplyHandler;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.shards.ShardCover;
+import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class CoveringGather extends Gather {
     final ShardTable table;
     private final boolean isLinearizable;
-    private ShardCover covered = ShardCover.NONE;
+    private ShardCoverage covered = ShardCoverage.NONE;
 
     CoveringGather(ReplyHandler target, int replyTemplateId, ShardTable table, int parts, boolean isLinearizable) {
         super(target, replyTemplateId, parts);
@@ -25,25 +25,25 @@ public abstract class CoveringGather extends Gather {
     }
 
     /** Returns an error message if a reply does not cover exactly the shards that the table assigns to its group, or else null. */
-    public static @Nullable String mismatch(ShardCover cover, ShardTable table, int groupId) {
-        return cover.equals(ShardCover.of(table, groupId))
+    public static @Nullable String mismatch(ShardCoverage coverage, ShardTable table, int groupId) {
+        return coverage.equals(ShardCoverage.of(table, groupId))
                 ? null
                 : "group " + groupId + " served different shards than it owns in shard table epoch " + table.epoch() + "; retry the request";
     }
 
     /** Records the shards covered by the reply from {@link #groupId}. */
     final void addCoverage(int shardCount, long shardsHash) {
-        ShardCover cover = new ShardCover(shardCount, shardsHash);
-        String mismatch = isLinearizable ? null : mismatch(cover, table, groupId);
+        ShardCoverage coverage = new ShardCoverage(shardCount, shardsHash);
+        String mismatch = isLinearizable ? null : mismatch(coverage, table, groupId);
         if (mismatch != null) {
-            note(ErrorCode.NOT_OWNER, mismatch);
+            recordFailure(ErrorCode.NOT_OWNER, mismatch);
         }
-        covered = covered.plus(cover);
+        covered = covered.plus(coverage);
     }
 
     /** Fails the request and returns false unless the {@code deduplicated} shards were covered twice and all others once. */
     final boolean requireFullCoverage(BitSet deduplicated) {
-        ShardCover expected = ShardCover.all(table.shardCount());
+        ShardCoverage expected = ShardCoverage.all(table.shardCount());
         for (int shard = deduplicated.nextSetBit(0); shard >= 0; shard = deduplicated.nextSetBit(shard + 1)) {
             expected = expected.with(shard);
         }

@@ -20,39 +20,39 @@ public abstract class Gather {
     long index;
     private final int replyTemplateId;
     private final int parts;
-    private int waiting;
-    private int failed;
-    private boolean isGivenUp;
-    private ErrorCode code = ErrorCode.OK;
-    private String text = "";
+    private int pendingParts;
+    private int failedParts;
+    private boolean hasCancelledPart;
+    private ErrorCode firstErrorCode = ErrorCode.OK;
+    private String firstErrorMessage = "";
 
     Gather(ReplyHandler target, int replyTemplateId, int parts) {
         this.replyTemplateId = replyTemplateId;
         this.target = target;
         this.parts = parts;
-        this.waiting = parts;
+        this.pendingParts = parts;
     }
 
     /** Returns the reply handler for the part with the given zero-based index. */
     public ReplyHandler part(int part) {
-        return new Part(part);
+        return new PartHandler(part);
     }
 
-    private final class Part implements ReplyHandler {
+    private final class PartHandler implements ReplyHandler {
         private final int part;
 
-        Part(int part) {
+        PartHandler(int part) {
             this.part = part;
         }
 
         @Override
         public void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
-            answered(part, templateId, buffer, offset);
+            onPartReply(part, templateId, buffer, offset);
         }
 
         @Override
-        public void onError(ErrorCode errorCode, String errorText) {
-            refused(errorCode, errorText);
+        public void onError(ErrorCode errorCode, String errorMessage) {
+            onPartError(errorCode, errorMessage);
         }
 
         @Override
@@ -61,8 +61,8 @@ public abstract class Gather {
         }
 
         @Override
-        public boolean asksAgain() {
-            return target.asksAgain();
+        public boolean handlesRerouting() {
+            return target.handlesRerouting();
         }
 
         @Override
@@ -72,73 +72,73 @@ public abstract class Gather {
 
         @Override
         public void onCancelled() {
-            givenUp();
+            onPartCancelled();
         }
     }
 
-    private synchronized void answered(int part, int templateId, DirectBuffer buffer, int offset) {
+    private synchronized void onPartReply(int part, int templateId, DirectBuffer buffer, int offset) {
         try {
-            hear(part, templateId, buffer, offset);
+            processReply(part, templateId, buffer, offset);
         } finally {
             // Count the part even if the target's onPart throws. Otherwise the request would never complete.
-            oneLess();
+            completePart();
         }
     }
 
-    private void hear(int part, int templateId, DirectBuffer buffer, int offset) {
+    private void processReply(int part, int templateId, DirectBuffer buffer, int offset) {
         if (templateId != replyTemplateId) {
-            note(ErrorCode.INTERNAL, "expected reply template " + replyTemplateId + ", but got " + templateId);
+            recordFailure(ErrorCode.INTERNAL, "expected reply template " + replyTemplateId + ", but got " + templateId);
             return;
         }
         try {
-            take(part, buffer, offset);
-        } catch (RuntimeException undecodable) {
-            note(ErrorCode.MALFORMED_MESSAGE, "cannot decode reply: " + undecodable);
+            merge(part, buffer, offset);
+        } catch (RuntimeException cause) {
+            recordFailure(ErrorCode.MALFORMED_MESSAGE, "cannot decode reply: " + cause);
             return;
         }
         target.onPart(groupId, index);
     }
 
-    private synchronized void refused(ErrorCode errorCode, String errorText) {
-        note(errorCode, errorText);
-        oneLess();
+    private synchronized void onPartError(ErrorCode errorCode, String errorMessage) {
+        recordFailure(errorCode, errorMessage);
+        completePart();
     }
 
-    private synchronized void givenUp() {
-        isGivenUp = true;
-        oneLess();
+    private synchronized void onPartCancelled() {
+        hasCancelledPart = true;
+        completePart();
     }
 
     /** Records a failed part. Only the first error is reported. */
-    final void note(ErrorCode errorCode, String errorText) {
-        failed++;
-        if (code == ErrorCode.OK) {
-            code = errorCode;
-            text = errorText;
+    final void recordFailure(ErrorCode errorCode, String errorMessage) {
+        failedParts++;
+        if (firstErrorCode == ErrorCode.OK) {
+            firstErrorCode = errorCode;
+            firstErrorMessage = errorMessage;
         }
     }
 
-    private void oneLess() {
-        if (--waiting > 0) {
+    private void completePart() {
+        if (--pendingParts > 0) {
             return;
         }
-        if (isGivenUp) {
+        if (hasCancelledPart) {
             target.onCancelled();
-        } else if (code != ErrorCode.OK) {
-            String whole = failed == parts ? text : text + partly(parts - failed, parts);
-            target.onError(code, whole);
+        } else if (firstErrorCode != ErrorCode.OK) {
+            String message = failedParts == parts ? firstErrorMessage : firstErrorMessage + partialSuccessSuffix(parts - failedParts, parts);
+            target.onError(firstErrorCode, message);
         } else {
             finish();
         }
     }
 
     /** Returns text to append to the error message when only some parts failed. Empty by default. */
-    String partly(int succeeded, int all) {
+    String partialSuccessSuffix(int succeeded, int total) {
         return "";
     }
 
     /** Merges one part's reply and sets {@link #groupId} and {@link #index}. The buffer is valid only during this call. */
-    abstract void take(int part, DirectBuffer buffer, int offset);
+    abstract void merge(int part, DirectBuffer buffer, int offset);
 
     /** Delivers the merged outcome to the target. Called once, after all parts have succeeded. */
     abstract void finish();

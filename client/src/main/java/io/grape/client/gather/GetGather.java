@@ -15,9 +15,9 @@ public final class GetGather extends Gather {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final GetReplyDecoder reply = new GetReplyDecoder();
     private final int[] owners;
-    private final int[] groupOfPart;
-    private final long[] idsMost;
-    private final long[] idsLeast;
+    private final int[] partGroups;
+    private final long[] idsHigh;
+    private final long[] idsLow;
     private final long[] versions;
     private final byte[][] vectors;
     private final byte[][] payloads;
@@ -27,67 +27,67 @@ public final class GetGather extends Gather {
      * Creates a gather with one part per group.
      *
      * @param owners the owning group of each point, in request order
-     * @param groupOfPart the group id of each part
+     * @param partGroups the group id of each part
      */
-    public GetGather(ReplyHandler target, int[] owners, int[] groupOfPart) {
-        super(target, GetReplyDecoder.TEMPLATE_ID, groupOfPart.length);
+    public GetGather(ReplyHandler target, int[] owners, int[] partGroups) {
+        super(target, GetReplyDecoder.TEMPLATE_ID, partGroups.length);
         this.owners = owners;
-        this.groupOfPart = groupOfPart;
-        this.idsMost = new long[owners.length];
-        this.idsLeast = new long[owners.length];
+        this.partGroups = partGroups;
+        this.idsHigh = new long[owners.length];
+        this.idsLow = new long[owners.length];
         this.versions = new long[owners.length];
         this.vectors = new byte[owners.length][];
         this.payloads = new byte[owners.length][];
     }
 
     @Override
-    void take(int part, DirectBuffer buffer, int offset) {
+    void merge(int part, DirectBuffer buffer, int offset) {
         reply.wrapAndApplyHeader(buffer, offset, header);
         groupId = reply.groupId();
         index = reply.index();
-        int dimensionOfPart = reply.dimension();
-        dimension = Math.max(dimension, dimensionOfPart);
-        int[] asked = asked(groupOfPart[part]);
+        int partDimension = reply.dimension();
+        dimension = Math.max(dimension, partDimension);
+        int[] ordinals = ordinalsOwnedBy(partGroups[part]);
         GetReplyDecoder.PointsDecoder points = reply.points();
-        if (points.count() != asked.length) {
-            note(ErrorCode.INTERNAL, "expected " + asked.length + " points, but got " + points.count());
+        if (points.count() != ordinals.length) {
+            recordFailure(ErrorCode.INTERNAL, "expected " + ordinals.length + " points, but got " + points.count());
             return;
         }
-        int[] payloadLengths = new int[asked.length];
+        int[] payloadLengths = new int[ordinals.length];
         for (int i = 0; points.hasNext(); i++) {
             points.next();
-            idsMost[asked[i]] = points.id().most();
-            idsLeast[asked[i]] = points.id().least();
-            versions[asked[i]] = points.version();
+            idsHigh[ordinals[i]] = points.id().high();
+            idsLow[ordinals[i]] = points.id().low();
+            versions[ordinals[i]] = points.version();
             payloadLengths[i] = points.payloadLength();
         }
-        takeBytes(asked, payloadLengths, dimensionOfPart);
+        copyVectorsAndPayloads(ordinals, payloadLengths, partDimension);
     }
 
-    private void takeBytes(int[] asked, int[] payloadLengths, int dimensionOfPart) {
+    private void copyVectorsAndPayloads(int[] ordinals, int[] payloadLengths, int partDimension) {
         byte[] allVectors = new byte[reply.vectorsLength()];
         reply.getVectors(allVectors, 0, allVectors.length);
         byte[] allPayloads = new byte[reply.payloadsLength()];
         reply.getPayloads(allPayloads, 0, allPayloads.length);
-        int vectorBytes = dimensionOfPart * Float.BYTES;
-        int vectorAt = 0;
-        int payloadAt = 0;
-        for (int i = 0; i < asked.length; i++) {
-            boolean carries = versions[asked[i]] >= 0 && vectorBytes > 0;
-            vectors[asked[i]] = slice(allVectors, vectorAt, carries ? vectorBytes : 0);
-            payloads[asked[i]] = slice(allPayloads, payloadAt, payloadLengths[i]);
-            vectorAt += carries ? vectorBytes : 0;
-            payloadAt += payloadLengths[i];
+        int vectorBytes = partDimension * Float.BYTES;
+        int vectorOffset = 0;
+        int payloadOffset = 0;
+        for (int i = 0; i < ordinals.length; i++) {
+            boolean hasVector = versions[ordinals[i]] >= 0 && vectorBytes > 0;
+            vectors[ordinals[i]] = slice(allVectors, vectorOffset, hasVector ? vectorBytes : 0);
+            payloads[ordinals[i]] = slice(allPayloads, payloadOffset, payloadLengths[i]);
+            vectorOffset += hasVector ? vectorBytes : 0;
+            payloadOffset += payloadLengths[i];
         }
     }
 
-    private static byte[] slice(byte[] bytes, int at, int length) {
+    private static byte[] slice(byte[] bytes, int offset, int length) {
         byte[] slice = new byte[length];
-        System.arraycopy(bytes, at, slice, 0, length);
+        System.arraycopy(bytes, offset, slice, 0, length);
         return slice;
     }
 
-    private int[] asked(int group) {
+    private int[] ordinalsOwnedBy(int group) {
         return IntStream.range(0, owners.length).filter(i -> owners[i] == group).toArray();
     }
 
@@ -105,26 +105,26 @@ public final class GetGather extends Gather {
                     .version(versions[i])
                     .payloadLength(payloads[i].length)
                     .id()
-                    .most(idsMost[i])
-                    .least(idsLeast[i]);
+                    .high(idsHigh[i])
+                    .low(idsLow[i]);
         }
-        byte[] allVectors = join(vectors);
-        byte[] allPayloads = join(payloads);
+        byte[] allVectors = concat(vectors);
+        byte[] allPayloads = concat(payloads);
         merged.putVectors(allVectors, 0, allVectors.length).putPayloads(allPayloads, 0, allPayloads.length);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + merged.encodedLength();
         target.onReply(GetReplyDecoder.TEMPLATE_ID, frame, 0, length);
     }
 
-    private static byte[] join(byte[][] parts) {
+    private static byte[] concat(byte[][] parts) {
         int length = 0;
         for (byte[] part : parts) {
             length += part.length;
         }
         byte[] joined = new byte[length];
-        int at = 0;
+        int offset = 0;
         for (byte[] part : parts) {
-            System.arraycopy(part, 0, joined, at, part.length);
-            at += part.length;
+            System.arraycopy(part, 0, joined, offset, part.length);
+            offset += part.length;
         }
         return joined;
     }

@@ -16,7 +16,7 @@ import org.agrona.ExpandableArrayBuffer;
 
 /** Keeps the best {@code k} hits of each query in a batch. Equal scores are ordered by group, regardless of arrival order. */
 public final class SearchBatchGather extends CoveringGather {
-    private record Hit(int part, long idMost, long idLeast, float score, long version) {}
+    private record Hit(int part, long idHigh, long idLow, float score, long version) {}
 
     private static final class Query {
         final List<Hit> hits = new ArrayList<>();
@@ -39,7 +39,7 @@ public final class SearchBatchGather extends CoveringGather {
     }
 
     @Override
-    void take(int part, DirectBuffer buffer, int offset) {
+    void merge(int part, DirectBuffer buffer, int offset) {
         var reply = new SearchBatchReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         groupId = reply.groupId();
         index = reply.index();
@@ -63,7 +63,7 @@ public final class SearchBatchGather extends CoveringGather {
             List<Hit> hits = queries.get(i).hits;
             for (int j = 0; j < hitCounts[i]; j++) {
                 hit.next();
-                hits.add(new Hit(part, hit.id().most(), hit.id().least(), hit.score(), hit.version()));
+                hits.add(new Hit(part, hit.id().high(), hit.id().low(), hit.score(), hit.version()));
             }
             hits.sort(bestFirst);
             hits.subList(Math.min(k, hits.size()), hits.size()).clear();
@@ -88,7 +88,7 @@ public final class SearchBatchGather extends CoveringGather {
         SearchBatchReplyEncoder.HitsEncoder out = merged.hitsCount(hits.size());
         for (Hit hit : hits) {
             out.next().score(hit.score()).version(hit.version());
-            out.id().most(hit.idMost()).least(hit.idLeast());
+            out.id().high(hit.idHigh()).low(hit.idLow());
         }
         target.onReply(merged.sbeTemplateId(), frame, 0, merged.limit());
     }

@@ -22,9 +22,9 @@ import org.agrona.ExpandableArrayBuffer;
 public final class SearchGather extends CoveringGather {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SearchReplyDecoder reply = new SearchReplyDecoder();
-    private final boolean isSmallerNearer;
-    private final long[] idsMost;
-    private final long[] idsLeast;
+    private final boolean isAscending;
+    private final long[] idsHigh;
+    private final long[] idsLow;
     private final float[] scores;
     private final long[] versions;
     private final BitSet sealed = new BitSet();
@@ -40,21 +40,21 @@ public final class SearchGather extends CoveringGather {
      * @param table the shard table used to route the parts
      * @param parts number of groups that own shards in that table
      * @param k maximum number of hits
-     * @param isSmallerNearer whether lower scores are better
-     * @param isNewest whether the search is linearizable
+     * @param isAscending whether lower scores are better
+     * @param linearizable whether the search is linearizable
      */
     public SearchGather(
-            ReplyHandler target, ShardTable table, int parts, int k, boolean isSmallerNearer, boolean isNewest) {
-        super(target, SearchReplyDecoder.TEMPLATE_ID, table, parts, isNewest);
-        this.isSmallerNearer = isSmallerNearer;
-        this.idsMost = new long[k];
-        this.idsLeast = new long[k];
+            ReplyHandler target, ShardTable table, int parts, int k, boolean isAscending, boolean linearizable) {
+        super(target, SearchReplyDecoder.TEMPLATE_ID, table, parts, linearizable);
+        this.isAscending = isAscending;
+        this.idsHigh = new long[k];
+        this.idsLow = new long[k];
         this.scores = new float[k];
         this.versions = new long[k];
     }
 
     @Override
-    void take(int part, DirectBuffer buffer, int offset) {
+    void merge(int part, DirectBuffer buffer, int offset) {
         reply.wrapAndApplyHeader(buffer, offset, header);
         groupId = reply.groupId();
         index = reply.index();
@@ -64,54 +64,54 @@ public final class SearchGather extends CoveringGather {
         ef = Math.max(ef, reply.ef());
         addCoverage(reply.shardCount(), reply.shardsHash());
         for (SearchReplyDecoder.HitsDecoder hit : reply.hits()) {
-            add(hit.id().most(), hit.id().least(), hit.score(), hit.version());
+            add(hit.id().high(), hit.id().low(), hit.score(), hit.version());
         }
-        takeSealed();
+        recordSealedShards();
     }
 
-    private void takeSealed() {
-        int numbers = reply.sealedShardsLength() / Short.BYTES;
-        int at = reply.limit() + SearchReplyDecoder.sealedShardsHeaderLength();
-        for (int i = 0; i < numbers; i++) {
-            int shard = reply.buffer().getShort(at + i * Short.BYTES, ByteOrder.LITTLE_ENDIAN) & 0xFFFF;
+    private void recordSealedShards() {
+        int sealedCount = reply.sealedShardsLength() / Short.BYTES;
+        int offset = reply.limit() + SearchReplyDecoder.sealedShardsHeaderLength();
+        for (int i = 0; i < sealedCount; i++) {
+            int shard = reply.buffer().getShort(offset + i * Short.BYTES, ByteOrder.LITTLE_ENDIAN) & 0xFFFF;
             (sealed.get(shard) ? sealedTwice : sealed).set(shard);
         }
     }
 
-    private boolean isThere(long most, long least) {
+    private boolean containsId(long idHigh, long idLow) {
         for (int i = 0; i < count; i++) {
-            if (idsLeast[i] == least && idsMost[i] == most) {
+            if (idsLow[i] == idLow && idsHigh[i] == idHigh) {
                 return true;
             }
         }
         return false;
     }
 
-    private void add(long most, long least, float score, long version) {
-        if (!sealed.isEmpty() && isThere(most, least)) {
+    private void add(long idHigh, long idLow, float score, long version) {
+        if (!sealed.isEmpty() && containsId(idHigh, idLow)) {
             return;
         }
-        int at = count;
-        while (at > 0 && isNearer(score, scores[at - 1])) {
-            at--;
+        int rank = count;
+        while (rank > 0 && isBetter(score, scores[rank - 1])) {
+            rank--;
         }
-        if (at == scores.length) {
+        if (rank == scores.length) {
             return;
         }
-        int moved = Math.min(count, scores.length - 1) - at;
-        System.arraycopy(idsMost, at, idsMost, at + 1, moved);
-        System.arraycopy(idsLeast, at, idsLeast, at + 1, moved);
-        System.arraycopy(scores, at, scores, at + 1, moved);
-        System.arraycopy(versions, at, versions, at + 1, moved);
-        idsMost[at] = most;
-        idsLeast[at] = least;
-        scores[at] = score;
-        versions[at] = version;
+        int shiftCount = Math.min(count, scores.length - 1) - rank;
+        System.arraycopy(idsHigh, rank, idsHigh, rank + 1, shiftCount);
+        System.arraycopy(idsLow, rank, idsLow, rank + 1, shiftCount);
+        System.arraycopy(scores, rank, scores, rank + 1, shiftCount);
+        System.arraycopy(versions, rank, versions, rank + 1, shiftCount);
+        idsHigh[rank] = idHigh;
+        idsLow[rank] = idLow;
+        scores[rank] = score;
+        versions[rank] = version;
         count = Math.min(scores.length, count + 1);
     }
 
-    private boolean isNearer(float score, float than) {
-        return isSmallerNearer ? score < than : score > than;
+    private boolean isBetter(float score, float other) {
+        return isAscending ? score < other : score > other;
     }
 
     @Override
@@ -139,8 +139,8 @@ public final class SearchGather extends CoveringGather {
                     .score(scores[i])
                     .version(versions[i])
                     .id()
-                    .most(idsMost[i])
-                    .least(idsLeast[i]);
+                    .high(idsHigh[i])
+                    .low(idsLow[i]);
         }
         merged.putSealedShards(frame, 0, 0);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + merged.encodedLength();

@@ -22,7 +22,7 @@ public final class WriteGather extends Gather {
     }
 
     @Override
-    void take(int part, DirectBuffer buffer, int offset) {
+    void merge(int part, DirectBuffer buffer, int offset) {
         reply.wrapAndApplyHeader(buffer, offset, header);
         groupId = reply.groupId();
         index = reply.index();
@@ -31,8 +31,8 @@ public final class WriteGather extends Gather {
     }
 
     @Override
-    String partly(int succeeded, int all) {
-        return "; " + succeeded + " of the " + all + " groups involved in the write committed their part";
+    String partialSuccessSuffix(int succeeded, int total) {
+        return "; " + succeeded + " of the " + total + " groups involved in the write committed their part";
     }
 
     @Override

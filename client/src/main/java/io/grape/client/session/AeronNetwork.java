@@ -62,7 +62,7 @@ public final class AeronNetwork implements ClientNetwork {
     public static AeronNetwork open(
             DriverHandle driver, String responseHost, boolean withIpc, int responseStreamId, NanoClock clock) {
         Aeron aeron = driver.aeron();
-        String channel = Channels.listen(responseHost + ":0");
+        String channel = Channels.subscriptionUri(responseHost + ":0");
         MessageAdapter replies = new MessageAdapter(aeron.addSubscription(channel, responseStreamId), MAX_REPLY_LENGTH);
         MessageAdapter ipcReplies = withIpc
                 ? new MessageAdapter(aeron.addSubscription(Channels.IPC, responseStreamId), MAX_REPLY_LENGTH)
@@ -74,7 +74,7 @@ public final class AeronNetwork implements ClientNetwork {
     public NodeLink open(String endpoint) {
         String channel = endpoint.equals(IPC_ENDPOINT)
                 ? Channels.IPC + "?term-length=" + REQUEST_TERM_LENGTH
-                : Channels.send(endpoint, REQUEST_TERM_LENGTH);
+                : Channels.publicationUri(endpoint, REQUEST_TERM_LENGTH);
         PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, StreamId.INGRESS, clock);
         return new NodeLink() {
             @Override
@@ -83,8 +83,8 @@ public final class AeronNetwork implements ClientNetwork {
             }
 
             @Override
-            public long refusals() {
-                return publisher.refusals();
+            public long portUnreachableCount() {
+                return publisher.portUnreachableCount();
             }
 
             @Override
@@ -127,7 +127,7 @@ public final class AeronNetwork implements ClientNetwork {
             isClosed = true;
             if (driver.isEmbedded()) {
                 // Give the embedded driver time to send the session close messages before it shuts down.
-                driver.idle().endRest();
+                driver.idle().disableDeepIdle();
                 driver.doWork();
                 LockSupport.parkNanos(CLOSE_LINGER_NS);
             }

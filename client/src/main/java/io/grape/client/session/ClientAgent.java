@@ -21,42 +21,42 @@ final class ClientAgent implements Agent {
     private static final int FRAGMENT_LIMIT = WriteWindow.LENGTH;
 
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long QUIET_AFTER_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long IDLE_AFTER_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClientNetwork network;
     private final NanoClock clock;
     private final ManyToOneConcurrentArrayQueue<RequestSlot> submissions;
-    private final LaterWork later;
+    private final RetryQueue retryQueue;
     private final RequestPool pool;
-    private final Sessions sessions;
-    private final Requests requests;
+    private final SessionPool sessions;
+    private final RequestTracker requests;
     private final ReplyAdapter replies;
     private final ClientView view;
     private long nextTickNs;
-    private long busyNs;
-    private volatile boolean isQuiet;
+    private long lastActiveNs;
+    private volatile boolean isIdle;
 
     ClientAgent(
             ClientNetwork network,
             NanoClock clock,
             ManyToOneConcurrentArrayQueue<RequestSlot> submissions,
-            LaterWork later,
+            RetryQueue retryQueue,
             RequestPool pool,
-            Sessions sessions,
-            Requests requests,
+            SessionPool sessions,
+            RequestTracker requests,
             ReplyAdapter replies,
             ClientView view) {
         this.network = network;
         this.clock = clock;
         this.submissions = submissions;
-        this.later = later;
+        this.retryQueue = retryQueue;
         this.pool = pool;
         this.sessions = sessions;
         this.requests = requests;
         this.replies = replies;
         this.view = view;
         this.nextTickNs = clock.nanoTime();
-        this.busyNs = nextTickNs;
+        this.lastActiveNs = nextTickNs;
     }
 
     @Override
@@ -69,7 +69,7 @@ final class ClientAgent implements Agent {
             requests.start(slot, nowNs);
             work++;
         }
-        work += later.doWork(nowNs);
+        work += retryQueue.doWork(nowNs);
         work += sessions.doWork(nowNs);
         work += requests.sendReady(nowNs);
         if (nowNs - nextTickNs >= 0) {
@@ -79,24 +79,24 @@ final class ClientAgent implements Agent {
                 requests.failAll(ErrorCode.IO_FAILURE, "the connection to the media driver was lost; create a new client");
             }
         }
-        lookForQuiet(nowNs);
+        updateIdleState(nowNs);
         return work;
     }
 
     @HotPath
-    private void lookForQuiet(long nowNs) {
-        if (pool.inUse() > 0 || !later.isEmpty()) {
-            busyNs = nowNs;
+    private void updateIdleState(long nowNs) {
+        if (pool.inUse() > 0 || !retryQueue.isEmpty()) {
+            lastActiveNs = nowNs;
         }
-        boolean isQuietNow = nowNs - busyNs >= QUIET_AFTER_NS;
-        if (isQuietNow != isQuiet) {
-            isQuiet = isQuietNow;
+        boolean isIdleNow = nowNs - lastActiveNs >= IDLE_AFTER_NS;
+        if (isIdleNow != isIdle) {
+            isIdle = isIdleNow;
         }
     }
 
-    /** See {@link ClientCore#isQuiet}. */
-    boolean isQuiet() {
-        return isQuiet;
+    /** See {@link ClientCore#isIdle}. */
+    boolean isIdle() {
+        return isIdle;
     }
 
     @Override
@@ -104,7 +104,7 @@ final class ClientAgent implements Agent {
         view.isTerminated(true);
         // A callback that throws must not prevent other requests from failing or the driver from closing.
         try {
-            drainAsClosed();
+            drainAfterClose();
         } finally {
             try {
                 requests.failAll(
@@ -120,24 +120,24 @@ final class ClientAgent implements Agent {
     /**
      * Fails all queued retries and submissions. Also called by application threads whose submission races with close.
      */
-    synchronized void drainAsClosed() {
+    synchronized void drainAfterClose() {
         try {
-            later.runAll();
+            retryQueue.runAll();
         } finally {
-            refuseSubmitted();
+            failSubmissions();
         }
     }
 
-    private void refuseSubmitted() {
-        List<ReplyHandler> refused = new ArrayList<>();
+    private void failSubmissions() {
+        List<ReplyHandler> handlers = new ArrayList<>();
         for (RequestSlot slot = submissions.poll(); slot != null; slot = submissions.poll()) {
-            refused.add(slot.requireHandler());
+            handlers.add(slot.requireHandler());
             // Release the slot so that callers blocked on the pool wake up and detect the close.
             requests.release(slot);
         }
-        EvenIfOneThrows.forEach(
-                refused.size(),
-                i -> refused.get(i).onError(ErrorCode.CLIENT_CLOSED, "the client is closed; nothing was sent"));
+        CallbackInvoker.invokeAll(
+                handlers.size(),
+                i -> handlers.get(i).onError(ErrorCode.CLIENT_CLOSED, "the client is closed; nothing was sent"));
     }
 
     @Override

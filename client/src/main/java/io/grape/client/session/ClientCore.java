@@ -4,7 +4,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardTable;
-import io.grape.transport.driver.WakeableIdle;
+import io.grape.transport.driver.WakeableIdleStrategy;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,26 +30,26 @@ public final class ClientCore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientCore.class);
     private static final int CLOSE_RETRY_MS = 5_000;
     /** The maximum time for which a new request yields to retries that are waiting for slots. */
-    private static final long LONGEST_TURN_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MAX_YIELD_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final long TURN_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long YIELD_POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final SessionConfig config;
     private final NanoClock clock;
     private final RequestPool pool;
     private final ManyToOneConcurrentArrayQueue<RequestSlot> submissions;
-    private final LaterWork later = new LaterWork();
+    private final RetryQueue retryQueue = new RetryQueue();
     private final ClientView view = new ClientView();
-    private final Leaders leaders = new Leaders();
+    private final LeaderCache leaders = new LeaderCache();
     private final WriteWindow window;
-    private final SlotRoute slotRoute = new SlotRoute();
-    private final Sessions sessions;
-    private final Requests requests;
+    private final SlotRouter slotRouter = new SlotRouter();
+    private final SessionPool sessions;
+    private final RequestTracker requests;
     private final ReplyAdapter replies;
     private final ClientAgent agent;
     private final AgentRunner runner;
     private final IdleStrategy idle;
-    private final AtomicInteger repeating = new AtomicInteger();
+    private final AtomicInteger waitingRetries = new AtomicInteger();
 
     /**
      * Creates a core without starting its polling thread.
@@ -58,24 +58,24 @@ public final class ClientCore implements AutoCloseable {
      * @param network the transport, which is closed with this core
      * @param clock monotonic clock
      * @param idle idle strategy of the polling thread
-     * @param randomStart random value that keeps correlation ids distinct from those of other instances
+     * @param correlationSeed random value that keeps correlation ids distinct from those of other instances
      */
     public ClientCore(
-            SessionConfig config, ClientNetwork network, NanoClock clock, IdleStrategy idle, long randomStart) {
+            SessionConfig config, ClientNetwork network, NanoClock clock, IdleStrategy idle, long correlationSeed) {
         this.config = config;
         this.clock = clock;
         this.idle = idle;
         pool = new RequestPool(config.maxInFlight());
         submissions = new ManyToOneConcurrentArrayQueue<>(Math.max(2, config.maxInFlight()));
         window = new WriteWindow(config.firstSequence());
-        CorrelationIds correlationIds = new CorrelationIds(randomStart);
-        sessions = new Sessions(config, network, correlationIds, view, leaders);
-        requests = new Requests(config, pool, sessions, correlationIds, window, slotRoute);
+        CorrelationIds correlationIds = new CorrelationIds(correlationSeed);
+        sessions = new SessionPool(config, network, correlationIds, view, leaders);
+        requests = new RequestTracker(config, pool, sessions, correlationIds, window, slotRouter);
         replies = new ReplyAdapter(sessions, requests);
         agent = new ClientAgent(
                 network,
                 clock,
-                submissions, later, pool,
+                submissions, retryQueue, pool,
                 sessions,
                 requests,
                 replies,
@@ -85,8 +85,8 @@ public final class ClientCore implements AutoCloseable {
 
     /** Starts the polling thread. */
     public void start() {
-        AgentRunner.startOnThread(runner, work -> {
-            Thread thread = new Thread(work, "grape-client");
+        AgentRunner.startOnThread(runner, task -> {
+            Thread thread = new Thread(task, "grape-client");
             thread.setDaemon(true);
             return thread;
         });
@@ -114,19 +114,19 @@ public final class ClientCore implements AutoCloseable {
         try {
             view.firstSession.get(timeoutNs, TimeUnit.NANOSECONDS);
             view.firstTable.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException late) {
+        } catch (TimeoutException timeout) {
             throw new GrapeException(
                     ErrorCode.TIMED_OUT,
                     "no node responded at " + config.endpoints() + "; check that the nodes are running and that UDP traffic is allowed in both directions",
-                    late);
+                    timeout);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while connecting", interrupted);
-        } catch (ExecutionException refused) {
-            if (refused.getCause() instanceof GrapeException known) {
-                throw new GrapeException(known.code(), String.valueOf(known.getMessage()), known);
+        } catch (ExecutionException failure) {
+            if (failure.getCause() instanceof GrapeException cause) {
+                throw new GrapeException(cause.code(), String.valueOf(cause.getMessage()), cause);
             }
-            throw new IllegalStateException(refused);
+            throw new IllegalStateException(failure);
         }
     }
 
@@ -181,8 +181,8 @@ public final class ClientCore implements AutoCloseable {
     }
 
     /** Returns whether no request or retry has been pending for at least one second. */
-    public boolean isQuiet() {
-        return agent.isQuiet();
+    public boolean isIdle() {
+        return agent.isIdle();
     }
 
     /** Releases a slot that was not submitted. */
@@ -203,7 +203,7 @@ public final class ClientCore implements AutoCloseable {
     @HotPath
     public void submit(
             RequestSlot slot, int length, boolean isWrite, int target, ReplyHandler handler, long timeoutNs) {
-        submit(slot, length, isWrite, target, Leaders.METADATA, handler, timeoutNs);
+        submit(slot, length, isWrite, target, LeaderCache.METADATA_GROUP, handler, timeoutNs);
     }
 
     /**
@@ -220,8 +220,8 @@ public final class ClientCore implements AutoCloseable {
             int groupId,
             ReplyHandler handler,
             long timeoutNs) {
-        slot.begin(length, isWrite, target, groupId, handler, clock.nanoTime() + timeoutNs);
-        hand(slot);
+        slot.init(length, isWrite, target, groupId, handler, clock.nanoTime() + timeoutNs);
+        enqueue(slot);
     }
 
     /**
@@ -231,21 +231,21 @@ public final class ClientCore implements AutoCloseable {
      */
     public void submitWrite(
             RequestSlot slot, int length, int groupId, long sequence, ReplyHandler handler, long timeoutNs) {
-        slot.begin(length, true, RequestSlot.LEADER, groupId, handler, clock.nanoTime() + timeoutNs);
+        slot.init(length, true, RequestSlot.LEADER, groupId, handler, clock.nanoTime() + timeoutNs);
         slot.sequence = sequence;
-        hand(slot);
+        enqueue(slot);
     }
 
     @HotPath
-    private void hand(RequestSlot slot) {
+    private void enqueue(RequestSlot slot) {
         if (!submissions.offer(slot)) {
             throw moreSubmissionsThanSlots();
         }
         if (view.isTerminated()) {
-            agent.drainAsClosed();
+            agent.drainAfterClose();
             return;
         }
-        if (idle instanceof WakeableIdle wakeable) {
+        if (idle instanceof WakeableIdleStrategy wakeable) {
             wakeable.wake();
         } else if (runner.thread() != null) {
             LockSupport.unpark(runner.thread());
@@ -253,8 +253,8 @@ public final class ClientCore implements AutoCloseable {
     }
 
     /** Sets the handler for requests that must be split again after a shard migration. */
-    public void redivider(Redivider redivider) {
-        slotRoute.redivider(redivider);
+    public void resplitter(RequestResplitter resplitter) {
+        slotRouter.resplitter(resplitter);
     }
 
     /** Returns the current time, in nanoseconds, of the clock used for deadlines. */
@@ -266,37 +266,37 @@ public final class ClientCore implements AutoCloseable {
      * Runs a task on the polling thread after a delay. If the client is closed, the task runs immediately on the
      * calling thread.
      */
-    public void later(long pauseNs, Runnable work) {
-        later.add(clock.nanoTime() + pauseNs, work);
+    public void schedule(long delayNs, Runnable task) {
+        retryQueue.add(clock.nanoTime() + delayNs, task);
         if (view.isTerminated()) {
-            agent.drainAsClosed();
+            agent.drainAfterClose();
         }
     }
 
     /**
      * Adjusts the number of retries that are waiting for slots: 1 when a retry starts waiting, and -1 when it stops.
      */
-    public void repeating(int change) {
-        repeating.addAndGet(change);
+    public void addWaitingRetries(int delta) {
+        waitingRetries.addAndGet(delta);
     }
 
     /**
      * Blocks for a bounded time while retries are waiting for slots. A retry needs several slots at once, and would
      * starve if new requests took each slot as it became free. Does nothing on the polling thread.
      */
-    public void letRepeatedGoFirst() {
-        long beganNs = clock.nanoTime();
-        while (repeating.get() > 0
+    public void yieldToRetries() {
+        long startNs = clock.nanoTime();
+        while (waitingRetries.get() > 0
                 && !isPollingThread()
                 && !Thread.currentThread().isInterrupted()
-                && clock.nanoTime() - beganNs < LONGEST_TURN_NS) {
-            LockSupport.parkNanos(TURN_NS);
+                && clock.nanoTime() - startNs < MAX_YIELD_NS) {
+            LockSupport.parkNanos(YIELD_POLL_INTERVAL_NS);
         }
     }
 
     /** Requests a newer shard table from all nodes. Must be called on the polling thread. */
-    public void askRoutes() {
-        sessions.askAllRoutes();
+    public void requestRoutes() {
+        sessions.requestRoutesFromAll();
     }
 
     /** Returns whether the current thread is the polling thread, on which blocking calls would deadlock. */
@@ -353,7 +353,7 @@ public final class ClientCore implements AutoCloseable {
      * @param sequence at least the first sequence number minus one; must never decrease
      */
     public void acknowledgeThrough(long sequence) {
-        window.tellThrough(sequence);
+        window.limitAcknowledgement(sequence);
     }
 
     /** Returns the number of request slots in use. */
@@ -386,8 +386,8 @@ public final class ClientCore implements AutoCloseable {
         if (isPollingThread()) {
             throw new IllegalStateException("a client cannot be closed by its own polling thread");
         }
-        if (idle instanceof WakeableIdle wakeable) {
-            wakeable.endRest();
+        if (idle instanceof WakeableIdleStrategy wakeable) {
+            wakeable.disableDeepIdle();
         }
         runner.close(CLOSE_RETRY_MS, thread -> LOG.warn("Client polling thread has not stopped: state={}", thread.getState()));
     }

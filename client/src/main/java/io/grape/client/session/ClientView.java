@@ -37,8 +37,8 @@ final class ClientView {
 
     /** Installs a shard table if it is newer than the current one. Called on the polling thread. */
     void install(ShardTable candidate) {
-        ShardTable held = table;
-        if (held == null || candidate.epoch() > held.epoch()) {
+        ShardTable current = table;
+        if (current == null || candidate.epoch() > current.epoch()) {
             table = candidate;
             firstTable.complete(candidate);
         }

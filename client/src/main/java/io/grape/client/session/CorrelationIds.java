@@ -18,8 +18,8 @@ final class CorrelationIds {
 
     private long counter;
 
-    CorrelationIds(long randomStart) {
-        counter = randomStart & COUNTER_MASK;
+    CorrelationIds(long seed) {
+        counter = seed & COUNTER_MASK;
     }
 
     long next(int slot) {
@@ -28,7 +28,7 @@ final class CorrelationIds {
     }
 
     /** Assigns a new id to a request. Replies that carry its previous id are ignored from then on. */
-    void renew(RequestSlot request) {
+    void assign(RequestSlot request) {
         request.correlationId = next(request.index);
         RequestFields.putLong(request.buffer, RequestField.CORRELATION_ID, request.correlationId);
     }

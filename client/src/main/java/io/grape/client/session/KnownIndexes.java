@@ -8,7 +8,7 @@ final class KnownIndexes {
     private long[] byGroup = new long[8];
 
     @HotPath
-    void raise(int groupId, long index) {
+    void advance(int groupId, long index) {
         if (groupId >= byGroup.length) {
             grow(groupId);
         }

@@ -19,7 +19,7 @@ final class LeaderTracker {
      * @param leaderTerm that leader's term
      * @return whether the tracked leader changed
      */
-    boolean onWord(int leaderNodeId, long leaderTerm) {
+    boolean onLeaderHint(int leaderNodeId, long leaderTerm) {
         if (leaderTerm < term || leaderNodeId == UNKNOWN) {
             return false;
         }
@@ -36,7 +36,7 @@ final class LeaderTracker {
      * @param leaderNodeId the leader according to that node, or -1
      * @return whether the tracked leader changed
      */
-    boolean onRefusal(int source, int leaderNodeId) {
+    boolean onRejection(int source, int leaderNodeId) {
         if (nodeId != source) {
             return false;
         }
@@ -45,7 +45,7 @@ final class LeaderTracker {
     }
 
     /** Clears an unreachable leader. A later hint for the same term can restore it. */
-    void forget() {
+    void invalidate() {
         nodeId = UNKNOWN;
     }
 

@@ -18,7 +18,7 @@ public interface NodeLink {
     /**
      * Returns the number of port-unreachable errors from the node's host, or 0 if the transport does not report them.
      */
-    default long refusals() {
+    default long portUnreachableCount() {
         return 0;
     }
 

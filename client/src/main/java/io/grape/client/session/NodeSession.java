@@ -48,7 +48,7 @@ final class NodeSession {
     private final ClientNetwork network;
     private final NodeLink link;
     private final SessionMessages messages;
-    private final LongSupplier heldEpoch;
+    private final LongSupplier knownEpoch;
     private final long attemptTimeoutNs;
     private State state = State.BACKING_OFF;
     private int nodeId = LeaderTracker.UNKNOWN;
@@ -61,25 +61,25 @@ final class NodeSession {
 
     private long nextOfferNs;
     private long nextPingNs;
-    private long lastHeardNs;
-    private long refusalsWhenOpened;
+    private long lastReceivedNs;
+    private long portUnreachableCountAtOpen;
     private long backOffNs = MIN_BACK_OFF_NS;
     /** Consecutive connect timeouts, capped at {@link #MAX_ATTEMPT_DOUBLINGS}. */
-    private int unanswered;
+    private int connectTimeouts;
 
     /**
      * Creates a session that connects on its first duty cycle.
      *
-     * @param heldEpoch supplies the epoch of the client's shard table, or -1 if it has none
+     * @param knownEpoch supplies the epoch of the client's shard table, or -1 if it has none
      */
     NodeSession(
             String endpoint,
             ClientNetwork network,
             SessionMessages messages,
-            LongSupplier heldEpoch,
+            LongSupplier knownEpoch,
             long attemptTimeoutNs,
             long nowNs) {
-        this.heldEpoch = heldEpoch;
+        this.knownEpoch = knownEpoch;
         this.endpoint = endpoint;
         this.network = network;
         this.link = network.open(endpoint);
@@ -113,7 +113,7 @@ final class NodeSession {
     private int doConnecting(long nowNs) {
         if (nowNs - stateDeadlineNs >= 0) {
             // A new attempt ignores late replies to this one, so lengthen the timeout in case the node is just slow.
-            unanswered = Math.min(MAX_ATTEMPT_DOUBLINGS, unanswered + 1);
+            connectTimeouts = Math.min(MAX_ATTEMPT_DOUBLINGS, connectTimeouts + 1);
             backOff(nowNs, "connect timed out");
             return 1;
         }
@@ -130,11 +130,11 @@ final class NodeSession {
     }
 
     private int doOpen(long nowNs, long nextCorrelationId) {
-        if (link.refusals() > refusalsWhenOpened) {
+        if (link.portUnreachableCount() > portUnreachableCountAtOpen) {
             backOff(nowNs, "port unreachable");
             return 1;
         }
-        if (nowNs - lastHeardNs > PING_INTERVAL_NS + attemptTimeoutNs) {
+        if (nowNs - lastReceivedNs > PING_INTERVAL_NS + attemptTimeoutNs) {
             connect(nowNs, nextCorrelationId, "ping timed out");
             return 1;
         }
@@ -151,14 +151,14 @@ final class NodeSession {
     void ping() {
         if (state == State.OPEN) {
             link.offer(messages.buffer, 0, messages.ping(sessionId));
-            askRoutes();
+            requestRoutes();
         }
     }
 
     /** Requests the leader of each group, and the shard table if the node has a newer one. */
-    void askRoutes() {
+    void requestRoutes() {
         if (state == State.OPEN) {
-            link.offer(messages.buffer, 0, messages.routes(sessionId, heldEpoch.getAsLong()));
+            link.offer(messages.buffer, 0, messages.routes(sessionId, knownEpoch.getAsLong()));
         }
     }
 
@@ -170,9 +170,9 @@ final class NodeSession {
      * @param reason the reason to log
      */
     void connect(long nowNs, long correlationId, String reason) {
-        become(State.CONNECTING, reason);
+        transitionTo(State.CONNECTING, reason);
         connectCorrelationId = correlationId;
-        stateDeadlineNs = nowNs + (attemptTimeoutNs << unanswered);
+        stateDeadlineNs = nowNs + (attemptTimeoutNs << connectTimeouts);
         nextOfferNs = nowNs;
     }
 
@@ -182,30 +182,30 @@ final class NodeSession {
         nodeId = node;
         maxMessageLength = messageLimit;
         maxBatchPoints = batchLimit;
-        lastHeardNs = nowNs;
+        lastReceivedNs = nowNs;
         nextPingNs = nowNs + PING_INTERVAL_NS;
-        refusalsWhenOpened = link.refusals();
+        portUnreachableCountAtOpen = link.portUnreachableCount();
         backOffNs = MIN_BACK_OFF_NS;
-        unanswered = 0;
-        become(State.OPEN, "accepted");
+        connectTimeouts = 0;
+        transitionTo(State.OPEN, "accepted");
     }
 
     /** Delays the next connection attempt with exponential backoff. */
     void backOff(long nowNs, String reason) {
-        become(State.BACKING_OFF, reason);
+        transitionTo(State.BACKING_OFF, reason);
         stateDeadlineNs = nowNs + backOffNs;
         backOffNs = Math.min(MAX_BACK_OFF_NS, backOffNs * 2);
     }
 
     /** Records that a message was received on this session. */
     @HotPath
-    void onHeard(long nowNs) {
-        lastHeardNs = nowNs;
+    void recordActivity(long nowNs) {
+        lastReceivedNs = nowNs;
     }
 
     /** Returns whether no message has been received for longer than the attempt timeout. */
-    boolean isSilent(long nowNs) {
-        return nowNs - lastHeardNs > attemptTimeoutNs;
+    boolean isUnresponsive(long nowNs) {
+        return nowNs - lastReceivedNs > attemptTimeoutNs;
     }
 
     @HotPath
@@ -213,7 +213,7 @@ final class NodeSession {
         return link.offer(buffer, 0, length);
     }
 
-    private void become(State next, String reason) {
+    private void transitionTo(State next, String reason) {
         if (next != state) {
             LOG.debug("Session state changed: endpoint={} nodeId={} from={} to={} reason={}", endpoint, nodeId, state, next, reason);
             state = next;
@@ -225,7 +225,7 @@ final class NodeSession {
         if (state == State.OPEN) {
             link.offer(messages.buffer, 0, messages.close(sessionId));
         }
-        become(State.CLOSED, "close");
+        transitionTo(State.CLOSED, "close");
         link.close();
     }
 

@@ -1,6 +1,6 @@
 package io.grape.client.session;
 
-import io.grape.codecs.FrameCheck;
+import io.grape.codecs.FrameValidator;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReplyDecoder;
@@ -35,8 +35,8 @@ final class ReplyAdapter implements MessageHandler {
     private static final int GROUP_ID_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + WriteReplyDecoder.groupIdEncodingOffset();
 
-    private final Sessions sessions;
-    private final Requests requests;
+    private final SessionPool sessions;
+    private final RequestTracker requests;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SessionEventDecoder sessionEvent = new SessionEventDecoder();
     private final ErrorReplyDecoder errorReply = new ErrorReplyDecoder();
@@ -45,7 +45,7 @@ final class ReplyAdapter implements MessageHandler {
     private long nowNs;
     private final AtomicLong malformedReplies = new AtomicLong();
 
-    ReplyAdapter(Sessions sessions, Requests requests) {
+    ReplyAdapter(SessionPool sessions, RequestTracker requests) {
         this.sessions = sessions;
         this.requests = requests;
     }
@@ -57,7 +57,7 @@ final class ReplyAdapter implements MessageHandler {
     @Override
     @HotPath
     public boolean onMessage(DirectBuffer buffer, int offset, int length, int aeronSessionId) {
-        if (FrameCheck.check(buffer, offset, length) != ErrorCode.OK) {
+        if (FrameValidator.validate(buffer, offset, length) != ErrorCode.OK) {
             malformedReplies.getAndIncrement();
             return true;
         }
@@ -71,7 +71,7 @@ final class ReplyAdapter implements MessageHandler {
                 sessionEvent.wrapAndApplyHeader(buffer, offset, header);
                 int groupId = sessionEvent.groupId();
                 requests.onKnownIndex(
-                        groupId == SessionEventDecoder.groupIdNullValue() ? Leaders.METADATA : groupId,
+                        groupId == SessionEventDecoder.groupIdNullValue() ? LeaderCache.METADATA_GROUP : groupId,
                         sessionEvent.commitIndex());
                 sessions.onEvent(sessionEvent, nowNs);
             }
@@ -98,7 +98,7 @@ final class ReplyAdapter implements MessageHandler {
 
     @HotPath
     private void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
-        sessions.onHeard(buffer.getLong(offset + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN), nowNs);
+        sessions.recordActivity(buffer.getLong(offset + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN), nowNs);
         long correlationId = buffer.getLong(offset + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         requests.onReply(correlationId, templateId, buffer, offset, length);
     }
@@ -106,7 +106,7 @@ final class ReplyAdapter implements MessageHandler {
     private void onStatus(DirectBuffer buffer, int offset, int length) {
         statusReply.wrapAndApplyHeader(buffer, offset, header);
         requests.onKnownIndex(statusReply.groupId(), statusReply.appliedIndex());
-        if (statusReply.groupId() == Leaders.METADATA) {
+        if (statusReply.groupId() == LeaderCache.METADATA_GROUP) {
             sessions.onStatus(
                     statusReply.sessionId(),
                     statusReply.nodeId(),
@@ -122,11 +122,11 @@ final class ReplyAdapter implements MessageHandler {
     /** Updates the group leaders, and the shard table if the reply contains a newer one. */
     private void onRoutes(DirectBuffer buffer, int offset, int length) {
         routeReply.wrapAndApplyHeader(buffer, offset, header);
-        sessions.onHeard(routeReply.sessionId(), nowNs);
-        boolean isAsked = routeReply.correlationId() != SessionMessages.PING_CORRELATION_ID;
+        sessions.recordActivity(routeReply.sessionId(), nowNs);
+        boolean isCallerRequest = routeReply.correlationId() != SessionMessages.PING_CORRELATION_ID;
         for (RouteReplyDecoder.GroupsDecoder group : routeReply.groups()) {
             requests.onKnownIndex(group.groupId(), Math.max(0, group.commitIndex()));
-            sessions.onLeaderWord(group.groupId(), group.leaderNodeId(), group.leaderTerm());
+            sessions.onLeaderHint(group.groupId(), group.leaderNodeId(), group.leaderTerm());
             group.skipMembers();
         }
         routeReply.sbeRewind();
@@ -134,16 +134,16 @@ final class ReplyAdapter implements MessageHandler {
         if (table != null) {
             sessions.onTable(table);
         }
-        if (isAsked) {
+        if (isCallerRequest) {
             onReply(RouteReplyDecoder.TEMPLATE_ID, buffer, offset, length);
         }
     }
 
     private void onError(DirectBuffer buffer, int offset) {
         errorReply.wrapAndApplyHeader(buffer, offset, header);
-        sessions.onHeard(errorReply.sessionId(), nowNs);
-        requests.onRefusal(
-                new Refusal(
+        sessions.recordActivity(errorReply.sessionId(), nowNs);
+        requests.onRejection(
+                new Rejection(
                         errorReply.sessionId(),
                         errorReply.correlationId(),
                         errorReply.code(),

@@ -31,15 +31,15 @@ public interface ReplyHandler {
      * Called when the request fails or times out.
      *
      * @param code the error code
-     * @param text human-readable description
+     * @param message human-readable description
      */
-    void onError(ErrorCode code, String text);
+    void onError(ErrorCode code, String message);
 
     /**
      * Returns whether this handler retries {@code NOT_OWNER} errors itself. If so, the session reports the error
      * instead of rerouting the request, whose contents are specific to its original group.
      */
-    default boolean asksAgain() {
+    default boolean handlesRerouting() {
         return false;
     }
 

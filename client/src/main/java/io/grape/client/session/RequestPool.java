@@ -56,20 +56,20 @@ final class RequestPool {
     void release(RequestSlot slot) {
         slot.handler = null;
         slot.attachment = null;
-        slot.wholeShards = 0;
+        slot.requiredShards = 0;
         slot.state = RequestSlot.State.FREE;
         free.offer(slot);
         permits.release();
     }
 
     /** Marks a submitted slot as in flight. Called on the polling thread. */
-    void began(RequestSlot slot) {
+    void markInFlight(RequestSlot slot) {
         slot.inFlight = true;
         inFlight.set(slot.index);
     }
 
     /** Clears a slot's in-flight mark. Must be called on the polling thread unless the slot was never marked. */
-    void ended(RequestSlot slot) {
+    void markCompleted(RequestSlot slot) {
         if (slot.inFlight) {
             slot.inFlight = false;
             inFlight.clear(slot.index);
@@ -104,7 +104,7 @@ final class RequestPool {
         return slots.length;
     }
 
-    RequestSlot at(int index) {
+    RequestSlot get(int index) {
         return slots[index];
     }
 }

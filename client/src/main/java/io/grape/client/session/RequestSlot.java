@@ -40,7 +40,7 @@ public final class RequestSlot {
     int groupId;
 
     /** Number of shards that the reply to a single-group search must cover, or 0 to skip the check. */
-    int wholeShards;
+    int requiredShards;
 
     @Nullable
     Object attachment;
@@ -52,26 +52,26 @@ public final class RequestSlot {
     long sequence;
 
     /** Whether this is a write that is still queued for its first attempt. */
-    boolean isFresh;
+    boolean isUnsentWrite;
 
     long deadlineNs;
     long sentNs;
     /** The earliest send time while READY, or the resend time while SENT. */
-    long actionNs;
+    long nextSendNs;
 
     int attempts;
     /** Number of leader redirects followed. */
-    int bounces;
+    int redirects;
     /** Number of consecutive {@code NOT_OWNER} rejections from the group that the shard table lists as the owner. */
-    int returns;
+    int ownerRejections;
     /** Number of delayed retries after transient errors such as {@code BACK_PRESSURE}. */
-    int pauses;
+    int backoffs;
 
     /** Whether the polling thread owns the slot. */
     boolean inFlight;
 
     /** Remains set if the handler's cancellation check throws. */
-    private boolean isAskedNoMore;
+    private boolean skipCancellationCheck;
 
     /** Whether the owning group must be looked up again before the next attempt, following {@code NOT_OWNER}. */
     boolean isMisrouted;
@@ -85,7 +85,7 @@ public final class RequestSlot {
     long attemptSessionId;
 
     ErrorCode lastCode = ErrorCode.OK;
-    String lastText = "";
+    String lastMessage = "";
 
     RequestSlot(int index) {
         this.index = index;
@@ -101,14 +101,14 @@ public final class RequestSlot {
         return buffer;
     }
 
-    /** Attaches context for the {@link Redivider}. Call this before submitting the slot. */
+    /** Attaches context for the {@link RequestResplitter}. Call this before submitting the slot. */
     public void attach(Object value) {
         attachment = value;
     }
 
     /** Requires the search reply to cover exactly {@code count} shards. Call this before submitting the slot. */
     public void requireShards(int count) {
-        wholeShards = count;
+        requiredShards = count;
     }
 
     /** Returns the handler of the request, which must be in flight. */
@@ -125,12 +125,12 @@ public final class RequestSlot {
      * aborts the duty cycle for all requests.
      */
     boolean isCancelled() {
-        if (isAskedNoMore) {
+        if (skipCancellationCheck) {
             return false;
         }
-        isAskedNoMore = true;
+        skipCancellationCheck = true;
         boolean isCancelled = requireHandler().isCancelled();
-        isAskedNoMore = false;
+        skipCancellationCheck = false;
         return isCancelled;
     }
 
@@ -138,7 +138,7 @@ public final class RequestSlot {
      * Retargets the request at the leader after a not-leader rejection, and returns false if it is addressed to a
      * specific node. For {@link #ANY_NODE}, the rejection means that the node has no replica of the group.
      */
-    boolean followsLeader() {
+    boolean tryRedirectToLeader() {
         if (target == ANY_NODE) {
             target = LEADER;
         }
@@ -146,12 +146,12 @@ public final class RequestSlot {
     }
 
     /** Initializes the slot for a new request to the metadata group. */
-    void begin(int requestLength, boolean write, int targetNode, ReplyHandler replyHandler, long requestDeadlineNs) {
-        begin(requestLength, write, targetNode, Leaders.METADATA, replyHandler, requestDeadlineNs);
+    void init(int requestLength, boolean write, int targetNode, ReplyHandler replyHandler, long requestDeadlineNs) {
+        init(requestLength, write, targetNode, LeaderCache.METADATA_GROUP, replyHandler, requestDeadlineNs);
     }
 
     /** Initializes the slot for a new request, resetting its retry state. */
-    void begin(
+    void init(
             int requestLength,
             boolean write,
             int targetNode,
@@ -165,16 +165,16 @@ public final class RequestSlot {
         handler = replyHandler;
         deadlineNs = requestDeadlineNs;
         sequence = 0;
-        isFresh = write;
+        isUnsentWrite = write;
         attempts = 0;
-        bounces = 0;
-        returns = 0;
-        pauses = 0;
+        redirects = 0;
+        ownerRejections = 0;
+        backoffs = 0;
         isMisrouted = false;
-        isAskedNoMore = false;
+        skipCancellationCheck = false;
         session = null;
         attemptSessionId = 0;
         lastCode = ErrorCode.OK;
-        lastText = "";
+        lastMessage = "";
     }
 }

@@ -5,10 +5,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Decides whether, where and when the client retries a rejected request. Stateless. */
 final class RetryPolicy {
-    private static final int MAX_PAUSE_DOUBLINGS = 3;
-    private static final int MAX_MOVED_WRITE_DOUBLINGS = 5;
-    private static final long FIRST_MOVE_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long MAX_BOUNCE_NS = TimeUnit.MILLISECONDS.toNanos(64);
+    private static final int MAX_BACKOFF_DOUBLINGS = 3;
+    private static final int MAX_MIGRATING_WRITE_DOUBLINGS = 5;
+    private static final long INITIAL_MIGRATION_BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long MAX_REDIRECT_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(64);
 
     /** The client's response to a rejection. */
     enum Action {
@@ -19,7 +19,7 @@ final class RetryPolicy {
         /** Resend to the group's leader. */
         FOLLOW_LEADER,
         /** Suspend the session and resend to another node with the same sequence number. */
-        LEAVE_NODE,
+        FAIL_OVER,
         /** Refresh the shard table and resend to the shard's new owner. */
         REROUTE,
         /** Open a new session with the node and resend. */
@@ -32,10 +32,10 @@ final class RetryPolicy {
      * Returns the delay before following a redirect. It grows exponentially, to avoid a tight loop between nodes that
      * redirect to each other.
      */
-    static long bounceNs(int bounces) {
-        return bounces == 0
+    static long redirectDelayNs(int redirects) {
+        return redirects == 0
                 ? 0
-                : Math.min(MAX_BOUNCE_NS, TimeUnit.MILLISECONDS.toNanos(1L << Math.min(bounces - 1, 6)));
+                : Math.min(MAX_REDIRECT_DELAY_NS, TimeUnit.MILLISECONDS.toNanos(1L << Math.min(redirects - 1, 6)));
     }
 
     /**
@@ -45,21 +45,21 @@ final class RetryPolicy {
      * overload. For {@code MIGRATING}, it starts small and never exceeds the hint, because a cutover takes only
      * milliseconds and the rejection is cheap.
      *
-     * @param pauses number of earlier backoffs for this request
+     * @param backoffs number of earlier backoffs for this request
      */
-    static long pauseNs(Refusal refusal, int pauses, boolean isWrite) {
-        long askedNs = TimeUnit.MILLISECONDS.toNanos(Math.max(1, refusal.retryAfterMs()));
-        if (refusal.code() == ErrorCode.MIGRATING) {
-            int doublings = isWrite ? MAX_MOVED_WRITE_DOUBLINGS : MAX_PAUSE_DOUBLINGS;
-            return Math.min(askedNs, FIRST_MOVE_NS << Math.min(pauses, doublings));
+    static long backoffNs(Rejection rejection, int backoffs, boolean isWrite) {
+        long retryAfterNs = TimeUnit.MILLISECONDS.toNanos(Math.max(1, rejection.retryAfterMs()));
+        if (rejection.code() == ErrorCode.MIGRATING) {
+            int doublings = isWrite ? MAX_MIGRATING_WRITE_DOUBLINGS : MAX_BACKOFF_DOUBLINGS;
+            return Math.min(retryAfterNs, INITIAL_MIGRATION_BACKOFF_NS << Math.min(backoffs, doublings));
         }
-        return refusal.code() == ErrorCode.BACK_PRESSURE ? askedNs << Math.min(pauses, MAX_PAUSE_DOUBLINGS) : askedNs;
+        return rejection.code() == ErrorCode.BACK_PRESSURE ? retryAfterNs << Math.min(backoffs, MAX_BACKOFF_DOUBLINGS) : retryAfterNs;
     }
 
-    static Action onError(ErrorCode code, int retryAfterMs) {
+    static Action actionFor(ErrorCode code, int retryAfterMs) {
         return switch (code) {
             case NOT_LEADER, LEADERSHIP_LOST -> Action.FOLLOW_LEADER;
-            case NODE_STOPPING -> Action.LEAVE_NODE;
+            case NODE_STOPPING -> Action.FAIL_OVER;
             case SESSION_UNKNOWN -> Action.RECONNECT;
             case NOT_OWNER -> Action.REROUTE;
             case BACK_PRESSURE, MIGRATING, POSITION_NOT_REACHED -> retryAfterMs < 0 ? Action.FAIL : Action.RETRY_LATER;

@@ -38,7 +38,7 @@ public record SessionConfig(
     }
 
     /** Returns whether reads should prefer the first endpoint, because it is the only one or uses shared memory. */
-    boolean hasOwnNode() {
+    boolean prefersFirstEndpoint() {
         return endpoints.size() == 1 || endpoints.getFirst().equals(ClientNetwork.IPC_ENDPOINT);
     }
 }

@@ -59,12 +59,12 @@ final class SessionMessages {
     }
 
     /** Encodes a query for the group leaders, and for the shard table if it is newer than the given epoch. */
-    int routes(long sessionId, long heldEpoch) {
+    int routes(long sessionId, long knownEpoch) {
         routes.wrapAndApplyHeader(buffer, 0, header)
                 .sessionId(sessionId)
                 .correlationId(PING_CORRELATION_ID)
-                .heldEpoch(heldEpoch)
-                .takesChanges(BooleanType.TRUE);
+                .knownEpoch(knownEpoch)
+                .acceptsDelta(BooleanType.TRUE);
         return routes.limit();
     }
 

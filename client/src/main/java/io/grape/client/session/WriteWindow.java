@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: {@code acknowledgedThrough < next} and {@code next - 1 - reportedThrough() <= LENGTH}, because a node
  * retains at most {@code LENGTH} outcomes per client.
  *
- * <p>Used only by the polling thread, except for {@link #lastSequence} and {@link #tellThrough}.
+ * <p>Used only by the polling thread, except for {@link #lastSequence} and {@link #limitAcknowledgement}.
  */
 final class WriteWindow {
     /** Maximum span of sequence numbers from the oldest pending write to the newest. */
@@ -18,11 +18,11 @@ final class WriteWindow {
 
     private static final int MASK = LENGTH - 1;
 
-    private final @Nullable RequestSlot[] unanswered = new RequestSlot[LENGTH];
+    private final @Nullable RequestSlot[] pending = new RequestSlot[LENGTH];
     private long next;
     private long acknowledgedThrough;
     private volatile long lastSequence;
-    private volatile long toldLimit = Long.MAX_VALUE;
+    private volatile long acknowledgementLimit = Long.MAX_VALUE;
 
     WriteWindow(long firstSequence) {
         next = firstSequence;
@@ -31,17 +31,17 @@ final class WriteWindow {
     }
 
     /** Returns whether another sequence number can be assigned. */
-    boolean isOpen() {
-        return next - toldThrough() <= LENGTH;
+    boolean hasCapacity() {
+        return next - reportedThrough() <= LENGTH;
     }
 
     /** Assigns the next sequence number to a write. */
     void assign(RequestSlot slot) {
-        if (!isOpen()) {
+        if (!hasCapacity()) {
             throw new IllegalStateException("write window is full: next=" + next + " acknowledgedThrough=" + acknowledgedThrough);
         }
         slot.sequence = next;
-        unanswered[(int) (next & MASK)] = slot;
+        pending[(int) (next & MASK)] = slot;
         lastSequence = next;
         next++;
     }
@@ -55,23 +55,23 @@ final class WriteWindow {
         long sequence = slot.sequence;
         // If no write is pending, the skipped numbers count as acknowledged.
         long acknowledged = acknowledgedThrough == next - 1 ? sequence - 1 : acknowledgedThrough;
-        if (sequence < next || sequence - Math.min(acknowledged, toldLimit) > LENGTH) {
+        if (sequence < next || sequence - Math.min(acknowledged, acknowledgementLimit) > LENGTH) {
             return false;
         }
         acknowledgedThrough = acknowledged;
-        unanswered[(int) (sequence & MASK)] = slot;
+        pending[(int) (sequence & MASK)] = slot;
         lastSequence = sequence;
         next = sequence + 1;
         return true;
     }
 
     /** Records that a write has succeeded or failed and will not be resent. */
-    void answered(long sequence) {
+    void complete(long sequence) {
         if (sequence <= acknowledgedThrough || sequence >= next) {
             throw new IllegalStateException("sequence " + sequence + " is not in the window");
         }
-        unanswered[(int) (sequence & MASK)] = null;
-        while (acknowledgedThrough + 1 < next && unanswered[(int) ((acknowledgedThrough + 1) & MASK)] == null) {
+        pending[(int) (sequence & MASK)] = null;
+        while (acknowledgedThrough + 1 < next && pending[(int) ((acknowledgedThrough + 1) & MASK)] == null) {
             acknowledgedThrough++;
         }
     }
@@ -81,8 +81,8 @@ final class WriteWindow {
      * {@link #acknowledgedThrough} and below {@link #next}.
      */
     @Nullable
-    RequestSlot at(long sequence) {
-        return unanswered[(int) (sequence & MASK)];
+    RequestSlot get(long sequence) {
+        return pending[(int) (sequence & MASK)];
     }
 
     long next() {
@@ -94,13 +94,13 @@ final class WriteWindow {
     }
 
     /** Caps the acknowledged sequence number that is reported to nodes. Thread-safe. */
-    void tellThrough(long sequence) {
-        toldLimit = sequence;
+    void limitAcknowledgement(long sequence) {
+        acknowledgementLimit = sequence;
     }
 
     /** Returns the sequence number up to which nodes may discard deduplication records. */
-    long toldThrough() {
-        return Math.min(acknowledgedThrough, toldLimit);
+    long reportedThrough() {
+        return Math.min(acknowledgedThrough, acknowledgementLimit);
     }
 
     long lastSequence() {

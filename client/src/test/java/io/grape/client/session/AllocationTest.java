@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
 
 /** Verifies that a write's round trip through the session layer does not allocate after warm-up. */
 class AllocationTest {
-    private static final int WARM_UP = 20_000;
-    private static final int MEASURED = 20_000;
+    private static final int WARMUP_WRITES = 20_000;
+    private static final int MEASURED_WRITES = 20_000;
 
     /** Replies to each write on the next poll, using preallocated buffers. */
     private static final class EchoNetwork implements ClientNetwork, NodeLink {
-        private static final int TEMPLATE = 2;
+        private static final int TEMPLATE_ID_OFFSET = 2;
         private final UnsafeBuffer event = new UnsafeBuffer(new byte[0]);
         private final UnsafeBuffer reply = new UnsafeBuffer(ReplyFrames.write(0, 0, 1, 1, false));
         private boolean hasEvent;
@@ -37,7 +37,7 @@ class AllocationTest {
 
         @Override
         public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
-            int template = buffer.getShort(offset + TEMPLATE, ByteOrder.LITTLE_ENDIAN);
+            int template = buffer.getShort(offset + TEMPLATE_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
             if (template == SessionConnectDecoder.TEMPLATE_ID) {
                 long correlationId = buffer.getLong(offset + 8, ByteOrder.LITTLE_ENDIAN);
                 event.wrap(ReplyFrames.sessionEvent(
@@ -104,28 +104,28 @@ class AllocationTest {
         }
 
         @Override
-        public void onError(ErrorCode code, String text) {
-            throw new AssertionError(code + " " + text);
+        public void onError(ErrorCode code, String message) {
+            throw new AssertionError(code + " " + message);
         }
     }
 
     private long nowNs;
 
     @Test
-    void warmWriteAllocatesNothing() throws InterruptedException {
+    void writeDoesNotAllocateAfterWarmup() throws InterruptedException {
         EchoNetwork network = new EchoNetwork();
         SessionConfig config = new SessionConfig(List.of("node1:9000"), 9, 1, 1_000_000_000, 4, false, new byte[0]);
         RequestPool pool = new RequestPool(4);
         WriteWindow window = new WriteWindow(1);
         CorrelationIds ids = new CorrelationIds(1);
         ClientView view = new ClientView();
-        Sessions sessions = new Sessions(config, network, ids, view, new Leaders());
-        Requests requests = new Requests(config, pool, sessions, ids, window, new SlotRoute());
+        SessionPool sessions = new SessionPool(config, network, ids, view, new LeaderCache());
+        RequestTracker requests = new RequestTracker(config, pool, sessions, ids, window, new SlotRouter());
         ManyToOneConcurrentArrayQueue<RequestSlot> submissions = new ManyToOneConcurrentArrayQueue<>(4);
         ClientAgent agent = new ClientAgent(
                 network,
                 () -> nowNs,
-                submissions, new LaterWork(), pool,
+                submissions, new RetryQueue(), pool,
                 sessions,
                 requests,
                 new ReplyAdapter(sessions, requests),
@@ -135,15 +135,15 @@ class AllocationTest {
         Counter counter = new Counter();
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long allocatedBefore = 0;
-        for (int i = 0; i < WARM_UP + MEASURED; i++) {
-            if (i == WARM_UP) {
+        for (int i = 0; i < WARMUP_WRITES + MEASURED_WRITES; i++) {
+            if (i == WARMUP_WRITES) {
                 allocatedBefore = threads.getCurrentThreadAllocatedBytes();
             }
             RequestSlot slot = pool.acquire(0);
             upsert.wrapAndApplyHeader(slot.buffer(), 0, header).collectionId(1).dimension(1);
             upsert.pointsCount(0);
             upsert.putVectors(network.reply, 0, 0).putPayloads(network.reply, 0, 0);
-            slot.begin(upsert.limit(), true, RequestSlot.LEADER, counter, nowNs + 1_000_000_000);
+            slot.init(upsert.limit(), true, RequestSlot.LEADER, counter, nowNs + 1_000_000_000);
             submissions.offer(slot);
             for (int cycle = 0; cycle < 4; cycle++) {
                 nowNs += 10_000;
@@ -151,9 +151,9 @@ class AllocationTest {
             }
         }
         long allocated = threads.getCurrentThreadAllocatedBytes() - allocatedBefore;
-        assertThat(counter.replies).isEqualTo(WARM_UP + MEASURED);
-        assertThat(window.lastSequence()).isEqualTo(WARM_UP + MEASURED);
+        assertThat(counter.replies).isEqualTo(WARMUP_WRITES + MEASURED_WRITES);
+        assertThat(window.lastSequence()).isEqualTo(WARMUP_WRITES + MEASURED_WRITES);
         // Allow less than one byte per write, for allocations by the measurement itself and by JIT compilation.
-        assertThat(allocated).isLessThan(MEASURED);
+        assertThat(allocated).isLessThan(MEASURED_WRITES);
     }
 }

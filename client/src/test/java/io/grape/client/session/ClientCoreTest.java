@@ -39,7 +39,7 @@ class ClientCoreTest {
         }
     }
 
-    private static void assertCode(ErrorCode code, ThrowingCallable call) {
+    private static void assertFailsWith(ErrorCode code, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(code));
@@ -54,17 +54,17 @@ class ClientCoreTest {
                 .payloadLength(0)
                 .expectedVersion(UpsertEncoder.PointsEncoder.expectedVersionNullValue())
                 .id()
-                .most(0)
-                .least(id);
+                .high(0)
+                .low(id);
         upsert.putVectors(new byte[] {1, 2, 3, 4}, 0, 4).putPayloads(new byte[0], 0, 0);
         SimulatedClient.Outcome outcome = new SimulatedClient.Outcome();
-        outcome.onOutcome = () -> cluster.answeredSequences.add(slot.sequence);
+        outcome.onOutcome = () -> cluster.completedSequences.add(slot.sequence);
         core.submit(slot, upsert.limit(), true, RequestSlot.LEADER, outcome, SECOND_NS);
         return outcome;
     }
 
     @Test
-    void aRequestIsAnsweredAndItsPlaceIsFreeAgain() {
+    void completedRequestReleasesSlot() {
         SimulatedClient.Outcome outcome = write(1);
         assertThat(core.inFlight()).isEqualTo(1);
         run(SECOND_NS / 10);
@@ -77,20 +77,20 @@ class ClientCoreTest {
     }
 
     @Test
-    void whoFindsNoPlaceIsToldAndNothingIsSent() {
+    void acquireFailsWithBackpressureWhenSlotsAreExhausted() {
         assertThat(core.maxInFlight()).isEqualTo(2);
         RequestSlot first = core.acquire(0);
         RequestSlot second = core.tryAcquire();
         assertThat(second).isNotNull().isNotSameAs(first);
         assertThat(core.tryAcquire()).isNull();
         assertThatThrownBy(() -> core.acquire(0)).hasMessageContaining("all 2 request slots");
-        assertCode(ErrorCode.BACK_PRESSURE, () -> core.acquire(1));
+        assertFailsWith(ErrorCode.BACK_PRESSURE, () -> core.acquire(1));
         core.abandon(first);
         assertThat(core.acquire(0)).isSameAs(first);
     }
 
     @Test
-    void anInterruptedWaitEndsAtOnceAndTheInterruptIsKept() {
+    void interruptEndsWaitAndPreservesInterruptFlag() {
         core.acquire(0);
         core.acquire(0);
         Thread.currentThread().interrupt();
@@ -106,7 +106,7 @@ class ClientCoreTest {
     }
 
     @Test
-    void nobodyWhoAnswersIsNamedWithTheEndpoints() {
+    void connectTimeoutListsEndpoints() {
         assertThatThrownBy(() -> core.awaitSession(1))
                 .hasMessageContaining("no node responded at [node1:9000]")
                 .isInstanceOfSatisfying(
@@ -114,13 +114,13 @@ class ClientCoreTest {
     }
 
     @Test
-    void repliesThatNobodyWaitsForAndMessagesThatCannotBeReadAreCounted() {
+    void countsStrayAndMalformedReplies() {
         write(1);
         run(SECOND_NS / 10);
         assertThat(core.strayReplies()).isZero();
         assertThat(core.malformedReplies()).isZero();
-        cluster.tell(ReplyFrames.write(cluster.received.get(0).sessionId(), 1, 1, 1, false));
-        cluster.tell(new byte[] {1, 2, 3});
+        cluster.sendToClient(ReplyFrames.write(cluster.received.get(0).sessionId(), 1, 1, 1, false));
+        cluster.sendToClient(new byte[] {1, 2, 3});
         run(SECOND_NS / 10);
         assertThat(core.strayReplies()).isEqualTo(1);
         assertThat(core.malformedReplies()).isEqualTo(1);
@@ -128,7 +128,7 @@ class ClientCoreTest {
     }
 
     @Test
-    void nodesAreToldOfNoMoreOutcomesThanTheCallerAllows() {
+    void acknowledgedSequenceRespectsCallerLimit() {
         core.acknowledgeThrough(0);
         write(1);
         run(SECOND_NS / 10);
@@ -138,19 +138,19 @@ class ClientCoreTest {
         write(3);
         run(SECOND_NS / 10);
         assertThat(cluster.received)
-                .extracting(each -> each.acknowledgedThrough())
+                .extracting(request -> request.acknowledgedThrough())
                 .containsExactly(0L, 0L, 2L);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aCallbackThatThrowsAtTheCloseKeepsNobodyElseFromHearingOfIt(boolean isTakenOver) {
+    void closeFailsAllRequestsEvenIfCallbackThrows(boolean isInFlight) {
         SimulatedClient.Outcome first = write(1);
         first.onOutcome = () -> {
             throw new IllegalStateException("callback failure");
         };
         SimulatedClient.Outcome second = write(2);
-        if (isTakenOver) {
+        if (isInFlight) {
             core.doWork();
         }
         core.close();
@@ -160,7 +160,7 @@ class ClientCoreTest {
     }
 
     @Test
-    void whatWasNotTakenOverAtTheCloseGivesItsPlaceToThoseWhoWaitForOne() {
+    void closeReleasesSlotsOfQueuedSubmissions() {
         write(1);
         write(2);
         assertThat(core.inFlight()).isEqualTo(2);
@@ -169,32 +169,32 @@ class ClientCoreTest {
     }
 
     @Test
-    void aClosedClientTakesNothingMore() {
+    void closedClientRejectsNewRequests() {
         core.close();
-        assertCode(ErrorCode.CLIENT_CLOSED, () -> core.acquire(0));
-        assertCode(ErrorCode.CLIENT_CLOSED, core::tryAcquire);
+        assertFailsWith(ErrorCode.CLIENT_CLOSED, () -> core.acquire(0));
+        assertFailsWith(ErrorCode.CLIENT_CLOSED, core::tryAcquire);
     }
 
     @Test
-    void itIsQuietASecondAfterItsLastRequestAndUntilTheNext() {
+    void isIdleFromOneSecondAfterLastRequestUntilNext() {
         write(1);
         run(SECOND_NS / 2);
-        assertThat(core.isQuiet()).isFalse();
+        assertThat(core.isIdle()).isFalse();
         run(SECOND_NS);
-        assertThat(core.isQuiet()).isTrue();
+        assertThat(core.isIdle()).isTrue();
 
         write(2);
         core.doWork();
 
-        assertThat(core.isQuiet()).isFalse();
+        assertThat(core.isIdle()).isFalse();
     }
 
     @Test
-    void itIsNotQuietWhileSomethingIsToBeTriedAgain() {
-        core.later(2 * SECOND_NS, () -> {});
+    void isNotIdleWhileRetryIsScheduled() {
+        core.schedule(2 * SECOND_NS, () -> {});
 
         run(3 * SECOND_NS / 2);
 
-        assertThat(core.isQuiet()).isFalse();
+        assertThat(core.isIdle()).isFalse();
     }
 }

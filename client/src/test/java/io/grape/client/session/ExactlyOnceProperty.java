@@ -19,20 +19,20 @@ import java.util.random.RandomGenerator;
 class ExactlyOnceProperty {
     private static final long MS = 1_000_000;
     private static final long DEADLINE_NS = 3_000 * MS;
-    private static final long PATIENT_NS = 60_000 * MS;
+    private static final long LONG_TIMEOUT_NS = 60_000 * MS;
 
     @SeededTest(cases = 60)
-    void successMeansCommittedOnceAndEveryRequestHasOneOutcome(
+    void requestsCompleteOnceAndSuccessfulWritesCommitOnce(
             long seed, @Range(min = 1, max = 64) int maxInFlight) {
         SimulatedCluster cluster = new SimulatedCluster(seed);
         SimulatedClient client = new SimulatedClient(cluster, maxInFlight, false);
         RandomGenerator random = cluster.random();
-        cluster.trouble = new SimulatedCluster.Trouble(
+        cluster.faultRates = new SimulatedCluster.FaultRates(
                 random.nextInt(150), random.nextInt(150), random.nextInt(150), random.nextInt(100), random.nextInt(30));
         List<SimulatedClient.Outcome> writes = new ArrayList<>();
         List<SimulatedClient.Outcome> reads = new ArrayList<>();
         for (int step = 0; step < 400; step++) {
-            disturb(cluster, random);
+            injectNodeFault(cluster, random);
             SimulatedClient.Outcome write = client.write(writes.size(), DEADLINE_NS);
             if (write != null) {
                 writes.add(write);
@@ -45,38 +45,38 @@ class ExactlyOnceProperty {
             }
             client.run(random.nextLong(20 * MS));
         }
-        cluster.trouble = SimulatedCluster.Trouble.NONE;
+        cluster.faultRates = SimulatedCluster.FaultRates.NONE;
         cluster.restartAll();
         client.run(DEADLINE_NS + MS);
-        assertThat(writes).allSatisfy(write -> assertThat(write.outcomes).isEqualTo(1));
-        assertThat(reads).allSatisfy(read -> assertThat(read.outcomes).isEqualTo(1));
+        assertThat(writes).allSatisfy(write -> assertThat(write.completions).isEqualTo(1));
+        assertThat(reads).allSatisfy(read -> assertThat(read.completions).isEqualTo(1));
         assertThat(client.pool.inUse()).isZero();
         assertThat(client.window.acknowledgedThrough()).isEqualTo(client.window.lastSequence());
         checkCommitted(cluster, writes);
     }
 
     @SeededTest(cases = 3)
-    void aWholeWindowInFlightOutlivesItsLeader(long seed) {
+    void fullWriteWindowSurvivesLeaderChanges(long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed);
         SimulatedClient client = new SimulatedClient(cluster, WriteWindow.LENGTH, false);
-        cluster.trouble = new SimulatedCluster.Trouble(200, 100, 200, 100, 50);
+        cluster.faultRates = new SimulatedCluster.FaultRates(200, 100, 200, 100, 50);
         List<SimulatedClient.Outcome> writes = new ArrayList<>();
         while (writes.size() < WriteWindow.LENGTH) {
-            writes.add(client.write(writes.size(), PATIENT_NS));
+            writes.add(client.write(writes.size(), LONG_TIMEOUT_NS));
         }
         for (int node = 1; node <= 3; node++) {
             client.run(20 * MS);
             cluster.elect(node);
         }
-        cluster.trouble = SimulatedCluster.Trouble.NONE;
+        cluster.faultRates = SimulatedCluster.FaultRates.NONE;
         client.run(5_000 * MS);
 
-        assertThat(writes).allMatch(write -> write.isSuccess() && write.outcomes == 1);
+        assertThat(writes).allMatch(write -> write.isSuccess() && write.completions == 1);
         assertThat(cluster.committed).hasSize(WriteWindow.LENGTH);
         checkCommitted(cluster, writes);
     }
 
-    private static void disturb(SimulatedCluster cluster, RandomGenerator random) {
+    private static void injectNodeFault(SimulatedCluster cluster, RandomGenerator random) {
         switch (random.nextInt(40)) {
             case 0 -> cluster.elect(random.nextInt(3) + 1);
             case 1 -> cluster.stop(random.nextInt(3) + 1);
@@ -99,20 +99,20 @@ class ExactlyOnceProperty {
     }
 
     @SeededTest(cases = 20)
-    void onceTroubleEndsEveryPatientWriteSucceeds(long seed) {
+    void allWritesSucceedOnceFaultsStop(long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed);
         SimulatedClient client = new SimulatedClient(cluster, 32, false);
-        cluster.trouble = new SimulatedCluster.Trouble(200, 100, 200, 100, 50);
+        cluster.faultRates = new SimulatedCluster.FaultRates(200, 100, 200, 100, 50);
         List<SimulatedClient.Outcome> writes = new ArrayList<>();
         for (int step = 0; step < 100; step++) {
-            disturb(cluster, cluster.random());
-            SimulatedClient.Outcome write = client.write(writes.size(), PATIENT_NS);
+            injectNodeFault(cluster, cluster.random());
+            SimulatedClient.Outcome write = client.write(writes.size(), LONG_TIMEOUT_NS);
             if (write != null) {
                 writes.add(write);
             }
             client.run(10 * MS);
         }
-        cluster.trouble = SimulatedCluster.Trouble.NONE;
+        cluster.faultRates = SimulatedCluster.FaultRates.NONE;
         cluster.restartAll();
         client.run(5_000 * MS);
         assertThat(writes).allSatisfy(write -> assertThat(write.isSuccess()).isTrue());
@@ -120,7 +120,7 @@ class ExactlyOnceProperty {
     }
 
     @SeededTest(cases = 20)
-    void withoutTroubleNothingIsSentTwiceAndSequencesArriveInOrder(long seed) {
+    void noRequestIsResentWithoutFaults(long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed);
         SimulatedClient client = new SimulatedClient(cluster, 16, false);
         int submitted = 0;

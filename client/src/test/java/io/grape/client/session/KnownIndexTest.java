@@ -11,7 +11,7 @@ import io.grape.codecs.sbe.SessionEventEncoder;
 import io.grape.codecs.sbe.SessionStatus;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.shards.ShardTable;
-import io.grape.shards.table.FirstTable;
+import io.grape.shards.table.InitialShardTable;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the known commit index that each write carries, and the handling of related rejections. */
 class KnownIndexTest {
     private static final long MS = 1_000_000;
-    private static final long LONG_NS = 60_000 * MS;
+    private static final long LONG_TIMEOUT_NS = 60_000 * MS;
 
     private final SimulatedCluster cluster = new SimulatedCluster(7);
     private final SimulatedClient client = new SimulatedClient(cluster, 8, false);
@@ -39,14 +39,14 @@ class KnownIndexTest {
     }
 
     @Test
-    void aWriteSaysTheHighestIndexThatTheClientHadHeardOf() {
-        client.write(1, LONG_NS);
+    void writeCarriesHighestKnownIndex() {
+        client.write(1, LONG_TIMEOUT_NS);
         client.run(10 * MS);
-        client.write(2, LONG_NS);
+        client.write(2, LONG_TIMEOUT_NS);
         client.run(10 * MS);
-        cluster.tell(ReplyFrames.write(client.sessions.any().sessionId(), 4711, 500, 1, false));
+        cluster.sendToClient(ReplyFrames.write(client.sessions.firstOpen().sessionId(), 4711, 500, 1, false));
         client.run(10 * MS);
-        client.write(3, LONG_NS);
+        client.write(3, LONG_TIMEOUT_NS);
         client.run(10 * MS);
         assertThat(knownIndices().get(0)).isLessThan(1);
         assertThat(knownIndices().get(1)).isPositive();
@@ -54,11 +54,11 @@ class KnownIndexTest {
     }
 
     @Test
-    void theClientHearsOfIndicesFromStatusRepliesAndSessionEventsToo() {
+    void statusRepliesAndSessionEventsAdvanceKnownIndex() {
         client.run(10 * MS);
-        cluster.tell(ReplyFrames.status(client.sessions.any().sessionId(), 4711, 1, 1, 1));
+        cluster.sendToClient(ReplyFrames.status(client.sessions.firstOpen().sessionId(), 4711, 1, 1, 1));
         client.run(10 * MS);
-        client.write(1, LONG_NS);
+        client.write(1, LONG_TIMEOUT_NS);
         client.run(10 * MS);
         assertThat(knownIndices()).containsExactly(37L);
         MutableDirectBuffer event = new ExpandableArrayBuffer();
@@ -73,24 +73,24 @@ class KnownIndexTest {
         encoder.text("");
         byte[] frame = new byte[encoder.limit()];
         event.getBytes(0, frame);
-        cluster.tell(frame);
+        cluster.sendToClient(frame);
         client.run(10 * MS);
-        client.write(2, LONG_NS);
+        client.write(2, LONG_TIMEOUT_NS);
         client.run(10 * MS);
         assertThat(knownIndices().getLast()).isEqualTo(900);
     }
 
     @Test
-    void aWriteThatIsSentAgainSaysWhatItSaidTheFirstTime() {
+    void resentWriteKeepsOriginalKnownIndex() {
         client.run(10 * MS);
-        cluster.trouble = new SimulatedCluster.Trouble(1000, 0, 0, 0, 0);
-        SimulatedClient.Outcome write = client.write(1, LONG_NS);
+        cluster.faultRates = new SimulatedCluster.FaultRates(1000, 0, 0, 0, 0);
+        SimulatedClient.Outcome write = client.write(1, LONG_TIMEOUT_NS);
         client.run(MS);
-        RequestSlot slot = client.window.at(1);
+        RequestSlot slot = client.window.get(1);
         assertThat(slot.state).isEqualTo(RequestSlot.State.SENT);
         client.requests.onKnownIndex(0, 500);
-        cluster.trouble = SimulatedCluster.Trouble.NONE;
-        refuse(slot, ErrorCode.BACK_PRESSURE);
+        cluster.faultRates = SimulatedCluster.FaultRates.NONE;
+        reject(slot, ErrorCode.BACK_PRESSURE);
         client.run(100 * MS);
         assertThat(write.isSuccess()).isTrue();
         assertThat(slot.attempts).isGreaterThan(1);
@@ -101,21 +101,21 @@ class KnownIndexTest {
 
     /** A low index from the old group could be rejected as expired by a new owner whose log is much longer. */
     @Test
-    void aWriteWhoseShardHasMovedSaysWhatTheClientKnowsOfTheNewOwnersLog() {
+    void reroutedWriteCarriesKnownIndexOfNewOwner() {
         client.run(10 * MS);
-        ShardTable table = FirstTable.of(16, 2, List.of(1, 2, 3));
+        ShardTable table = InitialShardTable.of(16, 2, List.of(1, 2, 3));
         int owner = table.groupOf(table.shardOf(1, 0, 1));
-        cluster.trouble = new SimulatedCluster.Trouble(1000, 0, 0, 0, 0);
-        SimulatedClient.Outcome write = client.write(1, LONG_NS);
+        cluster.faultRates = new SimulatedCluster.FaultRates(1000, 0, 0, 0, 0);
+        SimulatedClient.Outcome write = client.write(1, LONG_TIMEOUT_NS);
         client.run(MS);
-        RequestSlot slot = client.window.at(1);
+        RequestSlot slot = client.window.get(1);
         client.requests.onKnownIndex(owner, 700);
         client.sessions.onTable(table);
-        client.sessions.onLeaderWord(owner, cluster.leader, cluster.term);
-        cluster.trouble = SimulatedCluster.Trouble.NONE;
+        client.sessions.onLeaderHint(owner, cluster.leader, cluster.term);
+        cluster.faultRates = SimulatedCluster.FaultRates.NONE;
         // Rerouting changes the group id in the frame, so reset the check for identical retries.
         cluster.contents.clear();
-        refuse(slot, ErrorCode.NOT_OWNER);
+        reject(slot, ErrorCode.NOT_OWNER);
         client.run(100 * MS);
         assertThat(write.isSuccess()).isTrue();
         assertThat(knownIndices()).containsExactly(700L);
@@ -123,64 +123,64 @@ class KnownIndexTest {
 
     /** The previous owner received two attempts of the write and rejects both. */
     @Test
-    void aLateRefusalByTheOwnerBeforeIsNotTakenForOneByTheNewOwner() {
+    void lateRejectionFromPreviousOwnerIsIgnored() {
         client.run(10 * MS);
-        ShardTable table = FirstTable.of(16, 2, List.of(1, 2, 3));
+        ShardTable table = InitialShardTable.of(16, 2, List.of(1, 2, 3));
         int owner = table.groupOf(table.shardOf(1, 0, 1));
-        cluster.trouble = new SimulatedCluster.Trouble(1000, 0, 0, 0, 0);
-        client.write(1, LONG_NS);
+        cluster.faultRates = new SimulatedCluster.FaultRates(1000, 0, 0, 0, 0);
+        client.write(1, LONG_TIMEOUT_NS);
         client.run(MS);
-        RequestSlot slot = client.window.at(1);
+        RequestSlot slot = client.window.get(1);
         client.sessions.onTable(table);
-        client.sessions.onLeaderWord(owner, cluster.leader, cluster.term);
+        client.sessions.onLeaderHint(owner, cluster.leader, cluster.term);
         cluster.contents.clear();
-        Refusal refusal =
-                new Refusal(slot.attemptSessionId, slot.correlationId, ErrorCode.NOT_OWNER, 5, -1, "rejected: NOT_OWNER");
-        client.requests.onRefusal(refusal, cluster.nowNs);
+        Rejection rejection =
+                new Rejection(slot.attemptSessionId, slot.correlationId, ErrorCode.NOT_OWNER, 5, -1, "rejected: NOT_OWNER");
+        client.requests.onRejection(rejection, cluster.nowNs);
         client.run(20 * MS);
         assertThat(slot.groupId).isEqualTo(owner);
         assertThat(slot.state).isEqualTo(RequestSlot.State.SENT);
-        client.requests.onRefusal(refusal, cluster.nowNs);
+        client.requests.onRejection(rejection, cluster.nowNs);
         assertThat(slot.state).isEqualTo(RequestSlot.State.SENT);
         assertThat(slot.isMisrouted).isFalse();
         assertThat(client.requests.strayReplies()).isOne();
     }
 
     @Test
-    void aMismatchIsTheOutcomeAlsoAfterAnAttemptWithoutAnswer() {
-        RequestSlot slot = sentAndUncertain();
-        SimulatedClient.Outcome write = lost;
-        refuse(slot, ErrorCode.VERSION_MISMATCH);
+    void versionMismatchIsDefinitiveAfterUncertainAttempt() {
+        RequestSlot slot = sendWriteWithUnknownOutcome();
+        SimulatedClient.Outcome write = lostWrite;
+        reject(slot, ErrorCode.VERSION_MISMATCH);
         assertThat(write.code).isEqualTo(ErrorCode.VERSION_MISMATCH);
         assertThat(write.text).isEqualTo("rejected: VERSION_MISMATCH");
     }
 
     @Test
-    void anExpiredSessionIsAnUnknownOutcomeAfterAnAttemptWithoutAnswer() {
-        RequestSlot slot = sentAndUncertain();
-        refuse(slot, ErrorCode.SESSION_EXPIRED);
-        assertThat(lost.code).isEqualTo(ErrorCode.SESSION_EXPIRED);
-        assertThat(lost.text).endsWith("its outcome is unknown");
-        assertThat(lost.outcomes).isOne();
+    void sessionExpiryAfterUncertainAttemptReportsUnknownOutcome() {
+        RequestSlot slot = sendWriteWithUnknownOutcome();
+        reject(slot, ErrorCode.SESSION_EXPIRED);
+        assertThat(lostWrite.code).isEqualTo(ErrorCode.SESSION_EXPIRED);
+        assertThat(lostWrite.text).endsWith("its outcome is unknown");
+        assertThat(lostWrite.completions).isOne();
     }
 
-    private SimulatedClient.Outcome lost = new SimulatedClient.Outcome();
+    private SimulatedClient.Outcome lostWrite = new SimulatedClient.Outcome();
 
-    private RequestSlot sentAndUncertain() {
+    private RequestSlot sendWriteWithUnknownOutcome() {
         client.run(10 * MS);
-        cluster.trouble = new SimulatedCluster.Trouble(1000, 0, 0, 0, 0);
-        lost = client.write(1, LONG_NS);
+        cluster.faultRates = new SimulatedCluster.FaultRates(1000, 0, 0, 0, 0);
+        lostWrite = client.write(1, LONG_TIMEOUT_NS);
         client.run(MS);
-        RequestSlot slot = client.window.at(1);
-        refuse(slot, ErrorCode.LEADERSHIP_LOST);
-        client.sessions.onStatus(client.sessions.any().sessionId(), 1, 1, 1, cluster.nowNs);
+        RequestSlot slot = client.window.get(1);
+        reject(slot, ErrorCode.LEADERSHIP_LOST);
+        client.sessions.onStatus(client.sessions.firstOpen().sessionId(), 1, 1, 1, cluster.nowNs);
         client.cycle();
         assertThat(slot.state).isEqualTo(RequestSlot.State.SENT);
         return slot;
     }
 
-    private void refuse(RequestSlot slot, ErrorCode code) {
-        client.requests.onRefusal(
-                new Refusal(slot.attemptSessionId, slot.correlationId, code, 5, -1, "rejected: " + code), cluster.nowNs);
+    private void reject(RequestSlot slot, ErrorCode code) {
+        client.requests.onRejection(
+                new Rejection(slot.attemptSessionId, slot.correlationId, code, 5, -1, "rejected: " + code), cluster.nowNs);
     }
 }

@@ -10,16 +10,16 @@ class RequestPoolTest {
     private final RequestPool pool = new RequestPool(130);
 
     @Test
-    void everySlotInFlightIsVisitedAndNoOtherAlthoughEachEndsWhenItIs() {
+    void iterationVisitsOnlyInFlightSlotsAndToleratesCompletion() {
         for (int index : new int[] {129, 0, 63, 64, 70}) {
-            pool.began(pool.at(index));
+            pool.markInFlight(pool.get(index));
         }
-        pool.ended(pool.at(70));
+        pool.markCompleted(pool.get(70));
 
         List<Integer> visited = new ArrayList<>();
         for (RequestSlot slot = pool.firstInFlight(); slot != null; slot = pool.nextInFlight(slot)) {
             visited.add(slot.index());
-            pool.ended(slot);
+            pool.markCompleted(slot);
         }
 
         assertThat(visited).containsExactly(0, 63, 64, 129);

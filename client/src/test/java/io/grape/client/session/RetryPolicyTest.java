@@ -23,43 +23,43 @@ class RetryPolicyTest {
 
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
-    void exactlyTheseCodesAreTriedAgainByTheClientItself(ErrorCode code) {
-        assertThat(RetryPolicy.onError(code, 5) != RetryPolicy.Action.FAIL).isEqualTo(RETRIED.contains(code));
+    void retriesOnlyTransientErrors(ErrorCode code) {
+        assertThat(RetryPolicy.actionFor(code, 5) != RetryPolicy.Action.FAIL).isEqualTo(RETRIED.contains(code));
     }
 
     @Test
-    void nodeThatSaysARetryCannotHelpIsBelieved() {
-        assertThat(RetryPolicy.onError(ErrorCode.BACK_PRESSURE, -1)).isEqualTo(RetryPolicy.Action.FAIL);
-        assertThat(RetryPolicy.onError(ErrorCode.NOT_LEADER, -1)).isEqualTo(RetryPolicy.Action.FOLLOW_LEADER);
+    void negativeRetryAfterPreventsRetryButNotRedirect() {
+        assertThat(RetryPolicy.actionFor(ErrorCode.BACK_PRESSURE, -1)).isEqualTo(RetryPolicy.Action.FAIL);
+        assertThat(RetryPolicy.actionFor(ErrorCode.NOT_LEADER, -1)).isEqualTo(RetryPolicy.Action.FOLLOW_LEADER);
     }
 
     @Test
-    void aNodeWithoutRoomIsAskedLessAndLessOften() {
-        Refusal refusal = new Refusal(1, 2, ErrorCode.BACK_PRESSURE, 10, -1, "");
-        assertThat(RetryPolicy.pauseNs(refusal, 0, true)).isEqualTo(10_000_000);
-        assertThat(RetryPolicy.pauseNs(refusal, 2, true)).isEqualTo(40_000_000);
-        assertThat(RetryPolicy.pauseNs(refusal, 9, true)).isEqualTo(80_000_000);
+    void backpressureBackoffGrowsExponentiallyUpToCap() {
+        Rejection rejection = new Rejection(1, 2, ErrorCode.BACK_PRESSURE, 10, -1, "");
+        assertThat(RetryPolicy.backoffNs(rejection, 0, true)).isEqualTo(10_000_000);
+        assertThat(RetryPolicy.backoffNs(rejection, 2, true)).isEqualTo(40_000_000);
+        assertThat(RetryPolicy.backoffNs(rejection, 9, true)).isEqualTo(80_000_000);
     }
 
     @Test
-    void whatIsRefusedForAShardThatMovesIsSentAgainSoonAndAWriteLessAndLessOften() {
-        Refusal refusal = new Refusal(1, 2, ErrorCode.MIGRATING, 50, -1, "");
-        assertThat(RetryPolicy.pauseNs(refusal, 0, true)).isEqualTo(2_000_000);
-        assertThat(RetryPolicy.pauseNs(refusal, 3, true)).isEqualTo(16_000_000);
-        assertThat(RetryPolicy.pauseNs(refusal, 9, true))
+    void migrationBackoffStartsSmallAndHasHigherCapForWrites() {
+        Rejection rejection = new Rejection(1, 2, ErrorCode.MIGRATING, 50, -1, "");
+        assertThat(RetryPolicy.backoffNs(rejection, 0, true)).isEqualTo(2_000_000);
+        assertThat(RetryPolicy.backoffNs(rejection, 3, true)).isEqualTo(16_000_000);
+        assertThat(RetryPolicy.backoffNs(rejection, 9, true))
                 .as("capped at the node's retry-after hint")
                 .isEqualTo(50_000_000);
-        assertThat(RetryPolicy.pauseNs(refusal, 0, false)).isEqualTo(2_000_000);
-        assertThat(RetryPolicy.pauseNs(refusal, 9, false)).isEqualTo(16_000_000);
+        assertThat(RetryPolicy.backoffNs(rejection, 0, false)).isEqualTo(2_000_000);
+        assertThat(RetryPolicy.backoffNs(rejection, 9, false)).isEqualTo(16_000_000);
     }
 
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
-    void codeThatDependsOnTheRequestAloneIsAdvisedToChangeTheRequest(ErrorCode code) {
+    void retryAdviceAgreesWithRetryPolicy(ErrorCode code) {
         if (RetryPolicy.isDeterministic(code)) {
             assertThat(RetryAdvice.of(code)).isEqualTo(RetryAdvice.CHANGE_REQUEST);
         }
-        assertThat(RetryAdvice.of(code).text()).isNotBlank();
+        assertThat(RetryAdvice.of(code).description()).isNotBlank();
         if (RETRIED.contains(code)) {
             assertThat(RetryAdvice.of(code).isRetryable()).isTrue();
         }

@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedClient {
     /** Records the outcome of one request. */
     static final class Outcome implements ReplyHandler {
-        int outcomes;
+        int completions;
         long index = -1;
         ErrorCode code = ErrorCode.OK;
         String text = "";
         boolean isCancelled;
         Runnable onOutcome = () -> {};
-        boolean throwsWhenAsked;
+        boolean throwsOnCancellationCheck;
 
         @Override
         public void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
-            outcomes++;
+            completions++;
             if (templateId == WriteReplyDecoder.TEMPLATE_ID) {
                 index = new WriteReplyDecoder()
                         .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
@@ -37,41 +37,41 @@ final class SimulatedClient {
         }
 
         @Override
-        public void onError(ErrorCode errorCode, String errorText) {
-            outcomes++;
+        public void onError(ErrorCode errorCode, String errorMessage) {
+            completions++;
             code = errorCode;
-            text = errorText;
+            text = errorMessage;
             onOutcome.run();
         }
 
         @Override
         public boolean isCancelled() {
-            if (throwsWhenAsked) {
+            if (throwsOnCancellationCheck) {
                 throw new IllegalStateException("callback failure");
             }
             return isCancelled;
         }
 
         boolean isDone() {
-            return outcomes > 0;
+            return completions > 0;
         }
 
         boolean isSuccess() {
-            return outcomes > 0 && code == ErrorCode.OK;
+            return completions > 0 && code == ErrorCode.OK;
         }
     }
 
-    static final long ATTEMPT_NS = 200_000_000;
+    static final long ATTEMPT_TIMEOUT_NS = 200_000_000;
     private static final long CYCLE_NS = 100_000;
 
     final SimulatedCluster cluster;
     final RequestPool pool;
     final WriteWindow window = new WriteWindow(1);
-    final Leaders leaders = new Leaders();
-    final LeaderTracker leader = leaders.of(Leaders.METADATA);
+    final LeaderCache leaders = new LeaderCache();
+    final LeaderTracker leader = leaders.tracker(LeaderCache.METADATA_GROUP);
     final ClientView view = new ClientView();
-    final Sessions sessions;
-    final Requests requests;
+    final SessionPool sessions;
+    final RequestTracker requests;
     final ReplyAdapter replies;
     final ClientAgent agent;
     private final ManyToOneConcurrentArrayQueue<RequestSlot> submissions =
@@ -80,16 +80,16 @@ final class SimulatedClient {
     SimulatedClient(SimulatedCluster cluster, int maxInFlight, boolean pinned) {
         this.cluster = cluster;
         SessionConfig config =
-                new SessionConfig(List.of("node1:9000"), 99, 1, ATTEMPT_NS, maxInFlight, pinned, new byte[0]);
+                new SessionConfig(List.of("node1:9000"), 99, 1, ATTEMPT_TIMEOUT_NS, maxInFlight, pinned, new byte[0]);
         pool = new RequestPool(maxInFlight);
         CorrelationIds ids = new CorrelationIds(12345);
-        sessions = new Sessions(config, cluster, ids, view, leaders);
-        requests = new Requests(config, pool, sessions, ids, window, new SlotRoute());
+        sessions = new SessionPool(config, cluster, ids, view, leaders);
+        requests = new RequestTracker(config, pool, sessions, ids, window, new SlotRouter());
         replies = new ReplyAdapter(sessions, requests);
         agent = new ClientAgent(
                 cluster,
                 () -> cluster.nowNs,
-                submissions, new LaterWork(), pool,
+                submissions, new RetryQueue(), pool,
                 sessions,
                 requests,
                 replies,
@@ -110,8 +110,8 @@ final class SimulatedClient {
                 .payloadLength(0)
                 .expectedVersion(UpsertEncoder.PointsEncoder.expectedVersionNullValue())
                 .id()
-                .most(0)
-                .least(id);
+                .high(0)
+                .low(id);
         upsert.putVectors(new byte[] {1, 2, 3, 4}, 0, 4).putPayloads(new byte[0], 0, 0);
         Outcome outcome = new Outcome();
         submit(slot, upsert.limit(), true, RequestSlot.LEADER, outcome, timeoutNs);
@@ -144,13 +144,13 @@ final class SimulatedClient {
     }
 
     private void submit(RequestSlot slot, int length, boolean isWrite, int target, Outcome outcome, long timeoutNs) {
-        Runnable noteSequence = () -> {
+        Runnable recordSequence = () -> {
             if (slot.sequence != 0) {
-                cluster.answeredSequences.add(slot.sequence);
+                cluster.completedSequences.add(slot.sequence);
             }
         };
-        outcome.onOutcome = noteSequence;
-        slot.begin(length, isWrite, target, outcome, cluster.nowNs + timeoutNs);
+        outcome.onOutcome = recordSequence;
+        slot.init(length, isWrite, target, outcome, cluster.nowNs + timeoutNs);
         submissions.offer(slot);
     }
 

@@ -32,14 +32,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class SimulatedCluster implements ClientNetwork {
     /** Fault probabilities in parts per thousand. */
-    record Trouble(int lost, int doubled, int slow, int pressed, int brokenLink) {
-        static final Trouble NONE = new Trouble(0, 0, 0, 0, 0);
+    record FaultRates(int drop, int duplicate, int delay, int backPressure, int disconnect) {
+        static final FaultRates NONE = new FaultRates(0, 0, 0, 0, 0);
     }
 
-    private record Arrival(long atNs, long ordinal, int nodeId, byte[] frame) implements Comparable<Arrival> {
+    private record Delivery(long dueNs, long ordinal, int nodeId, byte[] frame) implements Comparable<Delivery> {
         @Override
-        public int compareTo(Arrival other) {
-            return atNs != other.atNs ? Long.compare(atNs, other.atNs) : Long.compare(ordinal, other.ordinal);
+        public int compareTo(Delivery other) {
+            return dueNs != other.dueNs ? Long.compare(dueNs, other.dueNs) : Long.compare(ordinal, other.ordinal);
         }
     }
 
@@ -52,13 +52,13 @@ final class SimulatedCluster implements ClientNetwork {
     final Map<Long, Long> committed = new TreeMap<>();
     final Map<Long, String> contents = new HashMap<>();
     final List<Request> received = new ArrayList<>();
-    final Set<Long> answeredSequences = new HashSet<>();
+    final Set<Long> completedSequences = new HashSet<>();
     private final RandomGenerator random;
-    private final PriorityQueue<Arrival> inTransit = new PriorityQueue<>();
+    private final PriorityQueue<Delivery> inTransit = new PriorityQueue<>();
     private final Map<Integer, Set<Long>> sessions = new HashMap<>();
     private final Set<Integer> stopped = new HashSet<>();
     private final Map<Integer, String> endpoints = new TreeMap<>();
-    Trouble trouble = Trouble.NONE;
+    FaultRates faultRates = FaultRates.NONE;
     long nowNs;
     int leader = 1;
     long term = 1;
@@ -98,15 +98,15 @@ final class SimulatedCluster implements ClientNetwork {
         term++;
     }
 
-    private boolean happens(int perMille) {
+    private boolean chance(int perMille) {
         return random.nextInt(1000) < perMille;
     }
 
-    private void carry(int to, byte[] frame) {
-        int copies = happens(trouble.lost()) ? 0 : happens(trouble.doubled()) ? 2 : 1;
+    private void transmit(int destination, byte[] frame) {
+        int copies = chance(faultRates.drop()) ? 0 : chance(faultRates.duplicate()) ? 2 : 1;
         for (int i = 0; i < copies; i++) {
-            long delayNs = happens(trouble.slow()) ? random.nextLong(800 * MS) : random.nextLong(MS / 10) + 1;
-            inTransit.add(new Arrival(nowNs + delayNs, nextOrdinal++, to, frame));
+            long delayNs = chance(faultRates.delay()) ? random.nextLong(800 * MS) : random.nextLong(MS / 10) + 1;
+            inTransit.add(new Delivery(nowNs + delayNs, nextOrdinal++, destination, frame));
         }
     }
 
@@ -116,16 +116,16 @@ final class SimulatedCluster implements ClientNetwork {
         return new NodeLink() {
             @Override
             public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
-                if (happens(trouble.brokenLink())) {
+                if (chance(faultRates.disconnect())) {
                     return SendOutcome.NOT_CONNECTED;
                 }
-                if (happens(trouble.pressed())) {
+                if (chance(faultRates.backPressure())) {
                     return random.nextBoolean() ? SendOutcome.BACK_PRESSURED : SendOutcome.ADMIN_ACTION;
                 }
-                check(Request.of(nodeId, buffer, offset, length));
+                checkInvariants(Request.of(nodeId, buffer, offset, length));
                 byte[] frame = new byte[length];
                 buffer.getBytes(offset, frame);
-                carry(nodeId, frame);
+                transmit(nodeId, frame);
                 return SendOutcome.SENT;
             }
 
@@ -135,7 +135,7 @@ final class SimulatedCluster implements ClientNetwork {
     }
 
     /** Checks the sequencing invariants of a write as it is sent. */
-    private void check(Request request) {
+    private void checkInvariants(Request request) {
         if (!request.isWrite()) {
             return;
         }
@@ -144,14 +144,14 @@ final class SimulatedCluster implements ClientNetwork {
             throw new AssertionError("sequence is outside the write window: " + request);
         }
         for (long sequence = 1; sequence <= request.acknowledgedThrough(); sequence++) {
-            if (!answeredSequences.contains(sequence)) {
+            if (!completedSequences.contains(sequence)) {
                 throw new AssertionError("sequence " + sequence + " was acknowledged before it completed");
             }
         }
         // All bytes after acknowledgedThrough must be identical in every attempt with the same sequence.
         String content = new String(request.bytes(), 48, request.bytes().length - 48, StandardCharsets.ISO_8859_1);
-        String before = contents.putIfAbsent(request.sequence(), content);
-        if (before != null && !before.equals(content)) {
+        String previous = contents.putIfAbsent(request.sequence(), content);
+        if (previous != null && !previous.equals(content)) {
             throw new AssertionError("sequence " + request.sequence() + " was reused with different contents");
         }
     }
@@ -169,20 +169,20 @@ final class SimulatedCluster implements ClientNetwork {
     @Override
     public int poll(MessageHandler handler, int limit) {
         int delivered = 0;
-        for (Arrival next = inTransit.peek(); next != null && next.atNs() <= nowNs; next = inTransit.peek()) {
+        for (Delivery next = inTransit.peek(); next != null && next.dueNs() <= nowNs; next = inTransit.peek()) {
             inTransit.poll();
             if (next.nodeId() == CLIENT) {
                 UnsafeBuffer frame = new UnsafeBuffer(next.frame());
                 handler.onMessage(frame, 0, frame.capacity(), 1);
                 delivered++;
             } else if (!stopped.contains(next.nodeId())) {
-                onArrival(next.nodeId(), new UnsafeBuffer(next.frame()));
+                onDelivery(next.nodeId(), new UnsafeBuffer(next.frame()));
             }
         }
         return delivered;
     }
 
-    private void onArrival(int nodeId, UnsafeBuffer frame) {
+    private void onDelivery(int nodeId, UnsafeBuffer frame) {
         Request request = Request.of(nodeId, frame, 0, frame.capacity());
         if (request.templateId() == SessionConnectDecoder.TEMPLATE_ID) {
             onConnect(nodeId, request);
@@ -196,7 +196,7 @@ final class SimulatedCluster implements ClientNetwork {
             case SessionCloseDecoder.TEMPLATE_ID -> sessions.get(nodeId).remove(request.sessionId());
             case RouteQueryDecoder.TEMPLATE_ID -> {}
             case StatusDecoder.TEMPLATE_ID ->
-                carry(CLIENT, ReplyFrames.status(request.sessionId(), request.correlationId(), nodeId, leader, term));
+                transmit(CLIENT, ReplyFrames.status(request.sessionId(), request.correlationId(), nodeId, leader, term));
             default -> {
                 received.add(request);
                 onRequest(nodeId, request);
@@ -210,7 +210,7 @@ final class SimulatedCluster implements ClientNetwork {
                 .correlationId();
         long sessionId = nodeId * 1_000_000L + nextSession++;
         sessions.get(nodeId).add(sessionId);
-        carry(
+        transmit(
                 CLIENT,
                 ReplyFrames.sessionEvent(
                         new ReplyFrames.Event(correlationId, sessionId, nodeId, leader, term),
@@ -222,44 +222,44 @@ final class SimulatedCluster implements ClientNetwork {
 
     private void onRequest(int nodeId, Request request) {
         if (nodeId != leader) {
-            refuse(request, ErrorCode.NOT_LEADER, 0, random.nextBoolean() ? leader : -1);
+            reject(request, ErrorCode.NOT_LEADER, 0, random.nextBoolean() ? leader : -1);
         } else if (!request.isWrite()) {
-            carry(
+            transmit(
                     CLIENT,
                     ReplyFrames.search(request.sessionId(), request.correlationId(), new long[] {1}, new float[] {1}));
-        } else if (happens(trouble.pressed())) {
-            refuse(request, ErrorCode.BACK_PRESSURE, 5, -1);
+        } else if (chance(faultRates.backPressure())) {
+            reject(request, ErrorCode.BACK_PRESSURE, 5, -1);
         } else {
             onWrite(request);
         }
     }
 
     private void onWrite(Request request) {
-        Long earlier = committed.get(request.sequence());
-        boolean isLosing = happens(trouble.lost());
-        boolean commits = earlier == null && (!isLosing || random.nextBoolean());
+        Long commitIndex = committed.get(request.sequence());
+        boolean losesLeadership = chance(faultRates.drop());
+        boolean commits = commitIndex == null && (!losesLeadership || random.nextBoolean());
         if (commits) {
-            earlier = nextIndex;
+            commitIndex = nextIndex;
             committed.put(request.sequence(), nextIndex++);
         }
-        if (isLosing) {
-            refuse(request, ErrorCode.LEADERSHIP_LOST, 0, -1);
+        if (losesLeadership) {
+            reject(request, ErrorCode.LEADERSHIP_LOST, 0, -1);
             elect(random.nextInt(NODES) + 1);
         } else {
-            carry(CLIENT, ReplyFrames.write(request.sessionId(), request.correlationId(), earlier, 1, !commits));
+            transmit(CLIENT, ReplyFrames.write(request.sessionId(), request.correlationId(), commitIndex, 1, !commits));
         }
     }
 
-    void refuse(Request request, ErrorCode code, int retryAfterMs, int leaderNodeId) {
-        carry(
+    void reject(Request request, ErrorCode code, int retryAfterMs, int leaderNodeId) {
+        transmit(
                 CLIENT,
                 ReplyFrames.error(
                         request.sessionId(), request.correlationId(), code, retryAfterMs, leaderNodeId, "rejected: " + code));
     }
 
     /** Sends an arbitrary frame to the client. */
-    void tell(byte[] frame) {
-        carry(CLIENT, frame);
+    void sendToClient(byte[] frame) {
+        transmit(CLIENT, frame);
     }
 
     @Override

@@ -12,49 +12,49 @@ import org.junit.jupiter.api.Test;
 
 class WriteWindowTest {
     @Test
-    void windowClosesAtItsLengthAndOpensWithTheOldestOutcome() {
+    void fullWindowAdvancesWhenOldestWriteCompletes() {
         WriteWindow window = new WriteWindow(1000);
         for (int i = 0; i < WriteWindow.LENGTH; i++) {
             window.assign(new RequestSlot(0));
         }
-        assertThat(window.isOpen()).isFalse();
+        assertThat(window.hasCapacity()).isFalse();
         assertThatThrownBy(() -> window.assign(new RequestSlot(0))).isInstanceOf(IllegalStateException.class);
-        window.answered(1001);
-        assertThat(window.isOpen()).isFalse();
-        window.answered(1000);
+        window.complete(1001);
+        assertThat(window.hasCapacity()).isFalse();
+        window.complete(1000);
         assertThat(window.acknowledgedThrough()).isEqualTo(1001);
-        assertThat(window.isOpen()).isTrue();
+        assertThat(window.hasCapacity()).isTrue();
         assertThat(window.lastSequence()).isEqualTo(2023);
     }
 
     @Test
-    void outcomeOfASequenceOutsideTheWindowIsADefect() {
+    void completingSequenceOutsideWindowThrows() {
         WriteWindow window = new WriteWindow(1);
-        assertThatThrownBy(() -> window.answered(1)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> window.complete(1)).isInstanceOf(IllegalStateException.class);
         window.assign(new RequestSlot(0));
-        window.answered(1);
-        assertThatThrownBy(() -> window.answered(1)).isInstanceOf(IllegalStateException.class);
+        window.complete(1);
+        assertThatThrownBy(() -> window.complete(1)).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
-    void sequencesThatTheCallerChoosesRiseAndMayLeaveSomeOut() {
+    void callerAssignedSequencesMustIncreaseAndMayHaveGaps() {
         WriteWindow window = new WriteWindow(1);
-        window.tellThrough(4);
+        window.limitAcknowledgement(4);
         assertThat(reserve(window, 6)).isTrue();
         assertThat(reserve(window, 6)).isFalse();
         assertThat(reserve(window, 9)).isTrue();
-        assertThat(window.at(7)).isNull();
-        window.answered(9);
+        assertThat(window.get(7)).isNull();
+        window.complete(9);
         assertThat(window.acknowledgedThrough()).isEqualTo(5);
-        window.answered(6);
+        window.complete(6);
         assertThat(window.acknowledgedThrough()).isEqualTo(9);
-        assertThat(window.toldThrough()).isEqualTo(4);
+        assertThat(window.reportedThrough()).isEqualTo(4);
         assertThat(reserve(window, 4 + WriteWindow.LENGTH + 1)).isFalse();
         assertThat(window.acknowledgedThrough()).isEqualTo(9);
         assertThat(reserve(window, 4 + WriteWindow.LENGTH)).isTrue();
-        window.answered(4 + WriteWindow.LENGTH);
+        window.complete(4 + WriteWindow.LENGTH);
         // A gap of any size is allowed while no write is pending.
-        window.tellThrough(9_999);
+        window.limitAcknowledgement(9_999);
         assertThat(reserve(window, 10_000)).isTrue();
         assertThat(window.lastSequence()).isEqualTo(10_000);
     }
@@ -66,22 +66,22 @@ class WriteWindowTest {
     }
 
     @SeededTest(cases = 200)
-    void acknowledgedThroughIsTheLastSequenceBeforeTheOldestUnanswered(@Range(max = 255) int steps, long seed) {
+    void acknowledgedThroughPrecedesOldestPendingWrite(@Range(max = 255) int steps, long seed) {
         Random random = new Random(seed);
         WriteWindow window = new WriteWindow(1);
-        Deque<Long> open = new ArrayDeque<>();
+        Deque<Long> pending = new ArrayDeque<>();
         boolean fromFront = false;
         for (int step = 0; step < steps; step++) {
-            if (random.nextBoolean() && window.isOpen()) {
+            if (random.nextBoolean() && window.hasCapacity()) {
                 RequestSlot slot = new RequestSlot(0);
                 window.assign(slot);
-                assertThat(window.at(slot.sequence)).isSameAs(slot);
-                open.addLast(slot.sequence);
-            } else if (!open.isEmpty()) {
+                assertThat(window.get(slot.sequence)).isSameAs(slot);
+                pending.addLast(slot.sequence);
+            } else if (!pending.isEmpty()) {
                 fromFront = !fromFront;
-                window.answered(fromFront ? open.removeFirst() : open.removeLast());
+                window.complete(fromFront ? pending.removeFirst() : pending.removeLast());
             }
-            long expected = open.isEmpty() ? window.next() - 1 : open.getFirst() - 1;
+            long expected = pending.isEmpty() ? window.next() - 1 : pending.getFirst() - 1;
             assertThat(window.acknowledgedThrough()).isEqualTo(expected);
         }
     }

@@ -42,10 +42,10 @@ public final class ConformanceKit {
      *
      * @param name unique name within the kit
      * @param direction sender and receiver
-     * @param meaning human-readable description
+     * @param description human-readable description
      * @param bytes the encoded frame
      */
-    public record Sample(String name, String direction, String meaning, byte[] bytes) {}
+    public record Sample(String name, String direction, String description, byte[] bytes) {}
 
     private final List<Sample> samples = new ArrayList<>();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -55,27 +55,27 @@ public final class ConformanceKit {
     /** Returns the frames in a valid protocol order. */
     public static List<Sample> samples() {
         ConformanceKit kit = new ConformanceKit();
-        kit.session();
-        kit.writes();
-        kit.repeatsAndRemovals();
-        kit.reads();
-        kit.refusals();
+        kit.addSessionFrames();
+        kit.addWriteFrames();
+        kit.addRetryAndDeleteFrames();
+        kit.addReadFrames();
+        kit.addErrorAndCloseFrames();
         return kit.samples;
     }
 
-    private void toNode(String name, String meaning, ToIntFunction<MutableDirectBuffer> encoding) {
-        add(name, "client to node", meaning, encoding);
+    private void toNode(String name, String description, ToIntFunction<MutableDirectBuffer> encoding) {
+        add(name, "client to node", description, encoding);
     }
 
-    private void toClient(String name, String meaning, ToIntFunction<MutableDirectBuffer> encoding) {
-        add(name, "node to client", meaning, encoding);
+    private void toClient(String name, String description, ToIntFunction<MutableDirectBuffer> encoding) {
+        add(name, "node to client", description, encoding);
     }
 
-    private void add(String name, String direction, String meaning, ToIntFunction<MutableDirectBuffer> encoding) {
+    private void add(String name, String direction, String description, ToIntFunction<MutableDirectBuffer> encoding) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(256);
         byte[] bytes = new byte[encoding.applyAsInt(buffer)];
         buffer.getBytes(0, bytes);
-        samples.add(new Sample(name, direction, meaning, bytes));
+        samples.add(new Sample(name, direction, description, bytes));
     }
 
     private static byte[] floats(float... values) {
@@ -86,7 +86,7 @@ public final class ConformanceKit {
         return bytes.array();
     }
 
-    private void session() {
+    private void addSessionFrames() {
         toNode("connect", "Opens a session and gives the channel and stream for replies.", buffer -> {
             SessionConnectEncoder connect = new SessionConnectEncoder();
             connect.wrapAndApplyHeader(buffer, 0, header)
@@ -126,7 +126,7 @@ public final class ConformanceKit {
         });
     }
 
-    private void writes() {
+    private void addWriteFrames() {
         toNode("create", "Write 1: creates the collection films (2 dimensions, cosine).", buffer -> {
             CreateCollectionEncoder create = new CreateCollectionEncoder();
             create.wrapAndApplyHeader(buffer, 0, header)
@@ -173,16 +173,16 @@ public final class ConformanceKit {
                     points.next()
                             .payloadLength(1)
                             .expectedVersion(UpsertEncoder.PointsEncoder.expectedVersionNullValue());
-                    points.id().most(0).least(7);
+                    points.id().high(0).low(7);
                     points.next().payloadLength(0).expectedVersion(-1);
-                    points.id().most(0x0123_4567_89AB_4CDEL).least(0x8EDC_BA98_7654_3210L);
+                    points.id().high(0x0123_4567_89AB_4CDEL).low(0x8EDC_BA98_7654_3210L);
                     upsert.putVectors(floats(0.5f, -2, 0, 1), 0, 16);
                     upsert.putPayloads("p".getBytes(UTF_8), 0, 1);
                     return upsert.limit();
                 });
     }
 
-    private void repeatsAndRemovals() {
+    private void addRetryAndDeleteFrames() {
         toClient("upserted-again", "Reply to a retry of write 2, applied at index 9 of group 1.", buffer -> {
             WriteReplyEncoder reply = new WriteReplyEncoder();
             reply.wrapAndApplyHeader(buffer, 0, header)
@@ -208,12 +208,12 @@ public final class ConformanceKit {
                     .groupId(1);
             DeleteEncoder.PointsEncoder points = delete.pointsCount(1);
             points.next().expectedVersion(DeleteEncoder.PointsEncoder.expectedVersionNullValue());
-            points.id().most(0).least(7);
+            points.id().high(0).low(7);
             return delete.limit();
         });
     }
 
-    private void reads() {
+    private void addReadFrames() {
         toNode("count", "Counts the points in group 1 at index 9 or later.", buffer -> {
             CountEncoder count = new CountEncoder();
             count.wrapAndApplyHeader(buffer, 0, header)
@@ -231,7 +231,7 @@ public final class ConformanceKit {
                     .sessionId(SESSION)
                     .correlationId(7)
                     .minPosition(0)
-                    .moment(-1)
+                    .readSnapshot(-1)
                     .collectionId(COLLECTION)
                     .groupId(1)
                     .pageSize(100)
@@ -239,8 +239,8 @@ public final class ConformanceKit {
                     .consistency(Consistency.LINEARIZABLE)
                     .withVectors(BooleanType.TRUE)
                     .after()
-                    .most(0)
-                    .least(0);
+                    .high(0)
+                    .low(0);
             return scroll.limit();
         });
         toClient(
@@ -254,18 +254,18 @@ public final class ConformanceKit {
                             .groupId(1)
                             .index(10)
                             .dimension(2)
-                            .moment(3)
+                            .readSnapshot(3)
                             .more(0);
                     GetReplyEncoder.PointsEncoder points = reply.pointsCount(1);
                     points.next().version(9).payloadLength(1);
-                    points.id().most(0).least(7);
+                    points.id().high(0).low(7);
                     reply.putVectors(floats(0.5f, -2), 0, 8);
                     reply.putPayloads("p".getBytes(UTF_8), 0, 1);
                     return reply.limit();
                 });
     }
 
-    private void refusals() {
+    private void addErrorAndCloseFrames() {
         toClient("rejected", "Not the leader: retry on node 2 with the same sequence.", buffer -> {
             ErrorReplyEncoder reply = new ErrorReplyEncoder();
             reply.wrapAndApplyHeader(buffer, 0, header)
@@ -300,7 +300,7 @@ public final class ConformanceKit {
             Schema.Message message = message(schema, buffer);
             text.append("\nframe ").append(sample.name()).append(": ").append(message.name());
             text.append("\ndirection ").append(sample.direction());
-            text.append("\nmeaning ").append(sample.meaning());
+            text.append("\nmeaning ").append(sample.description());
             text.append("\nbytes ")
                     .append(HexFormat.of().formatHex(sample.bytes()))
                     .append('\n');
@@ -314,7 +314,7 @@ public final class ConformanceKit {
     private static Schema.Message message(Schema schema, UnsafeBuffer buffer) {
         int templateId = buffer.getShort(2, ByteOrder.LITTLE_ENDIAN) & 0xFFFF;
         return schema.messages().stream()
-                .filter(each -> each.id() == templateId)
+                .filter(candidate -> candidate.id() == templateId)
                 .findFirst()
                 .orElseThrow();
     }

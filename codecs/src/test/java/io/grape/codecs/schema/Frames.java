@@ -46,7 +46,7 @@ public final class Frames {
     /** Encodes one message with random values. The buffer's capacity equals the frame length. */
     public Frame write(Message message, Random random) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(256);
-        Object encoder = instance(message.name() + "Encoder");
+        Object encoder = newInstance(message.name() + "Encoder");
         call(
                 encoder,
                 "wrapAndApplyHeader",
@@ -64,7 +64,7 @@ public final class Frames {
 
     /** Decodes every field of a frame, in wire order. */
     public List<String> read(Message message, DirectBuffer buffer, int offset) {
-        Object decoder = instance(message.name() + "Decoder");
+        Object decoder = newInstance(message.name() + "Decoder");
         call(
                 decoder,
                 "wrapAndApplyHeader",
@@ -95,7 +95,7 @@ public final class Frames {
             random.nextBytes(bytes);
             values.add(data.name() + "=" + Arrays.toString(bytes));
             Class<?>[] types = {byte[].class, int.class, int.class};
-            call(encoder, "put" + capital(data.name()), types, bytes, 0, bytes.length);
+            call(encoder, "put" + capitalize(data.name()), types, bytes, 0, bytes.length);
         }
     }
 
@@ -103,7 +103,7 @@ public final class Frames {
         for (Field field : block.fields()) {
             Object value = call(decoder, field.name(), new Class<?>[0]);
             values.add(field.name() + "="
-                    + (schema.composites().containsKey(field.type()) ? members(field, value) : value));
+                    + (schema.composites().containsKey(field.type()) ? formatMembers(field, value) : value));
         }
         for (Message group : block.groups()) {
             Object elements = call(decoder, group.name(), new Class<?>[0]);
@@ -117,12 +117,12 @@ public final class Frames {
         for (Field data : block.data()) {
             byte[] bytes = new byte[(int) call(decoder, data.name() + "Length", new Class<?>[0])];
             Class<?>[] types = {byte[].class, int.class, int.class};
-            call(decoder, "get" + capital(data.name()), types, bytes, 0, bytes.length);
+            call(decoder, "get" + capitalize(data.name()), types, bytes, 0, bytes.length);
             values.add(data.name() + "=" + Arrays.toString(bytes));
         }
     }
 
-    private String members(Field field, Object composite) {
+    private String formatMembers(Field field, Object composite) {
         StringBuilder text = new StringBuilder();
         for (Field member : schema.composites().get(field.type()).members()) {
             text.append(call(composite, member.name(), new Class<?>[0])).append(' ');
@@ -139,15 +139,15 @@ public final class Frames {
             }
             return text.toString();
         }
-        Object value = value(field.type(), random);
-        Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : primitive(value);
+        Object value = randomValue(field.type(), random);
+        Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : primitiveType(value);
         call(encoder, field.name(), new Class<?>[] {type}, value);
         return value.toString();
     }
 
-    private Object value(String type, Random random) {
+    private Object randomValue(String type, Random random) {
         if (schema.enums().containsKey(type)) {
-            Object[] constants = type(type).getEnumConstants();
+            Object[] constants = loadClass(type).getEnumConstants();
             // Exclude the generated null and unknown constants, which follow the declared values.
             return constants[random.nextInt(schema.enums().get(type).values().size())];
         }
@@ -161,7 +161,7 @@ public final class Frames {
         };
     }
 
-    private static Class<?> primitive(Object value) {
+    private static Class<?> primitiveType(Object value) {
         return switch (value) {
             case Short s -> short.class;
             case Integer i -> int.class;
@@ -171,19 +171,19 @@ public final class Frames {
         };
     }
 
-    private static String capital(String name) {
+    private static String capitalize(String name) {
         return name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1);
     }
 
-    private static Object instance(String name) {
+    private static Object newInstance(String name) {
         try {
-            return type(name).getConstructor().newInstance();
+            return loadClass(name).getConstructor().newInstance();
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private static Class<?> type(String name) {
+    private static Class<?> loadClass(String name) {
         try {
             return Class.forName(PACKAGE + name);
         } catch (ClassNotFoundException e) {

@@ -100,7 +100,7 @@ public record Schema(
                 }
             }
         }
-        return new Schema(number(root, "id"), number(root, "version"), messages, enums, composites);
+        return new Schema(intAttribute(root, "id"), intAttribute(root, "version"), messages, enums, composites);
     }
 
     private static Message message(Element element) {
@@ -115,7 +115,7 @@ public record Schema(
                 default -> throw new IllegalStateException("unknown element " + child.getLocalName());
             }
         }
-        return new Message(name(element), number(element, "id"), description(element), fields, groups, data);
+        return new Message(name(element), intAttribute(element, "id"), description(element), fields, groups, data);
     }
 
     private static EnumType enumType(Element element) {
@@ -136,8 +136,8 @@ public record Schema(
     }
 
     private static Field field(Element element, String typeAttribute) {
-        int id = element.hasAttribute("id") ? number(element, "id") : 0;
-        int since = element.hasAttribute("sinceVersion") ? number(element, "sinceVersion") : 1;
+        int id = element.hasAttribute("id") ? intAttribute(element, "id") : 0;
+        int since = element.hasAttribute("sinceVersion") ? intAttribute(element, "sinceVersion") : 1;
         return new Field(name(element), id, element.getAttribute(typeAttribute), since, description(element));
     }
 
@@ -159,7 +159,7 @@ public record Schema(
         return element.getAttribute("description");
     }
 
-    private static int number(Element element, String attribute) {
+    private static int intAttribute(Element element, String attribute) {
         return Integer.parseInt(element.getAttribute(attribute));
     }
 }

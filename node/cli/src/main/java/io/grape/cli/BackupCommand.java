@@ -1,7 +1,7 @@
 package io.grape.cli;
 
 import io.grape.cluster.metadata.ClusterState;
-import io.grape.store.checkpoint.CheckpointCopy;
+import io.grape.store.checkpoint.LocalBackup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -32,30 +32,30 @@ final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<CheckpointCopy.Summary> copied = CheckpointCopy.copy(data, target, null, ClusterState::savedTable);
-        spec.commandLine().getOut().println("Backed up " + text(copied) + " to " + target);
-        List<Integer> missing = CheckpointCopy.missing(target, ClusterState::savedTable);
-        if (!missing.isEmpty()) {
+        List<LocalBackup.Summary> summaries = LocalBackup.copy(data, target, null, ClusterState::decodeShardTable);
+        spec.commandLine().getOut().println("Backed up " + summarize(summaries) + " to " + target);
+        List<Integer> missingGroups = LocalBackup.missingGroups(target, ClusterState::decodeShardTable);
+        if (!missingGroups.isEmpty()) {
             spec.commandLine()
                     .getOut()
-                    .println("WARNING: partial backup. This node does not host groups " + missing + ", so their points are not included.");
+                    .println("WARNING: partial backup. This node does not host groups " + missingGroups + ", so their points are not included.");
         }
         return ExitCode.OK;
     }
 
     /** Formats totals across groups. Every data group stores every collection, so collection counts are not summed. */
-    static String text(List<CheckpointCopy.Summary> groups) {
+    static String summarize(List<LocalBackup.Summary> groups) {
         int collections = 0;
         long points = 0;
         long bytes = 0;
-        for (CheckpointCopy.Summary group : groups) {
+        for (LocalBackup.Summary group : groups) {
             collections = Math.max(collections, group.collections());
             points += group.points();
             bytes += group.bytes();
         }
-        String entries = groups.stream()
+        String positions = groups.stream()
                 .map(group -> group.groupId() + ":" + group.index())
                 .collect(Collectors.joining(" "));
-        return collections + (collections == 1 ? " collection, " : " collections, ") + points + " points (" + bytes / (1 << 20) + " MiB; group:index " + entries + ")";
+        return collections + (collections == 1 ? " collection, " : " collections, ") + points + " points (" + bytes / (1 << 20) + " MiB; group:index " + positions + ")";
     }
 }

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
             "  grape collection changes words --group 2 --from 5000 --follow --json"
         })
 final class ChangesCommand implements Callable<Integer> {
-    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -59,7 +59,7 @@ final class ChangesCommand implements Callable<Integer> {
     private long limit = Long.MAX_VALUE;
 
     @Option(names = "--follow", description = "Keep printing new writes until interrupted or --limit is reached")
-    private boolean isFollowed;
+    private boolean follow;
 
     @Override
     public Integer call() {
@@ -70,22 +70,22 @@ final class ChangesCommand implements Callable<Integer> {
             for (int id : group == null ? client.groupIds() : List.of(group)) {
                 feeds.add(client.changes(new Position(id, from)));
             }
-            Duration wait = isFollowed ? LOOK : Duration.ZERO;
-            long left = limit;
+            Duration pollTimeout = follow ? POLL_TIMEOUT : Duration.ZERO;
+            long remaining = limit;
             do {
                 for (ChangeFeed feed : feeds) {
-                    List<Change> page = feed.poll(wait);
-                    while (left > 0 && !page.isEmpty()) {
+                    List<Change> page = feed.poll(pollTimeout);
+                    while (remaining > 0 && !page.isEmpty()) {
                         for (Change change : page) {
-                            if (left > 0 && change.collectionId() == collection.id()) {
+                            if (remaining > 0 && change.collectionId() == collection.id()) {
                                 print(out, change);
-                                left--;
+                                remaining--;
                             }
                         }
-                        page = feed.poll(wait);
+                        page = feed.poll(pollTimeout);
                     }
                 }
-            } while (isFollowed && left > 0 && !Thread.currentThread().isInterrupted());
+            } while (follow && remaining > 0 && !Thread.currentThread().isInterrupted());
         }
         out.flush();
         return ExitCode.OK;
@@ -94,7 +94,7 @@ final class ChangesCommand implements Callable<Integer> {
     private void print(PrintWriter out, Change change) {
         String kind = change.kind().name().toLowerCase(Locale.ROOT);
         List<String> ids = change.points().stream()
-                .map(point -> PointIds.text(point.idMost(), point.idLeast()))
+                .map(point -> PointIds.format(point.idHigh(), point.idLow()))
                 .toList();
         if (output.isJson()) {
             OutputOptions.print(out, json -> {

@@ -2,7 +2,7 @@ package io.grape.cli;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.store.checkpoint.CheckpointCopy;
+import io.grape.store.checkpoint.LocalBackup;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -31,8 +31,8 @@ final class CheckpointCommand implements Runnable {
             description = "Verifies the checksum of every block. Exits with 1 if any block is corrupt.")
     int verify(@Parameters(paramLabel = "PATH", description = "Node data directory or backup directory") Path path) {
         try {
-            List<CheckpointCopy.Summary> sound = CheckpointCopy.verify(path);
-            spec.commandLine().getOut().println("OK: " + BackupCommand.text(sound));
+            List<LocalBackup.Summary> summaries = LocalBackup.verify(path);
+            spec.commandLine().getOut().println("OK: " + BackupCommand.summarize(summaries));
             return ExitCode.OK;
         } catch (FaultException ex) {
             if (ex.code() != ErrorCode.DATA_CORRUPT) {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 
 /** Connection options shared by all commands that contact a cluster. */
 final class ClientOptions {
-    private static final String KEY_VARIABLE = "GRAPE_API_KEY";
+    private static final String API_KEY_ENV_VAR = "GRAPE_API_KEY";
 
     @Option(
             names = {"-e", "--endpoints"},
@@ -35,7 +35,7 @@ final class ClientOptions {
     @Option(
             names = "--api-key-file",
             paramLabel = "FILE",
-            description = "Read the API key from the first line of this file. Default: the environment variable " + KEY_VARIABLE)
+            description = "Read the API key from the first line of this file. Default: the environment variable " + API_KEY_ENV_VAR)
     private @Nullable Path keyFile;
 
     @Option(
@@ -45,7 +45,7 @@ final class ClientOptions {
     private @Nullable String responseHost;
 
     private byte[] credentials() {
-        String key = System.getenv(KEY_VARIABLE);
+        String key = System.getenv(API_KEY_ENV_VAR);
         if (keyFile != null) {
             try {
                 key = Files.readString(keyFile).lines().findFirst().orElse("");

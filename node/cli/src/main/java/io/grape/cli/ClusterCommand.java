@@ -44,12 +44,12 @@ final class ClusterCommand implements Runnable {
     private CommandSpec spec;
 
     /** The {@code --directory} option shared by the subcommands. */
-    static final class Place {
+    static final class DirectoryOption {
         @Option(names = "--directory", paramLabel = "DIR", description = "Cluster directory. Default: ~/.grape/cluster (.grape/cluster in a source checkout)")
         private @Nullable Path directory;
 
         Path path() {
-            return directory == null ? Home.workDirectory().resolve("cluster") : directory.toAbsolutePath();
+            return directory == null ? GrapeHome.workDirectory().resolve("cluster") : directory.toAbsolutePath();
         }
     }
 
@@ -60,23 +60,23 @@ final class ClusterCommand implements Runnable {
 
     @Command(mixinStandardHelpOptions = true, description = "Starts a local cluster in the background and waits for a leader.")
     int start(
-            @Mixin Place place,
+            @Mixin DirectoryOption directoryOption,
             @Option(names = "--nodes", defaultValue = "3", description = "Number of nodes, 1 to 9. Default: ${DEFAULT-VALUE}") int nodes,
             @Option(names = "--sync", defaultValue = "force", description = "Journal fsync policy: force, async or none. Default: ${DEFAULT-VALUE}") String syncPolicy)
             throws IOException {
-        Path directory = Files.createDirectories(place.path());
-        Optional<ClusterRecord> before = ClusterRecord.read(directory);
-        if (before.isPresent() && !before.get().running().isEmpty()) {
+        Path directory = Files.createDirectories(directoryOption.path());
+        Optional<ClusterRecord> existing = ClusterRecord.read(directory);
+        if (existing.isPresent() && !existing.get().running().isEmpty()) {
             throw new GrapeException(
-                    ErrorCode.DATA_LOCKED, "the cluster in " + directory + " " + runsAlready(before.get(), directory));
+                    ErrorCode.DATA_LOCKED, "the cluster in " + directory + " " + alreadyRunningMessage(existing.get(), directory));
         }
-        if (before.isPresent() && before.get().members().size() != nodes) {
+        if (existing.isPresent() && existing.get().members().size() != nodes) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "the cluster in " + directory + " was created with " + before.get().members().size() + " nodes, but --nodes is " + nodes + "; use the original node count or a different --directory");
+                    "the cluster in " + directory + " was created with " + existing.get().members().size() + " nodes, but --nodes is " + nodes + "; use the original node count or a different --directory");
         }
-        ClusterSpec wanted = new ClusterSpec(nodes, directory, GrapeCli.class.getName(), syncPolicy, JVM_OPTIONS);
-        try (LocalCluster cluster = LocalCluster.create(wanted, true)) {
+        ClusterSpec clusterSpec = new ClusterSpec(nodes, directory, GrapeCli.class.getName(), syncPolicy, JVM_OPTIONS);
+        try (LocalCluster cluster = LocalCluster.create(clusterSpec, true)) {
             cluster.startAll();
             awaitLeader(cluster);
             ClusterRecord.of(cluster).write(directory);
@@ -97,7 +97,7 @@ final class ClusterCommand implements Runnable {
         return ExitCode.OK;
     }
 
-    private static String runsAlready(ClusterRecord cluster, Path directory) {
+    private static String alreadyRunningMessage(ClusterRecord cluster, Path directory) {
         StringBuilder text = new StringBuilder("is already running; stop it with 'grape cluster stop'");
         for (ClusterRecord.Member member : cluster.members()) {
             if (member.process().isEmpty()) {
@@ -119,16 +119,16 @@ final class ClusterCommand implements Runnable {
         try (GrapeClient client = GrapeClient.connect(config)) {
             // A linearizable read completes only after a quorum has confirmed the leader.
             client.listCollections();
-        } catch (GrapeException late) {
+        } catch (GrapeException ex) {
             cluster.requireRunning();
-            throw late;
+            throw ex;
         }
     }
 
     @Command(mixinStandardHelpOptions = true, description = "Stops the local cluster and keeps its data.")
-    int stop(@Mixin Place place) throws IOException {
-        Path directory = place.path();
-        ClusterRecord cluster = require(directory);
+    int stop(@Mixin DirectoryOption directoryOption) throws IOException {
+        Path directory = directoryOption.path();
+        ClusterRecord cluster = requireCluster(directory);
         int running = cluster.running().size();
         int killed = cluster.stop(STOP_TIMEOUT);
         spec.commandLine()
@@ -138,8 +138,8 @@ final class ClusterCommand implements Runnable {
     }
 
     @Command(mixinStandardHelpOptions = true, description = "Shows the status of the local cluster.")
-    int status(@Mixin Place place, @Mixin OutputOptions output) throws IOException {
-        ClusterRecord cluster = require(place.path());
+    int status(@Mixin DirectoryOption directoryOption, @Mixin OutputOptions output) throws IOException {
+        ClusterRecord cluster = requireCluster(directoryOption.path());
         int running = cluster.running().size();
         if (running == 0) {
             throw new GrapeException(ErrorCode.TIMED_OUT, "the local cluster is not running; start it with 'grape cluster start'");
@@ -155,11 +155,11 @@ final class ClusterCommand implements Runnable {
                         spec.commandLine().getOut(),
                         spec.commandLine().getColorScheme().ansi());
             }
-            return report.isComplete() ? ExitCode.OK : ExitCode.UNAVAILABLE;
+            return report.allNodesReachable() ? ExitCode.OK : ExitCode.UNAVAILABLE;
         }
     }
 
-    private static ClusterRecord require(Path directory) throws IOException {
+    private static ClusterRecord requireCluster(Path directory) throws IOException {
         return ClusterRecord.read(directory)
                 .orElseThrow(() -> new GrapeException(
                         ErrorCode.INVALID_CONFIGURATION,

@@ -30,21 +30,21 @@ import tools.jackson.core.JsonGenerator;
  * @param shards total number of shards
  */
 record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
-    private static final int METADATA = 0;
+    private static final int METADATA_GROUP_ID = 0;
     /** Short, so that an unreachable node is reported quickly. */
-    private static final int ANSWER_SECONDS = 2;
+    private static final int STATUS_TIMEOUT_SECONDS = 2;
 
-    private static final String GROUPS = "%5s  %6s %6s %8s %10s %12s %8s %10s  %s%n";
-    private static final String NODES = "%5s  %-9s %6s %10s %12s %8s  %-6s %-18s %s%n";
+    private static final String GROUP_ROW_FORMAT = "%5s  %6s %6s %8s %10s %12s %8s %10s  %s%n";
+    private static final String NODE_ROW_FORMAT = "%5s  %-9s %6s %10s %12s %8s  %-6s %-18s %s%n";
 
     /**
      * Status of one node.
      *
      * @param nodeId node id
      * @param status status of the node and its metadata group replica, or null if the request failed
-     * @param problem error message if the request failed, otherwise empty
+     * @param error error message if the request failed, otherwise empty
      */
-    record Node(int nodeId, @Nullable NodeStatus status, String problem) {}
+    record Node(int nodeId, @Nullable NodeStatus status, String error) {}
 
     /**
      * Status of one Raft group.
@@ -67,15 +67,15 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
         }
 
         /** Returns whether a majority of the members follow the same leader. */
-        boolean isLed() {
+        boolean hasQuorum() {
             int leader = leaderNodeId();
-            long follow = replicas.stream()
+            long agreeingReplicas = replicas.stream()
                     .filter(status -> leader >= 0 && status.leaderNodeId() == leader)
                     .count();
-            return follow > members.size() / 2;
+            return agreeingReplicas > members.size() / 2;
         }
 
-        boolean isWhole() {
+        boolean isHealthy() {
             int leader = leaderNodeId();
             return leader >= 0
                     && replicas.size() == members.size()
@@ -98,7 +98,7 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
             return Math.max(0, commitIndex() - status.appliedIndex());
         }
 
-        long greatestLag() {
+        long maxLag() {
             return replicas.stream().mapToLong(this::lag).max().orElse(0);
         }
     }
@@ -107,59 +107,59 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
     static ClusterReport of(GrapeClient client) {
         ShardTable table = client.shards().table();
         Map<Integer, List<Integer>> members = new LinkedHashMap<>();
-        members.put(METADATA, client.memberIds());
+        members.put(METADATA_GROUP_ID, client.memberIds());
         for (ShardGroup group : table.groups()) {
-            if (group.groupId() != METADATA) {
+            if (group.groupId() != METADATA_GROUP_ID) {
                 members.put(group.groupId(), group.members());
             }
         }
         // Query concurrently, so that the timeouts of unreachable nodes overlap.
-        Map<Integer, CompletableFuture<NodeStatus>> asked = new LinkedHashMap<>();
-        client.memberIds().forEach(nodeId -> asked.put(nodeId, ask(client, nodeId)));
+        Map<Integer, CompletableFuture<NodeStatus>> requests = new LinkedHashMap<>();
+        client.memberIds().forEach(nodeId -> requests.put(nodeId, requestStatus(client, nodeId)));
         List<Node> nodes = new ArrayList<>();
-        asked.forEach((nodeId, answer) -> nodes.add(answered(nodeId, answer)));
-        List<Integer> answering = nodes.stream()
+        requests.forEach((nodeId, response) -> nodes.add(awaitStatus(nodeId, response)));
+        List<Integer> reachableNodeIds = nodes.stream()
                 .filter(node -> node.status() != null)
                 .map(Node::nodeId)
                 .toList();
         List<Group> groups = new ArrayList<>();
         members.forEach((groupId, ids) -> groups.add(
-                new Group(groupId, ids, replicas(client, groupId, ids, answering, nodes), shardsOf(table, groupId))));
+                new Group(groupId, ids, replicas(client, groupId, ids, reachableNodeIds, nodes), shardsOf(table, groupId))));
         return new ClusterReport(nodes, groups, table.shardCount());
     }
 
-    private static CompletableFuture<NodeStatus> ask(GrapeClient client, int nodeId) {
+    private static CompletableFuture<NodeStatus> requestStatus(GrapeClient client, int nodeId) {
         try {
-            return client.node(nodeId).statusAsync(METADATA).orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS);
+            return client.node(nodeId).statusAsync(METADATA_GROUP_ID).orTimeout(STATUS_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (GrapeException unreachable) {
             return CompletableFuture.failedFuture(unreachable);
         }
     }
 
-    private static Node answered(int nodeId, CompletableFuture<NodeStatus> answer) {
+    private static Node awaitStatus(int nodeId, CompletableFuture<NodeStatus> response) {
         try {
-            return new Node(nodeId, answer.join(), "");
-        } catch (CompletionException failed) {
-            String problem = failed.getCause() instanceof GrapeException refused
-                    ? refused.code() + ": " + refused.getMessage()
-                    : ErrorCode.TIMED_OUT + ": no response within " + ANSWER_SECONDS + " s";
-            return new Node(nodeId, null, problem);
+            return new Node(nodeId, response.join(), "");
+        } catch (CompletionException ex) {
+            String error = ex.getCause() instanceof GrapeException rejection
+                    ? rejection.code() + ": " + rejection.getMessage()
+                    : ErrorCode.TIMED_OUT + ": no response within " + STATUS_TIMEOUT_SECONDS + " s";
+            return new Node(nodeId, null, error);
         }
     }
 
     private static List<NodeStatus> replicas(
-            GrapeClient client, int groupId, List<Integer> members, List<Integer> answering, List<Node> nodes) {
-        if (groupId == METADATA) {
+            GrapeClient client, int groupId, List<Integer> members, List<Integer> reachableNodeIds, List<Node> nodes) {
+        if (groupId == METADATA_GROUP_ID) {
             return nodes.stream().map(Node::status).filter(Objects::nonNull).toList();
         }
-        List<CompletableFuture<NodeStatus>> asked = members.stream()
-                .filter(answering::contains)
+        List<CompletableFuture<NodeStatus>> requests = members.stream()
+                .filter(reachableNodeIds::contains)
                 .map(nodeId -> client.node(nodeId).statusAsync(groupId))
                 .toList();
         // A member that has not created its replica yet is treated as unreachable, so the group is reported as
         // degraded.
-        return asked.stream()
-                .map(each -> each.handle((status, failure) -> status).join())
+        return requests.stream()
+                .map(future -> future.handle((status, failure) -> status).join())
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -172,12 +172,12 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
         return count;
     }
 
-    List<NodeStatus> answers() {
+    List<NodeStatus> nodeStatuses() {
         return nodes.stream().map(Node::status).filter(Objects::nonNull).toList();
     }
 
-    boolean isComplete() {
-        return answers().size() == nodes.size();
+    boolean allNodesReachable() {
+        return nodeStatuses().size() == nodes.size();
     }
 
     /**
@@ -185,48 +185,48 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
      * does, and red otherwise.
      */
     String health() {
-        if (isComplete() && groups.stream().allMatch(Group::isWhole)) {
+        if (allNodesReachable() && groups.stream().allMatch(Group::isHealthy)) {
             return "green";
         }
-        return groups.stream().allMatch(Group::isLed) ? "yellow" : "red";
+        return groups.stream().allMatch(Group::hasQuorum) ? "yellow" : "red";
     }
 
     /** Returns the leader of the metadata group, or -1 if there is none. */
     int leaderNodeId() {
         return groups.stream()
-                .filter(group -> group.groupId() == METADATA)
+                .filter(group -> group.groupId() == METADATA_GROUP_ID)
                 .mapToInt(Group::leaderNodeId)
                 .findFirst()
                 .orElse(-1);
     }
 
     /** Returns the sum of the commit indexes of all groups. */
-    long committed() {
+    long committedEntries() {
         return groups.stream().mapToLong(Group::commitIndex).sum();
     }
 
     private long points() {
         return groups.stream()
-                .filter(group -> group.groupId() != METADATA)
+                .filter(group -> group.groupId() != METADATA_GROUP_ID)
                 .mapToLong(Group::points)
                 .sum();
     }
 
-    private long greatestLag() {
-        return groups.stream().mapToLong(Group::greatestLag).max().orElse(0);
+    private long maxLag() {
+        return groups.stream().mapToLong(Group::maxLag).max().orElse(0);
     }
 
     private long lagOf(int nodeId) {
-        long greatest = 0;
+        long max = 0;
         for (Group group : groups) {
             for (NodeStatus status : group.replicas()) {
-                greatest = Math.max(greatest, status.nodeId() == nodeId ? group.lag(status) : 0);
+                max = Math.max(max, status.nodeId() == nodeId ? group.lag(status) : 0);
             }
         }
-        return greatest;
+        return max;
     }
 
-    private List<Integer> ledBy(int nodeId) {
+    private List<Integer> groupsLedBy(int nodeId) {
         return groups.stream()
                 .filter(group -> group.leaderNodeId() == nodeId)
                 .map(Group::groupId)
@@ -235,27 +235,27 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
 
     /** Prints a summary line, a table of groups and a table of nodes. */
     void print(PrintWriter out, Ansi ansi) {
-        long led = groups.stream().filter(group -> group.leaderNodeId() >= 0).count();
-        out.println(ansi.string("@|bold," + health() + " " + health() + "|@  " + answers().size() + " of " + nodes.size() + " nodes up, " + (leaderNodeId() < 0 ? "no metadata leader" : "metadata leader is node " + leaderNodeId()) + ", " + led + " of " + groups.size() + " groups have a leader, " + shards + " shards, " + String.format(Locale.ROOT, "%,d", points()) + " points, max lag " + greatestLag() + " entries"));
+        long groupsWithLeader = groups.stream().filter(group -> group.leaderNodeId() >= 0).count();
+        out.println(ansi.string("@|bold," + health() + " " + health() + "|@  " + nodeStatuses().size() + " of " + nodes.size() + " nodes up, " + (leaderNodeId() < 0 ? "no metadata leader" : "metadata leader is node " + leaderNodeId()) + ", " + groupsWithLeader + " of " + groups.size() + " groups have a leader, " + shards + " shards, " + String.format(Locale.ROOT, "%,d", points()) + " points, max lag " + maxLag() + " entries"));
         out.println();
-        out.printf(GROUPS, "group", "leader", "term", "shards", "points", "commit", "lag", "health", "replicas");
+        out.printf(GROUP_ROW_FORMAT, "group", "leader", "term", "shards", "points", "commit", "lag", "health", "replicas");
         for (Group group : groups) {
             print(out, ansi, group);
         }
         out.println();
-        out.printf(NODES, "node", "role", "leads", "lag", "points", "pid", "sync", "version", "data");
+        out.printf(NODE_ROW_FORMAT, "node", "role", "leads", "lag", "points", "pid", "sync", "version", "data");
         for (Node node : nodes) {
             NodeStatus status = node.status();
             if (status == null) {
                 out.println(ansi.string("@|red " + String.format(Locale.ROOT, "%5d", node.nodeId()) + "|@  ")
-                        + node.problem());
+                        + node.error());
             } else {
                 out.printf(
                         Locale.ROOT,
-                        NODES,
+                        NODE_ROW_FORMAT,
                         status.nodeId(),
                         role(status),
-                        ledBy(status.nodeId()).size(),
+                        groupsLedBy(status.nodeId()).size(),
                         lagOf(status.nodeId()),
                         status.points(),
                         status.processId(),
@@ -268,21 +268,21 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
     }
 
     private static void print(PrintWriter out, Ansi ansi, Group group) {
-        String health = group.isWhole() ? "green" : group.isLed() ? "yellow" : "red";
+        String health = group.isHealthy() ? "green" : group.hasQuorum() ? "yellow" : "red";
         String replicas = group.members().stream()
                 .map(member ->
                         member + (group.replicas().stream().anyMatch(status -> status.nodeId() == member) ? "" : "?"))
                 .collect(Collectors.joining(" "));
         String line = String.format(
                 Locale.ROOT,
-                GROUPS,
+                GROUP_ROW_FORMAT,
                 group.groupId(),
                 group.leaderNodeId() < 0 ? "none" : Integer.toString(group.leaderNodeId()),
                 group.term(),
-                group.groupId() == METADATA ? "-" : Integer.toString(group.shards()),
-                group.groupId() == METADATA ? "-" : Long.toString(group.points()),
+                group.groupId() == METADATA_GROUP_ID ? "-" : Integer.toString(group.shards()),
+                group.groupId() == METADATA_GROUP_ID ? "-" : Long.toString(group.points()),
                 group.commitIndex(),
-                group.greatestLag(),
+                group.maxLag(),
                 health,
                 replicas);
         out.print(health.equals("green") ? line : ansi.string("@|" + health + " " + line.stripTrailing() + "|@\n"));
@@ -302,7 +302,7 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
         json.writeNumberProperty("leader", leaderNodeId());
         json.writeNumberProperty("shards", shards);
         json.writeNumberProperty("points", points());
-        json.writeNumberProperty("greatestLag", greatestLag());
+        json.writeNumberProperty("greatestLag", maxLag());
         json.writeArrayPropertyStart("groups");
         groups.forEach(group -> write(json, group));
         json.writeEndArray();
@@ -312,7 +312,7 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
             json.writeNumberProperty("node", node.nodeId());
             NodeStatus status = node.status();
             if (status == null) {
-                json.writeStringProperty("problem", node.problem());
+                json.writeStringProperty("problem", node.error());
             } else {
                 write(json, status);
             }
@@ -330,7 +330,7 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
         json.writeNumberProperty("shards", group.shards());
         json.writeNumberProperty("points", group.points());
         json.writeNumberProperty("commitIndex", group.commitIndex());
-        json.writeNumberProperty("greatestLag", group.greatestLag());
+        json.writeNumberProperty("greatestLag", group.maxLag());
         json.writeArrayPropertyStart("replicas");
         for (NodeStatus replica : group.replicas()) {
             json.writeStartObject();
@@ -348,7 +348,7 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
     private void write(JsonGenerator json, NodeStatus status) {
         json.writeStringProperty("role", role(status));
         json.writeArrayPropertyStart("leads");
-        ledBy(status.nodeId()).forEach(json::writeNumber);
+        groupsLedBy(status.nodeId()).forEach(json::writeNumber);
         json.writeEndArray();
         json.writeNumberProperty("term", status.term());
         json.writeNumberProperty("appliedIndex", status.appliedIndex());

@@ -92,21 +92,21 @@ final class CollectionCommand implements Runnable {
                     Consistency consistency,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
-        return with(options, client -> count(client, name, consistency, output));
+        return withClient(options, client -> count(client, name, consistency, output));
     }
 
     private void count(GrapeClient client, String name, Consistency consistency, OutputOptions output) {
-        CountResult counted = client.on(client.collection(name)).count(consistency);
+        CountResult result = client.on(client.collection(name)).count(consistency);
         PrintWriter out = spec.commandLine().getOut();
         if (!output.isJson()) {
-            out.println(counted.points());
+            out.println(result.points());
             return;
         }
         OutputOptions.print(out, json -> {
             json.writeStartObject();
-            json.writeNumberProperty("points", counted.points());
+            json.writeNumberProperty("points", result.points());
             json.writeArrayPropertyStart("positions");
-            counted.positions().forEach(position -> {
+            result.positions().forEach(position -> {
                 json.writeStartObject();
                 json.writeNumberProperty("group", position.groupId());
                 json.writeNumberProperty("index", position.index());
@@ -142,14 +142,14 @@ final class CollectionCommand implements Runnable {
     int drop(
             @Parameters(paramLabel = "NAME", description = "Collection name") String name,
             @Option(names = "--yes", required = true, description = "Confirm the deletion, which cannot be undone")
-                    boolean isMeant,
+                    boolean confirmed,
             @Mixin ClientOptions options) {
-        if (!isMeant) {
+        if (!confirmed) {
             throw new ParameterException(spec.commandLine(), "Dropping a collection cannot be undone; pass --yes to confirm");
         }
-        int done = with(options, client -> client.dropCollection(name));
+        int exitCode = withClient(options, client -> client.dropCollection(name));
         spec.commandLine().getOut().println("Dropped collection " + name);
-        return done;
+        return exitCode;
     }
 
     /** Values accepted by {@code --metric}. */
@@ -169,13 +169,13 @@ final class CollectionCommand implements Runnable {
     private int show(
             ClientOptions options,
             OutputOptions output,
-            Function<GrapeClient, List<CollectionInfo>> asked,
+            Function<GrapeClient, List<CollectionInfo>> request,
             boolean isList) {
-        return with(options, client -> show(output, asked.apply(client), isList));
+        return withClient(options, client -> show(output, request.apply(client), isList));
     }
 
     /** Connects, runs the task and closes the client. */
-    private static int with(ClientOptions options, Consumer<GrapeClient> task) {
+    private static int withClient(ClientOptions options, Consumer<GrapeClient> task) {
         try (GrapeClient client = options.connect()) {
             task.accept(client);
         }
@@ -187,7 +187,7 @@ final class CollectionCommand implements Runnable {
         if (output.isJson()) {
             OutputOptions.print(out, json -> write(json, collections, isList));
         } else {
-            collections.forEach(collection -> out.println(line(collection)));
+            collections.forEach(collection -> out.println(formatRow(collection)));
             out.flush();
         }
     }
@@ -211,7 +211,7 @@ final class CollectionCommand implements Runnable {
         }
     }
 
-    static String line(CollectionInfo collection) {
+    static String formatRow(CollectionInfo collection) {
         return String.format(
                 Locale.ROOT,
                 "%-24s dimension %4d  %-9s %-7s  %,d points",

@@ -34,7 +34,7 @@ final class CollectionsCommand implements Callable<Integer> {
             if (output.isJson()) {
                 OutputOptions.print(out, json -> CollectionCommand.write(json, collections, true));
             } else {
-                collections.forEach(collection -> out.println(CollectionCommand.line(collection)));
+                collections.forEach(collection -> out.println(CollectionCommand.formatRow(collection)));
             }
         }
         out.flush();

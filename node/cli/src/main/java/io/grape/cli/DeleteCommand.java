@@ -42,17 +42,17 @@ final class DeleteCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (GrapeClient client = options.connect()) {
-            WriteResult done = client.on(client.collection(collectionName)).delete(PointIds.of(ids));
+            WriteResult result = client.on(client.collection(collectionName)).delete(PointIds.of(ids));
             if (output.isJson()) {
                 OutputOptions.print(spec.commandLine().getOut(), json -> {
                     json.writeStartObject();
-                    json.writeNumberProperty("removed", done.changed());
-                    json.writeNumberProperty("group", done.position().groupId());
-                    json.writeNumberProperty("index", done.position().index());
+                    json.writeNumberProperty("removed", result.changed());
+                    json.writeNumberProperty("group", result.position().groupId());
+                    json.writeNumberProperty("index", result.position().index());
                     json.writeEndObject();
                 });
             } else {
-                spec.commandLine().getOut().println("Deleted " + done.changed() + " of " + ids.length + " points");
+                spec.commandLine().getOut().println("Deleted " + result.changed() + " of " + ids.length + " points");
             }
         }
         return ExitCode.OK;

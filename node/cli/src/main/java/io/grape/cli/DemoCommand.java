@@ -52,9 +52,9 @@ final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Path home = Home.directory();
+        Path home = GrapeHome.directory();
         Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
-        BufferedReader promptFrom = terminal.isEmpty() || noPrompt
+        BufferedReader promptInput = terminal.isEmpty() || noPrompt
                 ? null
                 : new BufferedReader(terminal.get().reader());
         DemoSettings settings = new DemoSettings(
@@ -62,13 +62,13 @@ final class DemoCommand implements Callable<Integer> {
                 wordFile != null ? wordFile : home.resolve("data/glove-20k.gvec"),
                 directory != null
                         ? directory.toAbsolutePath()
-                        : Home.workDirectory().resolve("demo-" + ProcessHandle.current().pid()),
+                        : GrapeHome.workDirectory().resolve("demo-" + ProcessHandle.current().pid()),
                 syncPolicy,
                 GrapeCli.class.getName(),
                 keep,
                 terminal.isPresent(),
-                promptFrom);
-        boolean allHeld = new Demo(settings, spec.commandLine().getOut()).run();
-        return allHeld ? ExitCode.OK : ExitCode.CHECK_FAILED;
+                promptInput);
+        boolean passed = new Demo(settings, spec.commandLine().getOut()).run();
+        return passed ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 }

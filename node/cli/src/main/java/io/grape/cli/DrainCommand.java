@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
             "The drain continues in the background if this command is interrupted.",
             "When it completes, run 'grape node remove ID' and stop the node."
         })
-final class DrainCommand extends ReplicaWish {
+final class DrainCommand extends ReplicaPlacementCommand {
     @Parameters(paramLabel = "ID", description = "Id of the node to drain")
     private int nodeId;
 
@@ -22,26 +22,26 @@ final class DrainCommand extends ReplicaWish {
     private boolean cancel;
 
     @Override
-    int ask(GrapeClient client) {
+    int execute(GrapeClient client) {
         if (cancel) {
             client.admin().cancelDrain(nodeId);
-            return tell(ExitCode.OK, "Cancelled the drain of node " + nodeId);
+            return report(ExitCode.OK, "Cancelled the drain of node " + nodeId);
         }
         client.admin().drain(nodeId);
-        if (seconds() == 0) {
-            return tell(ExitCode.OK, "Draining node " + nodeId + ". Check progress with 'grape node list'.");
+        if (waitSeconds() == 0) {
+            return report(ExitCode.OK, "Draining node " + nodeId + ". Check progress with 'grape node list'.");
         }
-        boolean done = follow(
+        boolean done = awaitWithProgress(
                 client,
                 placement ->
-                        ReplicaProgress.left(placement, nodeId) == 0 && ReplicaProgress.isParked(placement, nodeId),
-                placement -> ReplicaProgress.left(placement, nodeId) + ReplicaProgress.shardsLeft(placement, nodeId));
+                        ReplicaProgress.remainingReplicas(placement, nodeId) == 0 && ReplicaProgress.isParked(placement, nodeId),
+                placement -> ReplicaProgress.remainingReplicas(placement, nodeId) + ReplicaProgress.remainingShards(placement, nodeId));
         return done
-                ? tell(
+                ? report(
                         ExitCode.OK,
                         "Node " + nodeId + " is drained. Run 'grape node remove " + nodeId + "', then stop the node.")
-                : tell(
+                : report(
                         ExitCode.UNAVAILABLE,
-                        "Timed out waiting for node " + nodeId + " to drain. The drain continues unless rebalancing is paused. Remaining groups:" + ReplicaProgress.waiting(client.admin().placement(), nodeId));
+                        "Timed out waiting for node " + nodeId + " to drain. The drain continues unless rebalancing is paused. Remaining groups:" + ReplicaProgress.describePendingGroups(client.admin().placement(), nodeId));
     }
 }

@@ -11,11 +11,11 @@ public final class ExitCode {
     /** The command-line arguments are invalid. */
     public static final int USAGE = 2;
     /** The cluster rejected the request. The error message includes the error code. */
-    public static final int REFUSED = 3;
+    public static final int REJECTED = 3;
     /** The request timed out, no leader is available, or JDK 25 was not found. */
     public static final int UNAVAILABLE = 69;
     /** An internal error, which indicates a bug in Grape. */
-    public static final int DEFECT = 70;
+    public static final int INTERNAL_ERROR = 70;
     /** An I/O error involving a disk, file, port or the media driver. */
     public static final int FAULT = 74;
     /** The configuration is invalid, or the data directory is incompatible with it. */
@@ -31,8 +31,8 @@ public final class ExitCode {
                 UNAVAILABLE;
             case PORT_IN_USE, DATA_LOCKED, DISK_SPACE, STORAGE_FULL, DATA_CORRUPT, IO_FAILURE -> FAULT;
             case DATA_OWNED_BY_OTHER_NODE, DATA_FORMAT_UNSUPPORTED, INVALID_CONFIGURATION -> CONFIGURATION;
-            case INTERNAL, CLIENT_CLOSED, NULL_VAL -> DEFECT;
-            default -> REFUSED;
+            case INTERNAL, CLIENT_CLOSED, NULL_VAL -> INTERNAL_ERROR;
+            default -> REJECTED;
         };
     }
 }

@@ -81,7 +81,7 @@ final class GetCommand implements Callable<Integer> {
         json.writeStartArray();
         for (StoredPoint point : points) {
             json.writeStartObject();
-            json.writeStringProperty("id", PointIds.text(point.idMost(), point.idLeast()));
+            json.writeStringProperty("id", PointIds.format(point.idHigh(), point.idLow()));
             json.writeBooleanProperty("present", point.isPresent());
             float[] vector = point.vector();
             if (point.isPresent()) {
@@ -101,7 +101,7 @@ final class GetCommand implements Callable<Integer> {
     }
 
     private String describe(StoredPoint point) {
-        String id = PointIds.text(point.idMost(), point.idLeast());
+        String id = PointIds.format(point.idHigh(), point.idLow());
         if (!point.isPresent()) {
             return id + "  not found";
         }

@@ -3,7 +3,7 @@ package io.grape.cli;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.NodeConfigFile;
-import io.grape.raft.core.Formation;
+import io.grape.raft.core.BootstrapPolicy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
             RestoreCommand.class,
             KeysCommand.class,
             ConvertCommand.class,
-            TrainCommand.class,
+            AotCacheCommand.class,
             CompletionCommand.class
         },
         exitCodeListHeading = "%nExit codes:%n",
@@ -82,13 +82,13 @@ public final class GrapeCli implements Runnable {
             return serve(Path.of(args[2]), out, err);
         }
         // For serve, skip building the other commands to reduce startup time.
-        boolean serves = args.length > 0 && args[0].equals(ServeCommand.NAME);
-        return (serves ? new CommandLine(new ServeOnly()) : allCommands())
+        boolean isServe = args.length > 0 && args[0].equals(ServeCommand.NAME);
+        return (isServe ? new CommandLine(new ServeOnly()) : allCommands())
                 .setOut(out)
                 .setErr(err)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpAutoWidth(true)
-                .setExecutionExceptionHandler((failure, command, parsed) -> report(failure, command.getErr()))
+                .setExecutionExceptionHandler((failure, command, parsed) -> reportError(failure, command.getErr()))
                 .execute(args);
     }
 
@@ -105,20 +105,20 @@ public final class GrapeCli implements Runnable {
 
     private static int serve(Path configuration, PrintWriter out, PrintWriter err) {
         try {
-            return ServedNode.run(NodeConfigFile.load(configuration, System.getenv()), Formation.ALL_MEMBERS, out);
+            return NodeRunner.run(NodeConfigFile.load(configuration, System.getenv()), BootstrapPolicy.ALL_MEMBERS, out);
         } catch (Exception ex) {
-            return report(ex, err);
+            return reportError(ex, err);
         }
     }
 
     /** Returns the full command tree, including the commands of every {@link CommandProvider} on the class path. */
     public static CommandLine allCommands() {
-        CommandLine program = new CommandLine(new GrapeCli());
+        CommandLine root = new CommandLine(new GrapeCli());
         for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
-            provider.commands().forEach(program::addSubcommand);
+            provider.commands().forEach(root::addSubcommand);
         }
-        Examples.addTo(program);
-        return program;
+        HelpExamples.addTo(root);
+        return root;
     }
 
     /** Root command with {@code serve} as its only subcommand. */
@@ -131,27 +131,27 @@ public final class GrapeCli implements Runnable {
         throw new ParameterException(spec.commandLine(), "Missing command");
     }
 
-    private static int report(Exception failure, PrintWriter err) {
+    private static int reportError(Exception failure, PrintWriter err) {
         return switch (failure) {
-            case GrapeException refused -> {
-                err.println("grape: " + refused.code() + ": " + refused.getMessage());
-                yield ExitCode.of(refused.code());
+            case GrapeException rejection -> {
+                err.println("grape: " + rejection.code() + ": " + rejection.getMessage());
+                yield ExitCode.of(rejection.code());
             }
             case IOException fault -> {
-                err.println("grape: " + ErrorCode.IO_FAILURE + ": " + text(fault));
+                err.println("grape: " + ErrorCode.IO_FAILURE + ": " + describe(fault));
                 yield ExitCode.FAULT;
             }
             default -> {
                 err.println(
                         "grape: " + ErrorCode.INTERNAL + ": unexpected error; please report this bug and include the stack trace below");
                 LOG.error("Command failed", failure);
-                yield ExitCode.DEFECT;
+                yield ExitCode.INTERNAL_ERROR;
             }
         };
     }
 
     /** Describes an I/O error, adding the reason for exceptions whose message is only a file name. */
-    private static String text(IOException fault) {
+    private static String describe(IOException fault) {
         return switch (fault) {
             case NoSuchFileException missing -> missing.getFile() + ": no such file or directory";
             case AccessDeniedException denied -> denied.getFile() + ": permission denied";

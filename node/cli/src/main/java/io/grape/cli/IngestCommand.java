@@ -48,7 +48,7 @@ import tools.jackson.core.json.JsonFactory;
             "  grape ingest words.npy --collection words --resume --max-search-p99 2ms"
         })
 final class IngestCommand implements Callable<Integer> {
-    private static final Duration CHECKPOINT_EVERY = Duration.ofSeconds(1);
+    private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(1);
 
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -76,16 +76,16 @@ final class IngestCommand implements Callable<Integer> {
     private Metric metric = Metric.COSINE;
 
     @ArgGroup(exclusive = false, heading = "%nInput options:%n")
-    private Reading reading = new Reading();
+    private InputOptions input = new InputOptions();
 
     @ArgGroup(exclusive = false, heading = "%nThroughput options:%n")
-    private Speed speed = new Speed();
+    private ThroughputOptions throughput = new ThroughputOptions();
 
     @ArgGroup(exclusive = false, heading = "%nResume and output options:%n")
-    private Outcome outcome = new Outcome();
+    private RunOptions runOptions = new RunOptions();
 
     /** Options for parsing the input file. */
-    static final class Reading {
+    static final class InputOptions {
         @Option(names = "--format", description = "File format: ${COMPLETION-CANDIDATES}. Default: detected from content and extension")
         private @Nullable InputFormat format;
 
@@ -123,7 +123,7 @@ final class IngestCommand implements Callable<Integer> {
     }
 
     /** Options for batching and rate limiting. */
-    static final class Speed {
+    static final class ThroughputOptions {
         @Option(
                 names = "--batch",
                 paramLabel = "POINTS",
@@ -146,7 +146,7 @@ final class IngestCommand implements Callable<Integer> {
         @Option(
                 names = "--max-search-p99",
                 paramLabel = "TIME",
-                converter = TimeConverter.class,
+                converter = DurationConverter.class,
                 description =
                         "Run probe searches and throttle the import when their p99 latency exceeds this value, " + "such as 500us, 2ms or 1s")
         private @Nullable Duration maxSearchP99;
@@ -156,11 +156,11 @@ final class IngestCommand implements Callable<Integer> {
                 paramLabel = "SECONDS",
                 defaultValue = "60",
                 description = "Fail if the import makes no progress for this long. Default: ${DEFAULT-VALUE}")
-        private int patienceSeconds = 60;
+        private int stallTimeoutSeconds = 60;
     }
 
     /** Options for resuming and for reporting results. */
-    static final class Outcome {
+    static final class RunOptions {
         @Option(names = "--resume", description = "Resume an interrupted import; fail if there is none")
         private boolean resume;
 
@@ -184,12 +184,12 @@ final class IngestCommand implements Callable<Integer> {
     }
 
     /** Parses durations such as {@code 500us}, {@code 2ms} and {@code 1.5s}. */
-    static final class TimeConverter implements ITypeConverter<Duration> {
-        private static final Pattern FORM = Pattern.compile("(\\d+(?:\\.\\d+)?)(us|ms|s)");
+    static final class DurationConverter implements ITypeConverter<Duration> {
+        private static final Pattern PATTERN = Pattern.compile("(\\d+(?:\\.\\d+)?)(us|ms|s)");
 
         @Override
         public Duration convert(String text) {
-            Matcher matcher = FORM.matcher(text);
+            Matcher matcher = PATTERN.matcher(text);
             if (!matcher.matches()) {
                 throw new TypeConversionException("expected a duration such as 500us, 2ms or 1s, but got '" + text + "'");
             }
@@ -204,32 +204,32 @@ final class IngestCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (outcome.resume && outcome.restart) {
+        if (runOptions.resume && runOptions.restart) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "--resume and --restart are mutually exclusive");
         }
         IngestSettings settings = new IngestSettings(
-                speed.inFlight,
-                speed.maxRate == null ? Double.POSITIVE_INFINITY : speed.maxRate,
-                speed.maxSearchP99,
-                Duration.ofSeconds(speed.patienceSeconds),
-                CHECKPOINT_EVERY,
-                outcome.state != null ? outcome.state : beside(".ingest"),
-                outcome.rejects != null ? outcome.rejects : beside(".rejects.jsonl"));
+                throughput.inFlight,
+                throughput.maxRate == null ? Double.POSITIVE_INFINITY : throughput.maxRate,
+                throughput.maxSearchP99,
+                Duration.ofSeconds(throughput.stallTimeoutSeconds),
+                CHECKPOINT_INTERVAL,
+                runOptions.state != null ? runOptions.state : siblingFile(".ingest"),
+                runOptions.rejects != null ? runOptions.rejects : siblingFile(".rejects.jsonl"));
         IngestRun.Request request = new IngestRun.Request(
                 file,
                 new ReadOptions(
-                        reading.format,
-                        reading.idColumn,
-                        reading.vectorColumn,
-                        reading.payloadColumn,
-                        reading.dataset,
-                        reading.firstId),
+                        input.format,
+                        input.idColumn,
+                        input.vectorColumn,
+                        input.payloadColumn,
+                        input.dataset,
+                        input.firstId),
                 collection,
                 create ? metric : null,
-                speed.batch,
-                outcome.resume
+                throughput.batch,
+                runOptions.resume
                         ? IngestRun.Resume.REQUIRED
-                        : outcome.restart ? IngestRun.Resume.NEVER : IngestRun.Resume.IF_THERE);
+                        : runOptions.restart ? IngestRun.Resume.NEVER : IngestRun.Resume.IF_PRESENT);
         IngestProgress progress = new IngestProgress(
                 spec.commandLine().getErr(),
                 Optional.ofNullable(System.console())
@@ -238,16 +238,16 @@ final class IngestCommand implements Callable<Integer> {
                 System.nanoTime());
         IngestResult result = new IngestRun(options::config, request, settings).run(progress);
         PrintWriter out = spec.commandLine().getOut();
-        out.println(outcome.json ? json(result, settings) : text(result, settings));
+        out.println(runOptions.json ? formatJson(result, settings) : formatText(result, settings));
         out.flush();
         return result.rejected() == 0 ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
-    private Path beside(String suffix) {
+    private Path siblingFile(String suffix) {
         return file.resolveSibling(file.getFileName() + "." + collection + suffix);
     }
 
-    private String text(IngestResult result, IngestSettings settings) {
+    private String formatText(IngestResult result, IngestSettings settings) {
         StringBuilder text = new StringBuilder(200);
         text.append(String.format(
                 Locale.ROOT,
@@ -274,7 +274,7 @@ final class IngestCommand implements Callable<Integer> {
         return text.toString();
     }
 
-    private String json(IngestResult result, IngestSettings settings) {
+    private String formatJson(IngestResult result, IngestSettings settings) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
             json.writeStartObject();

@@ -29,7 +29,7 @@ final class JournalCommand implements Runnable {
     @Command(mixinStandardHelpOptions = true, description = "Lists the journal's segments and groups, and any problems found.")
     int inspect(@Parameters(paramLabel = "PATH", description = "Node data directory or journal directory") Path path)
             throws IOException {
-        print(JournalInspector.inspect(journal(path)));
+        print(JournalInspector.inspect(resolveJournalDirectory(path)));
         return ExitCode.OK;
     }
 
@@ -38,18 +38,18 @@ final class JournalCommand implements Runnable {
             description = "Verifies all checksums. Exits with 1 if acknowledged data may be corrupt.")
     int verify(@Parameters(paramLabel = "PATH", description = "Node data directory or journal directory") Path path)
             throws IOException {
-        JournalReport report = JournalInspector.inspect(journal(path));
+        JournalReport report = JournalInspector.inspect(resolveJournalDirectory(path));
         print(report);
-        return report.isSound() ? ExitCode.OK : ExitCode.CHECK_FAILED;
+        return report.isHealthy() ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
-    private Path journal(Path path) {
-        Path below = path.resolve("journal");
-        Path found = Files.isDirectory(below) ? below : path;
-        if (!Files.isDirectory(found)) {
+    private Path resolveJournalDirectory(Path path) {
+        Path subdirectory = path.resolve("journal");
+        Path directory = Files.isDirectory(subdirectory) ? subdirectory : path;
+        if (!Files.isDirectory(directory)) {
             throw new ParameterException(spec.commandLine(), path + " is not a directory");
         }
-        return found;
+        return directory;
     }
 
     private void print(JournalReport report) {

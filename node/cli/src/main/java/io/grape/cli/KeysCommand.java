@@ -54,18 +54,18 @@ final class KeysCommand implements Runnable {
             @Option(names = "--file", required = true, paramLabel = "FILE", description = "API key file; created if it does not exist") Path file)
             throws IOException {
         List<ApiKey> keys = new ArrayList<>(Files.exists(file) ? KeyFile.read(file) : List.of());
-        if (!ApiKey.isName(name)) {
+        if (!ApiKey.isValidName(name)) {
             throw new ParameterException(spec.commandLine(), "Invalid key name '" + name + "': use 1 to 32 characters from a-z, 0-9 and -");
         }
         if (keys.stream().anyMatch(key -> key.name().equals(name))) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION, "key '" + name + "' already exists in " + file + "; remove it first or choose another name");
         }
-        ApiKey.Made made = ApiKey.make(name, role, new SecureRandom());
-        keys.add(made.key());
+        ApiKey.Generated generated = ApiKey.generate(name, role, new SecureRandom());
+        keys.add(generated.key());
         KeyFile.write(file, keys);
         PrintWriter out = spec.commandLine().getOut();
-        out.println(made.text());
+        out.println(generated.token());
         out.flush();
         return ExitCode.OK;
     }

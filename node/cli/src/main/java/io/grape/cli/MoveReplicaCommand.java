@@ -12,28 +12,28 @@ import picocli.CommandLine.Parameters;
             "Moves one replica of a Raft group to another node.",
             "The new replica catches up as a learner and is promoted to voter before the old one is removed. " + "The group is then pinned to its nodes for as long as they remain in the cluster."
         })
-final class MoveReplicaCommand extends ReplicaWish {
+final class MoveReplicaCommand extends ReplicaPlacementCommand {
     @Parameters(index = "0", paramLabel = "GROUP", description = "Data group id")
     private int groupId;
 
     @Parameters(index = "1", paramLabel = "FROM", description = "Source node id")
-    private int from;
+    private int sourceNodeId;
 
     @Parameters(index = "2", paramLabel = "TO", description = "Destination node id")
-    private int to;
+    private int targetNodeId;
 
     @Override
-    int ask(GrapeClient client) {
-        client.admin().moveReplica(groupId, from, to);
-        boolean done = follow(
+    int execute(GrapeClient client) {
+        client.admin().moveReplica(groupId, sourceNodeId, targetNodeId);
+        boolean done = awaitWithProgress(
                 client,
-                placement -> ReplicaProgress.votes(placement, groupId, to)
-                        && !ReplicaProgress.votes(placement, groupId, from)
+                placement -> ReplicaProgress.isVoter(placement, groupId, targetNodeId)
+                        && !ReplicaProgress.isVoter(placement, groupId, sourceNodeId)
                         && ReplicaProgress.isSettled(placement, groupId),
                 placement -> ReplicaProgress.isSettled(placement, groupId) ? 0 : 1);
-        String instead = " from node " + from + " to node " + to;
+        String route = " from node " + sourceNodeId + " to node " + targetNodeId;
         return done
-                ? tell(ExitCode.OK, "Moved replica of group " + groupId + instead)
-                : tell(unfinished(), "Moving replica of group " + groupId + instead + ". Check progress with 'grape node list'.");
+                ? report(ExitCode.OK, "Moved replica of group " + groupId + route)
+                : report(incompleteExitCode(), "Moving replica of group " + groupId + route + ". Check progress with 'grape node list'.");
     }
 }

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
         description = "Manages cluster membership and replica placement.",
         subcommands = {DrainCommand.class, ReplaceCommand.class, MoveReplicaCommand.class})
 final class NodeCommand implements Runnable {
-    private static final int LEAVE_SECONDS = 30;
+    private static final int REMOVAL_TIMEOUT_SECONDS = 30;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -67,10 +67,10 @@ final class NodeCommand implements Runnable {
                 ReplicaProgress.requireEmpty(client.admin().placement(), nodeId);
                 client.admin().removeNode(nodeId);
             }
-            boolean left = ReplicaProgress.awaitLeft(client, nodeId, LEAVE_SECONDS);
-            String then = left ? " was removed and can now be stopped." : " is still being removed. Stop it once it no longer appears in 'grape node list'.";
-            spec.commandLine().getOut().println("Node " + nodeId + then);
-            return left ? ExitCode.OK : ExitCode.UNAVAILABLE;
+            boolean removed = ReplicaProgress.awaitRemoved(client, nodeId, REMOVAL_TIMEOUT_SECONDS);
+            String outcome = removed ? " was removed and can now be stopped." : " is still being removed. Stop it once it no longer appears in 'grape node list'.";
+            spec.commandLine().getOut().println("Node " + nodeId + outcome);
+            return removed ? ExitCode.OK : ExitCode.UNAVAILABLE;
         }
     }
 

@@ -12,8 +12,8 @@ final class PointIdConverter implements ITypeConverter<UUID> {
     public UUID convert(String text) {
         try {
             return PointIds.parse(text);
-        } catch (GrapeException neither) {
-            throw new TypeConversionException(neither.getMessage());
+        } catch (GrapeException ex) {
+            throw new TypeConversionException(ex.getMessage());
         }
     }
 }

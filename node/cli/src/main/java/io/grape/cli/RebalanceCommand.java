@@ -21,12 +21,12 @@ import picocli.CommandLine.Spec;
         description = "Rebalances shards across Raft groups.",
         subcommands = {
             RebalanceCommand.Status.class,
-            RebalanceCommand.Planned.class,
+            RebalanceCommand.Plan.class,
             RebalanceCommand.Run.class,
             RebalanceCommand.Pause.class,
             RebalanceCommand.Resume.class,
             RebalanceCommand.Move.class,
-            RebalanceCommand.GiveUp.class
+            RebalanceCommand.Abort.class
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -35,10 +35,10 @@ import picocli.CommandLine.Spec;
             "  grape rebalance status",
         })
 final class RebalanceCommand {
-    private static final int METADATA = 0;
+    private static final int METADATA_GROUP_ID = 0;
 
     /** Base class for subcommands that send one request and print the resulting rebalance state. */
-    abstract static class OfPlan implements Callable<Integer> {
+    abstract static class PlanSubcommand implements Callable<Integer> {
         @Spec
         @SuppressWarnings("NullAway.Init") // injected by picocli
         private CommandSpec spec;
@@ -49,10 +49,10 @@ final class RebalanceCommand {
         @Mixin
         private final OutputOptions output = new OutputOptions();
 
-        abstract Rebalance ask(ShardAdmin shards);
+        abstract Rebalance execute(ShardAdmin shards);
 
-        void print(PrintWriter out, Rebalance said, ShardAdmin shards) {
-            RebalanceReport.status(out, said);
+        void print(PrintWriter out, Rebalance rebalance, ShardAdmin shards) {
+            RebalanceReport.printStatus(out, rebalance);
         }
 
         @Override
@@ -60,11 +60,11 @@ final class RebalanceCommand {
             PrintWriter out = spec.commandLine().getOut();
             try (GrapeClient client = options.connect()) {
                 ShardAdmin shards = client.shards();
-                Rebalance said = ask(shards);
+                Rebalance rebalance = execute(shards);
                 if (output.isJson()) {
-                    OutputOptions.print(out, json -> RebalanceReport.write(json, said));
+                    OutputOptions.print(out, json -> RebalanceReport.write(json, rebalance));
                 } else {
-                    print(out, said, shards);
+                    print(out, rebalance, shards);
                 }
             }
             out.flush();
@@ -78,15 +78,15 @@ final class RebalanceCommand {
             mixinStandardHelpOptions = true,
             description =
                     {"Previews a rebalance without moving any shards.", "Shows which shards would move and why, the imbalance before and after, and its lower bound."})
-    static final class Planned extends OfPlan {
+    static final class Plan extends PlanSubcommand {
         @Override
-        Rebalance ask(ShardAdmin shards) {
+        Rebalance execute(ShardAdmin shards) {
             return shards.plan();
         }
 
         @Override
-        void print(PrintWriter out, Rebalance said, ShardAdmin shards) {
-            RebalanceReport.plan(out, said);
+        void print(PrintWriter out, Rebalance rebalance, ShardAdmin shards) {
+            RebalanceReport.printPlan(out, rebalance);
         }
     }
 
@@ -95,20 +95,20 @@ final class RebalanceCommand {
             name = "run",
             mixinStandardHelpOptions = true,
             description = "Starts a rebalance in the background. Preview it with 'grape rebalance plan'.")
-    static final class Run extends OfPlan {
+    static final class Run extends PlanSubcommand {
         @Option(names = "--dry-run", description = "Show the plan without executing it")
         private boolean dryRun;
 
         @Override
-        Rebalance ask(ShardAdmin shards) {
+        Rebalance execute(ShardAdmin shards) {
             return dryRun ? shards.plan() : shards.run();
         }
 
         @Override
-        void print(PrintWriter out, Rebalance said, ShardAdmin shards) {
-            RebalanceReport.plan(out, said);
-            if (said.isRunning()) {
-                out.printf(Locale.ROOT, "Started rebalance run %d. Check progress with 'grape rebalance status'.%n", said.runId());
+        void print(PrintWriter out, Rebalance rebalance, ShardAdmin shards) {
+            RebalanceReport.printPlan(out, rebalance);
+            if (rebalance.isRunning()) {
+                out.printf(Locale.ROOT, "Started rebalance run %d. Check progress with 'grape rebalance status'.%n", rebalance.runId());
             }
         }
     }
@@ -118,18 +118,18 @@ final class RebalanceCommand {
             name = "pause",
             mixinStandardHelpOptions = true,
             description = "Pauses rebalancing. Migrations already in progress run to completion.")
-    static final class Pause extends OfPlan {
+    static final class Pause extends PlanSubcommand {
         @Override
-        Rebalance ask(ShardAdmin shards) {
+        Rebalance execute(ShardAdmin shards) {
             return shards.pause();
         }
     }
 
     /** Resumes rebalancing. */
     @Command(name = "resume", mixinStandardHelpOptions = true, description = "Resumes a paused rebalance.")
-    static final class Resume extends OfPlan {
+    static final class Resume extends PlanSubcommand {
         @Override
-        Rebalance ask(ShardAdmin shards) {
+        Rebalance execute(ShardAdmin shards) {
             return shards.resume();
         }
     }
@@ -139,27 +139,27 @@ final class RebalanceCommand {
             name = "status",
             mixinStandardHelpOptions = true,
             description = "Shows shard counts per group and rebalance progress.")
-    static final class Status extends OfPlan {
+    static final class Status extends PlanSubcommand {
         @Override
-        Rebalance ask(ShardAdmin shards) {
+        Rebalance execute(ShardAdmin shards) {
             return shards.rebalance();
         }
 
         @Override
-        void print(PrintWriter out, Rebalance said, ShardAdmin shards) {
+        void print(PrintWriter out, Rebalance rebalance, ShardAdmin shards) {
             ShardTable table = shards.table();
             out.printf(Locale.ROOT, "%d shards, shard table epoch %d%n", table.shardCount(), table.epoch());
             out.printf(Locale.ROOT, "%5s  %6s  %6s%n", "group", "shards", "leader");
             for (ShardGroup group : table.groups()) {
-                int owned = 0;
+                int shardCount = 0;
                 for (int shard = 0; shard < table.shardCount(); shard++) {
-                    owned += table.groupOf(shard) == group.groupId() ? 1 : 0;
+                    shardCount += table.groupOf(shard) == group.groupId() ? 1 : 0;
                 }
-                if (group.groupId() != METADATA) {
-                    out.printf(Locale.ROOT, "%5d  %6d  %6d%n", group.groupId(), owned, table.leaderOf(group.groupId()));
+                if (group.groupId() != METADATA_GROUP_ID) {
+                    out.printf(Locale.ROOT, "%5d  %6d  %6d%n", group.groupId(), shardCount, table.leaderOf(group.groupId()));
                 }
             }
-            RebalanceReport.status(out, said);
+            RebalanceReport.printStatus(out, rebalance);
         }
     }
 
@@ -196,7 +196,7 @@ final class RebalanceCommand {
             name = "abort",
             mixinStandardHelpOptions = true,
             description = "Aborts a shard migration that has not yet committed.")
-    static final class GiveUp implements Callable<Integer> {
+    static final class Abort implements Callable<Integer> {
         @Mixin
         private final ClientOptions options = new ClientOptions();
 
@@ -206,7 +206,7 @@ final class RebalanceCommand {
         @Override
         public Integer call() {
             try (GrapeClient client = options.connect()) {
-                client.shards().giveUp(shard);
+                client.shards().abortMigration(shard);
             }
             return ExitCode.OK;
         }

@@ -10,30 +10,30 @@ import tools.jackson.core.JsonGenerator;
 
 /** Renders a rebalance plan and its progress as text or JSON. */
 final class RebalanceReport {
-    private static final int BAR = 30;
-    private static final int MOST_LINES = 20;
+    private static final int BAR_WIDTH = 30;
+    private static final int MAX_LINES = 20;
     private static final double MIB = 1 << 20;
 
     private RebalanceReport() {}
 
     /** Prints a plan's explanation and its moves. */
-    static void plan(PrintWriter out, Rebalance plan) {
-        out.print(plan.text());
+    static void printPlan(PrintWriter out, Rebalance plan) {
+        out.print(plan.summary());
         if (plan.moves().isEmpty()) {
             out.println("No shards need to move.");
         }
-        plan.moves().stream().limit(MOST_LINES).forEach(move -> out.println(line(move)));
-        more(out, plan);
+        plan.moves().stream().limit(MAX_LINES).forEach(move -> out.println(formatMove(move)));
+        printOmittedCount(out, plan);
     }
 
-    private static void more(PrintWriter out, Rebalance plan) {
-        if (plan.moves().size() > MOST_LINES) {
+    private static void printOmittedCount(PrintWriter out, Rebalance plan) {
+        if (plan.moves().size() > MAX_LINES) {
             out.printf(
-                    Locale.ROOT, "... and %d more (use --json to list all)%n", plan.moves().size() - MOST_LINES);
+                    Locale.ROOT, "... and %d more (use --json to list all)%n", plan.moves().size() - MAX_LINES);
         }
     }
 
-    private static String line(Move move) {
+    private static String formatMove(Move move) {
         return String.format(
                 Locale.ROOT,
                 "shard %5d  group %3d -> %3d  %-6s %9.1f MiB",
@@ -45,14 +45,14 @@ final class RebalanceReport {
     }
 
     /** Prints the progress of the current or most recent run. */
-    static void status(PrintWriter out, Rebalance run) {
+    static void printStatus(PrintWriter out, Rebalance run) {
         String mode = run.isAutomatic() ? "automatic" : "manual";
         if (run.runId() == 0) {
             out.printf("Rebalancing (%s): no runs yet%s%n", mode, run.isPaused() ? "; paused" : "");
             return;
         }
         int done = run.count(MoveState.DONE);
-        int givenUp = run.count(MoveState.GIVEN_UP);
+        int aborted = run.count(MoveState.ABORTED);
         out.printf(
                 Locale.ROOT,
                 "Rebalancing (%s): run %d %s%s%n",
@@ -63,32 +63,32 @@ final class RebalanceReport {
         out.printf(
                 Locale.ROOT,
                 "%s %d of %d shards, %.1f of %.1f MiB, %d migrating (limit %d), %d aborted%s%n",
-                bar(done + givenUp, run.moves().size()),
+                progressBar(done + aborted, run.moves().size()),
                 done,
                 run.moves().size(),
                 (double) run.bytesDone() / MIB,
                 (double) run.bytes() / MIB,
-                run.count(MoveState.MOVES),
-                run.atATime(),
-                givenUp,
-                run.etaMs() < 0 ? "" : ", about " + text(Duration.ofMillis(run.etaMs())) + " left");
+                run.count(MoveState.RUNNING),
+                run.maxConcurrent(),
+                aborted,
+                run.etaMs() < 0 ? "" : ", about " + formatDuration(Duration.ofMillis(run.etaMs())) + " left");
         if (run.underReplicated() > 0) {
             out.printf(Locale.ROOT, "%d groups are under-replicated; new migrations are on hold%n", run.underReplicated());
         }
         run.moves().stream()
-                .filter(move -> move.state() == MoveState.MOVES)
-                .limit(MOST_LINES)
-                .forEach(move -> out.printf("  %s %s%n", bar(move.bytesDone(), move.bytes()), line(move)));
+                .filter(move -> move.state() == MoveState.RUNNING)
+                .limit(MAX_LINES)
+                .forEach(move -> out.printf("  %s %s%n", progressBar(move.bytesDone(), move.bytes()), formatMove(move)));
     }
 
-    static String bar(long done, long all) {
-        int filled = all <= 0 ? 0 : Math.clamp(done * BAR / all, 0, BAR);
-        int percent = all <= 0 ? 0 : Math.clamp(done * 100 / all, 0, 100);
-        return String.format(Locale.ROOT, "[%s%s] %3d %%", "#".repeat(filled), ".".repeat(BAR - filled), percent);
+    static String progressBar(long done, long total) {
+        int filled = total <= 0 ? 0 : Math.clamp(done * BAR_WIDTH / total, 0, BAR_WIDTH);
+        int percent = total <= 0 ? 0 : Math.clamp(done * 100 / total, 0, 100);
+        return String.format(Locale.ROOT, "[%s%s] %3d %%", "#".repeat(filled), ".".repeat(BAR_WIDTH - filled), percent);
     }
 
-    static String text(Duration left) {
-        long seconds = left.toSeconds();
+    static String formatDuration(Duration duration) {
+        long seconds = duration.toSeconds();
         return seconds >= 3600
                 ? String.format(Locale.ROOT, "%d h %02d min", seconds / 3600, seconds / 60 % 60)
                 : seconds >= 60
@@ -104,11 +104,11 @@ final class RebalanceReport {
         json.writeBooleanProperty("paused", run.isPaused());
         json.writeBooleanProperty("automatic", run.isAutomatic());
         json.writeNumberProperty("underReplicatedGroups", run.underReplicated());
-        json.writeNumberProperty("atATime", run.atATime());
+        json.writeNumberProperty("atATime", run.maxConcurrent());
         json.writeNumberProperty("etaMs", run.etaMs());
         json.writeNumberProperty("bytes", run.bytes());
         json.writeNumberProperty("bytesDone", run.bytesDone());
-        json.writeStringProperty("explanation", run.text());
+        json.writeStringProperty("explanation", run.summary());
         json.writeArrayPropertyStart("moves");
         for (Move move : run.moves()) {
             json.writeStartObject();

@@ -12,28 +12,28 @@ import picocli.CommandLine.Parameters;
             "Rebuilds a failed node's replicas on another node and removes the failed node.",
             "Add and start the replacement first. Do not restart the failed node; its id cannot be reused."
         })
-final class ReplaceCommand extends ReplicaWish {
+final class ReplaceCommand extends ReplicaPlacementCommand {
     @Parameters(index = "0", paramLabel = "FAILED", description = "Id of the failed node")
-    private int down;
+    private int failedNodeId;
 
     @Parameters(index = "1", paramLabel = "NEW", description = "Id of the replacement node")
-    private int with;
+    private int replacementNodeId;
 
     @Override
-    int ask(GrapeClient client) {
-        client.admin().replace(down, with);
-        boolean done = follow(
+    int execute(GrapeClient client) {
+        client.admin().replace(failedNodeId, replacementNodeId);
+        boolean done = awaitWithProgress(
                 client,
-                placement -> ReplicaProgress.left(placement, down) == 0,
-                placement -> ReplicaProgress.left(placement, down));
+                placement -> ReplicaProgress.remainingReplicas(placement, failedNodeId) == 0,
+                placement -> ReplicaProgress.remainingReplicas(placement, failedNodeId));
         if (!done) {
-            return tell(
-                    unfinished(),
-                    "Replacing node " + down + ". When 'grape node list' shows no replicas on it, run 'grape node remove " + down + "'.");
+            return report(
+                    incompleteExitCode(),
+                    "Replacing node " + failedNodeId + ". When 'grape node list' shows no replicas on it, run 'grape node remove " + failedNodeId + "'.");
         }
-        client.admin().removeNode(down);
-        return ReplicaProgress.awaitLeft(client, down, seconds())
-                ? tell(ExitCode.OK, "Replaced node " + down + " with node " + with)
-                : tell(ExitCode.UNAVAILABLE, "Node " + down + " hosts no more replicas, but its removal from the metadata group is still pending.");
+        client.admin().removeNode(failedNodeId);
+        return ReplicaProgress.awaitRemoved(client, failedNodeId, waitSeconds())
+                ? report(ExitCode.OK, "Replaced node " + failedNodeId + " with node " + replacementNodeId)
+                : report(ExitCode.UNAVAILABLE, "Node " + failedNodeId + " hosts no more replicas, but its removal from the metadata group is still pending.");
     }
 }

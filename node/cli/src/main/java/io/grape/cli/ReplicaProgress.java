@@ -16,15 +16,15 @@ import java.util.stream.Collectors;
 
 /** Prints replica placement and tracks the progress of replica moves. */
 final class ReplicaProgress {
-    private static final int BAR = 30;
-    private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final int BAR_WIDTH = 30;
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private ReplicaProgress() {}
 
     /** Prints the nodes that host each group. */
     static void print(PrintWriter out, ReplicaPlacement placement) {
-        out.println("group 0 (metadata): replicas on " + text(placement.metadata()));
-        placement.groups().forEach(group -> out.println(text(group)));
+        out.println("group 0 (metadata): replicas on " + describe(placement.metadata()));
+        placement.groups().forEach(group -> out.println(describe(group)));
         placement.nodes().stream()
                 .filter(ReplicaPlacement.Node::isDraining)
                 .forEach(node -> out.printf(
@@ -34,34 +34,34 @@ final class ReplicaProgress {
                         placement.groupsOf(node.nodeId()).size()));
     }
 
-    private static String text(List<ReplicaPlacement.Replica> replicas) {
+    private static String describe(List<ReplicaPlacement.Replica> replicas) {
         return replicas.isEmpty()
                 ? "no node"
-                : replicas.stream().map(ReplicaProgress::text).collect(Collectors.joining(", "));
+                : replicas.stream().map(ReplicaProgress::describe).collect(Collectors.joining(", "));
     }
 
-    private static String text(ReplicaPlacement.Group group) {
+    private static String describe(ReplicaPlacement.Group group) {
         return String.format(
                 Locale.ROOT,
                 "group %d (home node %d): %s, %d shards, replicas on %s%s",
                 group.groupId(),
-                group.home(),
+                group.homeNodeId(),
                 group.phase().name().toLowerCase(Locale.ROOT),
                 group.shards(),
-                text(group.replicas()),
+                describe(group.replicas()),
                 group.isPinned() ? ", pinned" : "");
     }
 
     /** Returns one line for each group that still prevents a node's drain from completing. */
-    static String waiting(ReplicaPlacement placement, int nodeId) {
+    static String describePendingGroups(ReplicaPlacement placement, int nodeId) {
         return placement.groups().stream()
-                .filter(group -> group.names(nodeId)
-                        || (group.home() == nodeId && group.phase() == ReplicaPlacement.Phase.RETIRING))
-                .map(group -> System.lineSeparator() + text(group))
+                .filter(group -> group.includesNode(nodeId)
+                        || (group.homeNodeId() == nodeId && group.phase() == ReplicaPlacement.Phase.RETIRING))
+                .map(group -> System.lineSeparator() + describe(group))
                 .collect(Collectors.joining());
     }
 
-    private static String text(ReplicaPlacement.Replica replica) {
+    private static String describe(ReplicaPlacement.Replica replica) {
         return switch (replica.role()) {
             case VOTER -> Integer.toString(replica.nodeId());
             case LEARNER -> replica.nodeId() + " (learner)";
@@ -77,25 +77,25 @@ final class ReplicaProgress {
      * @throws GrapeException with {@code NODE_NOT_EMPTY} if the node hosts a replica
      */
     static void requireEmpty(ReplicaPlacement placement, int nodeId) {
-        List<Integer> held = placement.groupsOf(nodeId).stream()
+        List<Integer> groupIds = placement.groupsOf(nodeId).stream()
                 .map(ReplicaPlacement.Group::groupId)
                 .toList();
-        if (!held.isEmpty()) {
+        if (!groupIds.isEmpty()) {
             throw new GrapeException(
                     ErrorCode.NODE_NOT_EMPTY,
-                    "node " + nodeId + " still hosts replicas of groups " + held + "; run 'grape node drain " + nodeId + "' first, or use --force if the node has failed permanently");
+                    "node " + nodeId + " still hosts replicas of groups " + groupIds + "; run 'grape node drain " + nodeId + "' first, or use --force if the node has failed permanently");
         }
     }
 
     /** Returns the number of replicas still on a node. */
-    static int left(ReplicaPlacement placement, int nodeId) {
+    static int remainingReplicas(ReplicaPlacement placement, int nodeId) {
         return placement.groupsOf(nodeId).size();
     }
 
     /** Returns the number of shards still owned by the node's retiring home groups. */
-    static int shardsLeft(ReplicaPlacement placement, int nodeId) {
+    static int remainingShards(ReplicaPlacement placement, int nodeId) {
         return placement.groups().stream()
-                .filter(group -> group.home() == nodeId && group.phase() == ReplicaPlacement.Phase.RETIRING)
+                .filter(group -> group.homeNodeId() == nodeId && group.phase() == ReplicaPlacement.Phase.RETIRING)
                 .mapToInt(ReplicaPlacement.Group::shards)
                 .sum();
     }
@@ -106,7 +106,7 @@ final class ReplicaProgress {
      */
     static boolean isParked(ReplicaPlacement placement, int nodeId) {
         return placement.groups().stream()
-                .noneMatch(group -> group.home() == nodeId && group.phase() == ReplicaPlacement.Phase.RETIRING);
+                .noneMatch(group -> group.homeNodeId() == nodeId && group.phase() == ReplicaPlacement.Phase.RETIRING);
     }
 
     /** Returns whether a group has reached its target placement. */
@@ -118,33 +118,33 @@ final class ReplicaProgress {
      * Polls the placement and prints a progress bar until the operation completes or times out.
      *
      * @param done tests whether the operation is complete
-     * @param left computes the remaining units of work
+     * @param remainingWork computes the remaining units of work
      * @return false on timeout
      */
-    static boolean follow(
+    static boolean awaitWithProgress(
             PrintWriter out,
             GrapeClient client,
             long seconds,
             Predicate<ReplicaPlacement> done,
-            ToIntFunction<ReplicaPlacement> left) {
+            ToIntFunction<ReplicaPlacement> remainingWork) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        int most = 1;
-        int shown = -1;
+        int total = 1;
+        int lastPrinted = -1;
         while (true) {
             ReplicaPlacement placement = client.admin().placement();
-            int now = left.applyAsInt(placement);
-            most = Math.max(most, now);
-            if (now != shown) {
-                int full = BAR * (most - now) / most;
+            int remaining = remainingWork.applyAsInt(placement);
+            total = Math.max(total, remaining);
+            if (remaining != lastPrinted) {
+                int filled = BAR_WIDTH * (total - remaining) / total;
                 out.printf(
                         Locale.ROOT,
                         "[%s%s] %d of %d moved%n",
-                        "#".repeat(full),
-                        "-".repeat(BAR - full),
-                        most - now,
-                        most);
+                        "#".repeat(filled),
+                        "-".repeat(BAR_WIDTH - filled),
+                        total - remaining,
+                        total);
                 out.flush();
-                shown = now;
+                lastPrinted = remaining;
             }
             if (done.test(placement)) {
                 return true;
@@ -152,7 +152,7 @@ final class ReplicaProgress {
             if (System.nanoTime() - deadlineNs >= 0) {
                 return false;
             }
-            LockSupport.parkNanos(LOOK_NS);
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
         }
     }
 
@@ -161,20 +161,20 @@ final class ReplicaProgress {
      *
      * @return false on timeout
      */
-    static boolean awaitLeft(GrapeClient client, int nodeId, long seconds) {
+    static boolean awaitRemoved(GrapeClient client, int nodeId, long seconds) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         while (System.nanoTime() - deadlineNs < 0) {
             ReplicaPlacement placement = client.admin().placement();
-            if (!placement.hasNode(nodeId) && left(placement, nodeId) == 0) {
+            if (!placement.hasNode(nodeId) && remainingReplicas(placement, nodeId) == 0) {
                 return true;
             }
-            LockSupport.parkNanos(LOOK_NS);
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
         }
         return false;
     }
 
     /** Returns whether a node is a voter in a group. */
-    static boolean votes(ReplicaPlacement placement, int groupId, int nodeId) {
+    static boolean isVoter(ReplicaPlacement placement, int groupId, int nodeId) {
         return placement.groups().stream()
                 .filter(group -> group.groupId() == groupId)
                 .flatMap(group -> group.replicas().stream())

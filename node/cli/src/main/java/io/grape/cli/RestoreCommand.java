@@ -2,7 +2,7 @@ package io.grape.cli;
 
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.raft.core.membership.Membership;
-import io.grape.store.checkpoint.CheckpointCopy;
+import io.grape.store.checkpoint.LocalBackup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -42,16 +42,16 @@ final class RestoreCommand implements Callable<Integer> {
             names = "--force-new-cluster",
             paramLabel = "NODE",
             description = "Discard the backup's membership and make this node id the only member")
-    private @Nullable Integer single;
+    private @Nullable Integer soleNodeId;
 
     @Override
     public Integer call() {
-        Membership members = single == null ? null : Membership.ofVoters(List.of(single));
-        List<CheckpointCopy.Summary> copied = CheckpointCopy.copy(backup, data, members, ClusterState::savedTable);
-        spec.commandLine().getOut().println("Restored " + BackupCommand.text(copied) + " to " + data);
+        Membership members = soleNodeId == null ? null : Membership.ofVoters(List.of(soleNodeId));
+        List<LocalBackup.Summary> summaries = LocalBackup.copy(backup, data, members, ClusterState::decodeShardTable);
+        spec.commandLine().getOut().println("Restored " + BackupCommand.summarize(summaries) + " to " + data);
         int groups =
-                copied.stream().mapToInt(CheckpointCopy.Summary::groupId).max().orElse(0);
-        if (single != null && groups > 1) {
+                summaries.stream().mapToInt(LocalBackup.Summary::groupId).max().orElse(0);
+        if (soleNodeId != null && groups > 1) {
             // A single node defaults to one data group, so the other groups would never elect a leader.
             spec.commandLine().getOut().println("Set 'cluster.groups: " + groups + "' in the node's configuration before starting it.");
         }

@@ -29,7 +29,7 @@ import tools.jackson.core.JsonGenerator;
             "  grape collection scroll words --vectors --json > words.jsonl"
         })
 final class ScrollCommand implements Callable<Integer> {
-    private static final int PAGE = 100;
+    private static final int MAX_PAGE_SIZE = 100;
 
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -61,10 +61,10 @@ final class ScrollCommand implements Callable<Integer> {
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         try (GrapeClient client = options.connect()) {
-            int page = Math.clamp(limit, 1, PAGE);
-            long left = limit;
-            for (StoredPoint point : client.on(client.collection(name)).scroll(page, true, consistency)) {
-                if (left-- <= 0) {
+            int pageSize = Math.clamp(limit, 1, MAX_PAGE_SIZE);
+            long remaining = limit;
+            for (StoredPoint point : client.on(client.collection(name)).scroll(pageSize, true, consistency)) {
+                if (remaining-- <= 0) {
                     break;
                 }
                 if (output.isJson()) {
@@ -80,7 +80,7 @@ final class ScrollCommand implements Callable<Integer> {
 
     private void write(JsonGenerator json, StoredPoint point) {
         json.writeStartObject();
-        json.writeStringProperty("id", PointIds.text(point.idMost(), point.idLeast()));
+        json.writeStringProperty("id", PointIds.format(point.idHigh(), point.idLow()));
         json.writeNumberProperty("version", point.version());
         json.writeStringProperty("payload", Payloads.text(point.payload()));
         float[] vector = point.vector();
@@ -95,7 +95,7 @@ final class ScrollCommand implements Callable<Integer> {
     }
 
     private String describe(StoredPoint point) {
-        return PointIds.text(point.idMost(), point.idLeast()) + "  version " + point.version() + "  "
+        return PointIds.format(point.idHigh(), point.idLow()) + "  version " + point.version() + "  "
                 + Payloads.text(point.payload()) + (withVectors ? "  " + Arrays.toString(point.vector()) : "");
     }
 }

@@ -90,7 +90,7 @@ final class SearchCommand implements Callable<Integer> {
                 paramLabel = "ID",
                 converter = PointIdConverter.class,
                 description = "Restrict results to these ids")
-        private UUID @Nullable [] allowed;
+        private UUID @Nullable [] includedIds;
 
         @Option(
                 names = "--exclude-ids",
@@ -98,7 +98,7 @@ final class SearchCommand implements Callable<Integer> {
                 paramLabel = "ID",
                 converter = PointIdConverter.class,
                 description = "Exclude these ids from the results")
-        private UUID @Nullable [] denied;
+        private UUID @Nullable [] excludedIds;
     }
 
     /** Source of the query vector. Exactly one option is required. */
@@ -120,12 +120,12 @@ final class SearchCommand implements Callable<Integer> {
             CollectionInfo collection = client.collection(collectionName);
             float[] vector = queryVector(client, collection);
             if (vector == null) {
-                spec.commandLine().getErr().println("grape: point " + text(query.id) + " not found in collection '" + collectionName + "'");
+                spec.commandLine().getErr().println("grape: point " + formatId(query.id) + " not found in collection '" + collectionName + "'");
                 return ExitCode.CHECK_FAILED;
             }
             SearchResult result = client.search(collection, vector, k, consistency, searchOptions());
             UUID[] ids = result.hits().stream()
-                    .map(hit -> new UUID(hit.idMost(), hit.idLeast()))
+                    .map(hit -> new UUID(hit.idHigh(), hit.idLow()))
                     .toArray(UUID[]::new);
             List<StoredPoint> points = ids.length == 0
                     ? List.of()
@@ -148,7 +148,7 @@ final class SearchCommand implements Callable<Integer> {
             out.printf(
                     Locale.ROOT,
                     "%20s  %10.6f  %s%n",
-                    PointIds.text(hit.idMost(), hit.idLeast()),
+                    PointIds.format(hit.idHigh(), hit.idLow()),
                     hit.score(),
                     Payloads.text(points.get(i).payload()));
         }
@@ -159,7 +159,7 @@ final class SearchCommand implements Callable<Integer> {
                 result.exact() ? "exact" : "approximate (ef=" + result.ef() + ")",
                 result.scanned(),
                 result.positions().stream()
-                        .map(each -> "group " + each.groupId() + " index " + each.index())
+                        .map(position -> "group " + position.groupId() + " index " + position.index())
                         .collect(Collectors.joining(", ")));
     }
 
@@ -179,7 +179,7 @@ final class SearchCommand implements Callable<Integer> {
         for (int i = 0; i < points.size(); i++) {
             SearchHit hit = result.hits().get(i);
             json.writeStartObject();
-            json.writeStringProperty("id", PointIds.text(hit.idMost(), hit.idLeast()));
+            json.writeStringProperty("id", PointIds.format(hit.idHigh(), hit.idLow()));
             json.writeNumberProperty("score", hit.score());
             json.writeStringProperty("payload", Payloads.text(points.get(i).payload()));
             json.writeEndObject();
@@ -188,20 +188,20 @@ final class SearchCommand implements Callable<Integer> {
         json.writeEndObject();
     }
 
-    private static String text(@Nullable UUID id) {
-        return id == null ? "" : PointIds.text(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    private static String formatId(@Nullable UUID id) {
+        return id == null ? "" : PointIds.format(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
     private SearchOptions searchOptions() {
-        SearchOptions wanted = exact ? SearchOptions.EXACT : SearchOptions.DEFAULT;
-        wanted = wanted.withEf(ef);
+        SearchOptions result = exact ? SearchOptions.EXACT : SearchOptions.DEFAULT;
+        result = result.withEf(ef);
         if (minScore != null) {
-            wanted = wanted.withScoreLimit(minScore);
+            result = result.withScoreLimit(minScore);
         }
-        if (filter.allowed != null) {
-            return wanted.allowing(PointIds.of(filter.allowed));
+        if (filter.includedIds != null) {
+            return result.allowing(PointIds.of(filter.includedIds));
         }
-        return filter.denied == null ? wanted : wanted.denying(PointIds.of(filter.denied));
+        return filter.excludedIds == null ? result : result.denying(PointIds.of(filter.excludedIds));
     }
 
     private float @Nullable [] queryVector(GrapeClient client, CollectionInfo collection) {

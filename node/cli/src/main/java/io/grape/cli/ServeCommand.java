@@ -3,7 +3,7 @@ package io.grape.cli;
 import io.grape.node.config.ConfigPrinter;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
-import io.grape.raft.core.Formation;
+import io.grape.raft.core.BootstrapPolicy;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -29,7 +29,7 @@ final class ServeCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Option(names = "--config", paramLabel = "FILE", description = "YAML configuration file")
-    private @Nullable Path configuration;
+    private @Nullable Path configFile;
 
     @Option(
             names = "--data",
@@ -45,7 +45,7 @@ final class ServeCommand implements Callable<Integer> {
             description = {
                 "Bootstrap a new cluster without waiting for all initial members. " + "DANGER: acknowledged writes are lost if a missing member, or this node with a previous " + "data directory, was ever part of the cluster. Use it once, on a majority of the members, " + "and only if the missing members are permanently gone"
             })
-    private boolean formWithoutAbsent;
+    private boolean bootstrapWithQuorum;
 
     @Option(
             names = "--print-config",
@@ -63,12 +63,12 @@ final class ServeCommand implements Callable<Integer> {
             spec.commandLine().getOut().flush();
             return ExitCode.OK;
         }
-        stopWithParent();
-        return ServedNode.run(config, formation(), spec.commandLine().getOut());
+        exitWithParent();
+        return NodeRunner.run(config, bootstrapPolicy(), spec.commandLine().getOut());
     }
 
     private NodeConfig config() {
-        if (configuration == null) {
+        if (configFile == null) {
             return NodeConfigFile.single(
                     dataDirectory == null ? Path.of("grape-data") : dataDirectory,
                     port == null ? NodeConfig.DEFAULT_PORT : port,
@@ -78,19 +78,19 @@ final class ServeCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--data and --port cannot be used with --config; set them in the configuration file");
         }
-        return NodeConfigFile.load(configuration, System.getenv());
+        return NodeConfigFile.load(configFile, System.getenv());
     }
 
-    private Formation formation() {
-        if (formWithoutAbsent) {
+    private BootstrapPolicy bootstrapPolicy() {
+        if (bootstrapWithQuorum) {
             spec.commandLine()
                     .getErr()
                     .println("WARNING: --unsafe-bootstrap-with-quorum lets this node vote before it has contacted all members. " + "Data previously stored by this node or by a missing member will be lost.");
         }
-        return formWithoutAbsent ? Formation.WITHOUT_ABSENT : Formation.ALL_MEMBERS;
+        return bootstrapWithQuorum ? BootstrapPolicy.UNSAFE_QUORUM : BootstrapPolicy.ALL_MEMBERS;
     }
 
-    private void stopWithParent() {
+    private void exitWithParent() {
         if (parentPid == null) {
             return;
         }

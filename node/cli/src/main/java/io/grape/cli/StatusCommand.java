@@ -42,7 +42,7 @@ final class StatusCommand implements Callable<Integer> {
                         spec.commandLine().getOut(),
                         spec.commandLine().getColorScheme().ansi());
             }
-            return report.isComplete() ? ExitCode.OK : ExitCode.UNAVAILABLE;
+            return report.allNodesReachable() ? ExitCode.OK : ExitCode.UNAVAILABLE;
         }
     }
 }

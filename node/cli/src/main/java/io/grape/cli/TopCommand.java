@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
         footer = {"  grape top --interval 5", "  grape top --iterations 3 > status.txt"})
 final class TopCommand implements Callable<Integer> {
     /** ANSI sequences that move the cursor home (CUP) and clear the screen (ED). */
-    private static final String CLEAR = "\u001b[H\u001b[2J";
+    private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
 
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -34,33 +34,33 @@ final class TopCommand implements Callable<Integer> {
     private double intervalSeconds;
 
     @Option(names = "--iterations", defaultValue = "0", description = "Number of refreshes; 0 runs until interrupted. Default: ${DEFAULT-VALUE}")
-    private int rounds;
+    private int iterations;
 
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         Ansi ansi = spec.commandLine().getColorScheme().ansi();
         try (GrapeClient client = options.connect()) {
-            long committedBefore = -1;
-            long beforeNs = 0;
-            int round = 0;
+            long previousCommitted = -1;
+            long previousNs = 0;
+            int iteration = 0;
             while (!Thread.currentThread().isInterrupted()) {
                 ClusterReport report = ClusterReport.of(client);
                 long nowNs = System.nanoTime();
-                long committed = report.committed();
-                out.print(ansi.enabled() ? CLEAR : "");
+                long committed = report.committedEntries();
+                out.print(ansi.enabled() ? CLEAR_SCREEN : "");
                 report.print(out, ansi);
-                if (committedBefore >= 0) {
-                    double seconds = (nowNs - beforeNs) / 1e9;
+                if (previousCommitted >= 0) {
+                    double seconds = (nowNs - previousNs) / 1e9;
                     out.printf(
                             "%,.0f entries committed per second across all groups%n",
-                            (committed - committedBefore) / seconds);
+                            (committed - previousCommitted) / seconds);
                 }
                 out.println();
                 out.flush();
-                committedBefore = committed;
-                beforeNs = nowNs;
-                if (++round == rounds) {
+                previousCommitted = committed;
+                previousNs = nowNs;
+                if (++iteration == iterations) {
                     break;
                 }
                 LockSupport.parkNanos((long) (intervalSeconds * TimeUnit.SECONDS.toNanos(1)));

@@ -21,8 +21,8 @@ public final class VersionProvider implements IVersionProvider {
                 throw new IllegalStateException("resource version.properties not found for " + VersionProvider.class);
             }
             properties.load(resource);
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
+        } catch (IOException ex) {
+            throw new UncheckedIOException(ex);
         }
         return properties.getProperty("version", "unknown");
     }

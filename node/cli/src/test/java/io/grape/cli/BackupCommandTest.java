@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests backing up a running node and restoring it with a new storage id. */
 class BackupCommandTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -40,24 +40,24 @@ class BackupCommandTest {
     private Path directory;
 
     @Test
-    void aBackupOfARunningNodeIsRestoredWithEveryPointAndDamageIsRefused() throws IOException {
+    void restoresOnlineBackupAndRejectsCorruptBackup() throws IOException {
         Path data = directory.resolve("data");
         Path backup = directory.resolve("backup");
         int port = TestPorts.free();
-        NodeConfig usual = NodeConfig.single(data, port);
-        NodeConfig eager = new NodeConfig(
-                usual.nodeId(),
-                usual.members(),
+        NodeConfig defaults = NodeConfig.single(data, port);
+        NodeConfig frequentCheckpoints = new NodeConfig(
+                defaults.nodeId(),
+                defaults.members(),
                 data,
-                usual.syncPolicy(),
-                usual.timing(),
+                defaults.syncPolicy(),
+                defaults.timing(),
                 new JournalSettings(4, 1, new CheckpointSettings(10, 64, 300, 0, 64)),
-                usual.aeron(),
-                usual.limits(),
-                usual.groups(),
-                usual.index(),
-                usual.operation());
-        try (GrapeNode node = GrapeNode.launch(eager);
+                defaults.aeron(),
+                defaults.limits(),
+                defaults.groups(),
+                defaults.index(),
+                defaults.operation());
+        try (GrapeNode node = GrapeNode.launch(frequentCheckpoints);
                 GrapeClient client = connect(port)) {
             assertThat(node.config().nodeId()).isZero();
             CollectionInfo points = client.createCollection("points", 2, Metric.EUCLIDEAN);
@@ -66,7 +66,7 @@ class BackupCommandTest {
             }
             Await.until(
                     "a checkpoint",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> Files.isDirectory(data.resolve("checkpoints/1"))
                             && run("backup", "--data", data.toString(), backup.toString()) == ExitCode.OK);
             assertThat(run("backup", "--data", data.toString(), backup.toString()))
@@ -81,9 +81,9 @@ class BackupCommandTest {
                 .isEqualTo(ExitCode.OK);
         assertThat(restored.resolve("node.identity")).doesNotExist();
         assertThat(restored.resolve("journal")).doesNotExist();
-        int held = held(restored);
-        assertThat(held).as(out.toString()).isBetween(1, 50);
-        assertThat(out.toString()).contains("Restored 1 collection, " + held + " points");
+        int restoredPoints = startAndCountPoints(restored);
+        assertThat(restoredPoints).as(out.toString()).isBetween(1, 50);
+        assertThat(out.toString()).contains("Restored 1 collection, " + restoredPoints + " points");
 
         Path segment = backup.resolve("collections").resolve("1").resolve("1").resolve("segment-0");
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
@@ -101,7 +101,7 @@ class BackupCommandTest {
     }
 
     @Test
-    void whoIsRestoredAloneIsToldHowManyGroupsItHasAndLeadsThemAll() throws IOException {
+    void forceNewClusterReportsGroupCountAndServesAllGroups() throws IOException {
         Path data = directory.resolve("several");
         try (GrapeNode node = GrapeNode.launch(threeGroups(data));
                 GrapeClient client = connect(port(node))) {
@@ -130,27 +130,27 @@ class BackupCommandTest {
         return Integer.parseInt(endpoint.substring(endpoint.indexOf(':') + 1));
     }
 
-    private static int held(Path data) {
+    private static int startAndCountPoints(Path data) {
         int port = TestPorts.free();
         try (GrapeNode node = GrapeNode.launch(NodeConfig.single(data, port));
                 GrapeClient client = connect(port)) {
             assertThat(node.config().nodeId()).isZero();
             CollectionInfo points = client.collection("points");
-            int found = client.search(points, new float[] {0, 1}, 100, Consistency.LINEARIZABLE)
+            int hitCount = client.search(points, new float[] {0, 1}, 100, Consistency.LINEARIZABLE)
                     .hits()
                     .size();
             client.upsert(points, new PointBatch(2).add(1000, new float[] {1000, 1}));
             assertThat(client.search(points, new float[] {0, 1}, 100, Consistency.LINEARIZABLE)
                             .hits())
-                    .hasSize(found + 1);
-            return found;
+                    .hasSize(hitCount + 1);
+            return hitCount;
         }
     }
 
     private static GrapeClient connect(int port) {
         return GrapeClient.connect(ClientConfig.builder()
                 .endpoints(List.of("localhost:" + port))
-                .requestTimeout(PATIENCE)
+                .requestTimeout(TIMEOUT)
                 .build());
     }
 

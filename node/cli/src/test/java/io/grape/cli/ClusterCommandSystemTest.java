@@ -26,7 +26,7 @@ class ClusterCommandSystemTest {
     }
 
     @Test
-    void aLocalClusterIsStartedShownAndStopped() {
+    void startsReportsAndStopsLocalCluster() {
         assertThat(run("cluster", "status", "--directory", directory.toString()))
                 .isEqualTo(ExitCode.CONFIGURATION);
         assertThat(run("cluster", "start", "--nodes", "1", "--directory", directory.toString()))
@@ -48,12 +48,12 @@ class ClusterCommandSystemTest {
     }
 
     @Test
-    void whoStartsAClusterOfWhichANodeDiedIsToldHowToStartThatNode() throws IOException {
-        Process living = new ProcessBuilder("sleep", "60").start();
-        long startedMs = living.info().startInstant().orElseThrow().toEpochMilli();
+    void startExplainsHowToRestartCrashedNode() throws IOException {
+        Process liveProcess = new ProcessBuilder("sleep", "60").start();
+        long startedMs = liveProcess.info().startInstant().orElseThrow().toEpochMilli();
         new ClusterRecord(List.of(
-                        new ClusterRecord.Member(1, living.pid(), startedMs, "127.0.0.1:1"),
-                        new ClusterRecord.Member(2, living.pid(), startedMs - 1, "127.0.0.1:2")))
+                        new ClusterRecord.Member(1, liveProcess.pid(), startedMs, "127.0.0.1:1"),
+                        new ClusterRecord.Member(2, liveProcess.pid(), startedMs - 1, "127.0.0.1:2")))
                 .write(directory);
 
         assertThat(run("cluster", "start", "--nodes", "2", "--directory", directory.toString()))

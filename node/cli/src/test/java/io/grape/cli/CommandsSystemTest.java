@@ -23,7 +23,7 @@ class CommandsSystemTest {
     private Path directory;
 
     @AfterEach
-    void endTheKeptNode() {
+    void stopNode() {
         ProcessHandle.of(processId).ifPresent(node -> {
             node.destroy();
             node.onExit()
@@ -33,8 +33,8 @@ class CommandsSystemTest {
     }
 
     @Test
-    void theDemoWithOneNodeHoldsAndLeavesItRunningForTheOtherCommands() {
-        int demo = run(
+    void singleNodeDemoPassesAndLeavesNodeRunning() {
+        int exitCode = run(
                 "demo",
                 "--no-prompt",
                 "--keep",
@@ -44,11 +44,11 @@ class CommandsSystemTest {
                 Repository.wordFile().toString(),
                 "--data",
                 directory.toString());
-        String printed = out.toString();
-        processId = Long.parseLong(find(printed, "kill (\\d+) "));
-        String endpoint = find(printed, "status --endpoints (\\S+)");
-        assertThat(demo).as("%s%n%s", printed, err).isEqualTo(ExitCode.OK);
-        assertThat(printed)
+        String output = out.toString();
+        processId = Long.parseLong(find(output, "kill (\\d+) "));
+        String endpoint = find(output, "status --endpoints (\\S+)");
+        assertThat(exitCode).as("%s%n%s", output, err).isEqualTo(ExitCode.OK);
+        assertThat(output)
                 .contains("20,000 points acknowledged")
                 .contains("200 exact top-10 searches match a float64 brute-force reference")
                 .contains("Killed the leader, node 1")
@@ -76,13 +76,13 @@ class CommandsSystemTest {
                 .isEqualTo(ExitCode.CHECK_FAILED);
 
         assertThat(run("search", "--endpoints", endpoint, "--collection", "words", "--vector", "1,2"))
-                .isEqualTo(ExitCode.REFUSED);
+                .isEqualTo(ExitCode.REJECTED);
         assertThat(err.toString()).contains("DIMENSION_MISMATCH");
         assertThat(run("search", "--endpoints", endpoint, "--collection", "absent", "--id", "1"))
-                .isEqualTo(ExitCode.REFUSED);
+                .isEqualTo(ExitCode.REJECTED);
         assertThat(err.toString()).contains("UNKNOWN_COLLECTION");
         assertThat(run("search", "--endpoints", endpoint, "--collection", "words", "--id", "0", "-k", "0"))
-                .isEqualTo(ExitCode.REFUSED);
+                .isEqualTo(ExitCode.REJECTED);
         assertThat(err.toString()).contains("INVALID_K");
     }
 

@@ -13,7 +13,7 @@ class ConversionsTest {
     private final ConsistencyConverter converter = new ConsistencyConverter();
 
     @Test
-    void theThreeConsistenciesAreRead() {
+    void parsesConsistencyLevels() {
         assertThat(converter.convert("linearizable")).isEqualTo(Consistency.LINEARIZABLE);
         assertThat(converter.convert("local")).isEqualTo(Consistency.LOCAL);
         assertThat(converter.convert("at-least:42")).isEqualTo(new Consistency(Consistency.Kind.AT_LEAST_POSITION, 42));
@@ -21,12 +21,12 @@ class ConversionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "eventual", "at-least:", "at-least:-1", "at-least:9999999999999999999"})
-    void anythingElseIsRefused(String text) {
+    void rejectsInvalidConsistencyLevel(String text) {
         assertThatThrownBy(() -> converter.convert(text)).isInstanceOf(TypeConversionException.class);
     }
 
     @Test
-    void payloadsAreTextIfTheyCanBe() {
+    void formatsPayloadAsTextOrHex() {
         assertThat(Payloads.text(null)).isEmpty();
         assertThat(Payloads.text("caf\u00e9".getBytes(java.nio.charset.StandardCharsets.UTF_8)))
                 .isEqualTo("caf\u00e9");

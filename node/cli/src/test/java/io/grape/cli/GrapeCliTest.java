@@ -23,7 +23,7 @@ class GrapeCliTest {
     private Path directory;
 
     @Test
-    void helpNamesEveryCommandAndEveryExitCode() {
+    void helpListsCommandsAndExitCodes() {
         assertThat(run("--help")).isEqualTo(ExitCode.OK);
         assertThat(out.toString())
                 .contains("serve", "demo", "status", "collections", "search", "get", "journal", "convert")
@@ -46,7 +46,7 @@ class GrapeCliTest {
                 "convert words",
                 "convert images"
             })
-    void everyCommandExplainsItselfAndRefusesAnUnknownOption(String command) {
+    void commandPrintsHelpAndRejectsUnknownOption(String command) {
         assertThat(run((command + " --help").split(" "))).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains("Usage: grape " + command);
 
@@ -55,17 +55,17 @@ class GrapeCliTest {
     }
 
     @Test
-    void aServeThatIsNotParsedIsRefusedAsOneThatIs() throws IOException {
+    void serveFastPathReportsSameErrorAsParsedPath() throws IOException {
         Path file = Files.writeString(directory.resolve("grape.yaml"), "nodes: {}\n");
         assertThat(run("serve", "--config", file.toString())).isEqualTo(ExitCode.CONFIGURATION);
-        String plain = err.toString();
-        assertThat(plain).startsWith("grape: INVALID_CONFIGURATION: ").contains("nodes");
+        String fastPathError = err.toString();
+        assertThat(fastPathError).startsWith("grape: INVALID_CONFIGURATION: ").contains("nodes");
         assertThat(run("serve", "--config=" + file)).isEqualTo(ExitCode.CONFIGURATION);
-        assertThat(err).hasToString(plain + plain);
+        assertThat(err).hasToString(fastPathError + fastPathError);
     }
 
     @Test
-    void theVersionIsThatOfTheBuild() {
+    void printsBuildVersion() {
         assertThat(run("--version")).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).matches("grape \\d+\\.\\d+\\.\\d+\\S* \\(Java .*\\)\\R");
     }
@@ -86,14 +86,14 @@ class GrapeCliTest {
                 "demo --nodes three",
                 "status --timeout soon"
             })
-    void aWrongCommandLineIsExplainedWithExitCodeTwo(String line) {
+    void invalidArgumentsPrintUsage(String line) {
         assertThat(run(line.isEmpty() ? new String[0] : line.split(" "))).isEqualTo(ExitCode.USAGE);
         assertThat(err.toString()).contains("Usage: grape");
         assertThat(out.toString()).isEmpty();
     }
 
     @Test
-    void convertingWritesAFile() throws IOException {
+    void convertWritesVectorFile() throws IOException {
         Path source = Files.writeString(
                 directory.resolve("words.json"),
                 "{\"dimensions\":2,\"words\":[\"the\"],\"vectors\":{\"the\":[1,2,2.2,0]}}");
@@ -106,22 +106,22 @@ class GrapeCliTest {
     }
 
     @Test
-    void aMissingFileIsAFaultAndADamagedOneToo() throws IOException {
+    void missingOrCorruptFileExitsWithFault() throws IOException {
         String missing = directory.resolve("missing").toString();
         String target = directory.resolve("target").toString();
         assertThat(run("convert", "words", missing, target)).isEqualTo(ExitCode.FAULT);
         assertThat(err.toString()).contains("IO_FAILURE", missing);
 
-        String damaged =
+        String corrupt =
                 Files.writeString(directory.resolve("damaged"), "no JSON").toString();
-        assertThat(run("convert", "words", damaged, target)).isEqualTo(ExitCode.FAULT);
-        assertThat(err.toString()).contains("DATA_CORRUPT", damaged);
+        assertThat(run("convert", "words", corrupt, target)).isEqualTo(ExitCode.FAULT);
+        assertThat(err.toString()).contains("DATA_CORRUPT", corrupt);
 
-        assertThat(run("convert", "images", damaged, damaged, target)).isEqualTo(ExitCode.FAULT);
+        assertThat(run("convert", "images", corrupt, corrupt, target)).isEqualTo(ExitCode.FAULT);
     }
 
     @Test
-    void aFileThatCannotBeTakenInIsNamedWithTheReason() {
+    void ingestReportsUnreadableFileWithReason() {
         Path missing = directory.resolve("missing.csv");
         assertThat(run("ingest", missing.toString(), "--collection", "x")).isEqualTo(ExitCode.FAULT);
         assertThat(err.toString()).contains("IO_FAILURE: " + missing + ": no such file or directory");
@@ -130,7 +130,7 @@ class GrapeCliTest {
     }
 
     @Test
-    void aConfigurationThatCannotBeIsNamed() {
+    void reportsInvalidConfiguration() {
         assertThat(run("demo", "--nodes", "0", "--no-prompt")).isEqualTo(ExitCode.CONFIGURATION);
         assertThat(err.toString()).contains("INVALID_CONFIGURATION", "nodes");
         assertThat(run("status", "--endpoints", "nowhere")).isEqualTo(ExitCode.CONFIGURATION);
@@ -150,13 +150,13 @@ class GrapeCliTest {
         "DATA_OWNED_BY_OTHER_NODE, 78",
         "INVALID_CONFIGURATION, 78"
     })
-    void codesHaveTheirExitCodes(ErrorCode code, int exitCode) {
+    void mapsErrorCodesToExitCodes(ErrorCode code, int exitCode) {
         assertThat(ExitCode.of(code)).isEqualTo(exitCode);
     }
 
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
-    void onlyOkEndsWithZero(ErrorCode code) {
+    void onlyOkMapsToZero(ErrorCode code) {
         assertThat(ExitCode.of(code) == ExitCode.OK).isEqualTo(code == ErrorCode.OK);
     }
 

@@ -26,7 +26,7 @@ class JournalCommandTest {
     private Path data;
 
     @Test
-    void aSoundJournalIsShownAndVerified() {
+    void inspectsAndVerifiesIntactJournal() {
         writeJournal();
         assertThat(run("journal", "inspect", data.toString())).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains("segment", "group 0");
@@ -35,7 +35,7 @@ class JournalCommandTest {
     }
 
     @Test
-    void damageOfAcknowledgedDataIsSaidWithExitCodeOneAndNothingIsChanged() throws IOException {
+    void verifyReportsCorruptionWithoutModifyingJournal() throws IOException {
         writeJournal();
         Path segment = firstSegment();
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
@@ -49,7 +49,7 @@ class JournalCommandTest {
     }
 
     @Test
-    void aPathThatIsNoDirectoryIsAUsageError() {
+    void missingDirectoryIsUsageError() {
         assertThat(run("journal", "verify", data.resolve("absent").toString())).isEqualTo(ExitCode.USAGE);
         assertThat(err.toString()).contains("absent is not a directory");
         assertThat(run("journal")).isEqualTo(ExitCode.USAGE);
@@ -65,7 +65,7 @@ class JournalCommandTest {
             for (int index = 1; index <= 20; index++) {
                 log.append(index, 1, (short) 1, payload, 0, payload.capacity());
                 journal.flush();
-                journal.force();
+                journal.sync();
             }
         }
     }

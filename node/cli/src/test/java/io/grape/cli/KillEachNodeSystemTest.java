@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KillEachNodeSystemTest {
     private static final int KILLS = 10;
     private static final int WRITES_PER_SECOND = 500;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private final long seed = Long.getLong("grape.seed", 20_261_123L);
@@ -36,43 +36,43 @@ class KillEachNodeSystemTest {
 
     @Test
     @DisplayName("acknowledgedWritesSurviveTenKills (N=3, RF=3, sync=force)")
-    void everyAcknowledgedWriteIsThereAfterTenKills() throws IOException {
-        try (KilledCluster cluster =
-                KilledCluster.start(directory, "kills", PATIENCE, REQUEST_TIMEOUT, "; seed " + seed)) {
+    void acknowledgedWritesSurviveTenKills() throws IOException {
+        try (CrashTestCluster cluster =
+                CrashTestCluster.start(directory, "kills", TIMEOUT, REQUEST_TIMEOUT, "; seed " + seed)) {
             BitSet acknowledged;
-            try (WriteStream stream = cluster.write(WRITES_PER_SECOND)) {
+            try (WriteStream stream = cluster.startWrites(WRITES_PER_SECOND)) {
                 for (int kill = 0; kill < KILLS; kill++) {
-                    killAndRestart(cluster, stream, 1 + kill % KilledCluster.NODES);
+                    killAndRestart(cluster, stream, 1 + kill % CrashTestCluster.NODES);
                 }
                 cluster.awaitMoreWrites(stream, 100);
                 acknowledged = stream.stop();
             }
             assertThat(acknowledged.cardinality()).isGreaterThan(KILLS * 50);
-            cluster.readBackFromEachNode(acknowledged);
+            cluster.verifyAllNodes(acknowledged);
 
-            cluster.processes().kill(KilledCluster.NODES);
+            cluster.processes().kill(CrashTestCluster.NODES);
             assertThat(status(cluster))
                     .contains("2 of 3 nodes up")
-                    .containsPattern(KilledCluster.NODES + " +TIMED_OUT: no response within");
+                    .containsPattern(CrashTestCluster.NODES + " +TIMED_OUT: no response within");
 
             // Kill all nodes, so that recovery depends only on persisted state.
-            for (int nodeId = 1; nodeId <= KilledCluster.NODES; nodeId++) {
+            for (int nodeId = 1; nodeId <= CrashTestCluster.NODES; nodeId++) {
                 cluster.processes().kill(nodeId);
             }
             cluster.processes().startAll();
-            cluster.watch().awaitLeader(PATIENCE);
-            cluster.readBackFromEachNode(acknowledged);
+            cluster.monitor().awaitLeader(TIMEOUT);
+            cluster.verifyAllNodes(acknowledged);
         }
     }
 
-    private static String status(KilledCluster cluster) {
+    private static String status(CrashTestCluster cluster) {
         StringWriter out = new StringWriter();
         String endpoints = String.join(",", cluster.processes().endpoints());
         GrapeCli.run(new PrintWriter(out, true), new PrintWriter(out, true), "status", "-e", endpoints);
         return out.toString();
     }
 
-    private void killAndRestart(KilledCluster cluster, WriteStream stream, int nodeId) throws IOException {
+    private void killAndRestart(CrashTestCluster cluster, WriteStream stream, int nodeId) throws IOException {
         cluster.awaitMoreWrites(stream, random.nextInt(50, 400));
         cluster.processes().kill(nodeId);
         // The other two nodes form a quorum, so writes must continue.
@@ -82,7 +82,7 @@ class KillEachNodeSystemTest {
         if (random.nextBoolean()) {
             cluster.await(
                     "node " + nodeId + " to restart",
-                    () -> cluster.watch().status(nodeId).isPresent());
+                    () -> cluster.monitor().status(nodeId).isPresent());
         }
     }
 }

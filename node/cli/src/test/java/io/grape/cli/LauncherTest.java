@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the launcher in a skeleton repository with a stub JDK that prints its arguments. */
 class LauncherTest {
-    private static final int EXIT_CODE_OF_JAVA = 42;
+    private static final int JAVA_EXIT_CODE = 42;
 
     @TempDir
     private Path directory;
@@ -25,7 +25,7 @@ class LauncherTest {
     private Path jdk;
 
     @BeforeEach
-    void copyTheLauncher() throws IOException {
+    void copyLauncher() throws IOException {
         root = Files.createDirectories(directory.resolve("a root"));
         copy("grape");
         copy("bin/grape");
@@ -44,21 +44,21 @@ class LauncherTest {
         executable(jdk.resolve("bin/javac"), "");
         executable(
                 jdk.resolve("bin/java"),
-                "for argument; do echo \"<$argument>\"; done\nexit " + EXIT_CODE_OF_JAVA + "\n");
+                "for argument; do echo \"<$argument>\"; done\nexit " + JAVA_EXIT_CODE + "\n");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"grape", "mvnw", "bin/grape", "bin/check-coverage", "bin/find-jdk", "bin/fetch-data"})
-    void everyScriptIsAcceptedByThePosixShell(String script) throws Exception {
+    void scriptsAreValidPosixShell(String script) throws Exception {
         assertThat(execute(List.of("sh", "-n", Repository.root().resolve(script).toString()), directory))
                 .isEqualTo(new Outcome(0, ""));
     }
 
     @Test
-    void argumentsFlagsAndExitCodeGoThroughUnchanged() throws Exception {
+    void passesThroughArgumentsFlagsAndExitCode() throws Exception {
         Outcome outcome = launch(root.resolve("grape"), "get", "--collection", "two words", "*");
 
-        assertThat(outcome.exitCode()).isEqualTo(EXIT_CODE_OF_JAVA);
+        assertThat(outcome.exitCode()).isEqualTo(JAVA_EXIT_CODE);
         assertThat(outcome.output())
                 .contains("<@" + root.resolve("bin/jvm-flags") + ">\n")
                 .contains("<-Xmx512m>\n")
@@ -67,7 +67,7 @@ class LauncherTest {
     }
 
     @Test
-    void itBuildsOnceAndAgainWhenASourceIsNewer() throws Exception {
+    void rebuildsOnlyWhenSourcesChange() throws Exception {
         launch(root.resolve("grape"), "--version");
         launch(root.resolve("grape"), "--version");
         assertThat(builds()).hasSize(1).first().asString().contains("-pl node/cli -am package");
@@ -98,7 +98,7 @@ class LauncherTest {
     }
 
     @Test
-    void benchmarksHaveABuildAndLibrariesOfTheirOwn() throws Exception {
+    void benchUsesSeparateBuildAndClassPath() throws Exception {
         String output = launch(root.resolve("grape"), "bench", "micro").output();
         assertThat(builds()).singleElement().asString().contains("-pl benchmarks -am package");
         assertThat(output).contains("benchmarks/target/launcher/*:");
@@ -109,35 +109,35 @@ class LauncherTest {
     }
 
     @Test
-    void aNodeOfABenchmarkIsStartedAsOthersAreWithItsJarBehindTheirs() throws Exception {
+    void customMainClassAppendsBenchmarkJarsToClassPath() throws Exception {
         launch(root.resolve("grape"), "bench");
-        String usual = launch(root.resolve("grape"), "serve").output();
+        String defaultOutput = launch(root.resolve("grape"), "serve").output();
 
-        Outcome own = execute(
+        Outcome custom = execute(
                 List.of("env", "GRAPE_MAIN_CLASS=a.Node", root.resolve("grape").toString(), "serve"), directory);
 
         Path jar = root.resolve("benchmarks/target/launcher/*");
-        assertThat(own.output())
+        assertThat(custom.output())
                 .contains("<a.Node>")
-                .isEqualTo(usual.replace(">\n<io.grape.cli.GrapeCli>", ":" + jar + ">\n<a.Node>"));
+                .isEqualTo(defaultOutput.replace(">\n<io.grape.cli.GrapeCli>", ":" + jar + ">\n<a.Node>"));
     }
 
     @Test
-    void aFailedBuildIsShownAndNothingIsRun() throws Exception {
+    void failedBuildPrintsOutputAndDoesNotLaunch() throws Exception {
         script("mvnw", "echo what went wrong\nexit 1\n");
         Outcome outcome = launch(root.resolve("grape"), "--version");
-        assertThat(outcome.exitCode()).isEqualTo(ExitCode.DEFECT);
+        assertThat(outcome.exitCode()).isEqualTo(ExitCode.INTERNAL_ERROR);
         assertThat(outcome.output())
                 .contains("what went wrong", "the build failed")
                 .doesNotContain("<");
     }
 
     @Test
-    void itWorksThroughSymbolicLinksFromElsewhere() throws Exception {
+    void resolvesSymbolicLinks() throws Exception {
         Path absolute = Files.createSymbolicLink(directory.resolve("absolute"), root.resolve("grape"));
         Path relative = Files.createSymbolicLink(directory.resolve("relative"), Path.of("absolute"));
         assertThat(launch(relative, "--version").output()).contains("<-Dgrape.home=" + root + ">");
-        assertThat(launch(absolute, "--version").exitCode()).isEqualTo(EXIT_CODE_OF_JAVA);
+        assertThat(launch(absolute, "--version").exitCode()).isEqualTo(JAVA_EXIT_CODE);
     }
 
     private Outcome launch(Path launcher, String... arguments) throws Exception {

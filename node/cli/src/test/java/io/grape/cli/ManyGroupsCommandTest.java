@@ -19,15 +19,15 @@ class ManyGroupsCommandTest {
             new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, 4, 16, 256 << 10, 8L << 30, 32L << 30);
 
     @Test
-    void aSearchAsksMoreGroupsThanAClientHasPlacesByDefault(@TempDir Path directory) {
-        TestNode here = new TestNode(directory, 128, 65, LIMITS);
-        try (GrapeNode _ = here.launchToLead();
-                GrapeClient client = here.connect()) {
+    void searchSpansMoreGroupsThanDefaultRequestSlots(@TempDir Path directory) {
+        TestNode testNode = new TestNode(directory, 128, 65, LIMITS);
+        try (GrapeNode _ = testNode.launchAndAwaitLeader();
+                GrapeClient client = testNode.connect()) {
             client.upsert(
                     client.createCollection("points", 1, Metric.DOT),
                     new PointBatch(1).add(1, new float[] {1}).add(4711, new float[] {2}));
-            StringWriter printed = new StringWriter();
-            PrintWriter out = new PrintWriter(printed, true);
+            StringWriter output = new StringWriter();
+            PrintWriter out = new PrintWriter(output, true);
 
             int exitCode = GrapeCli.run(
                     out,
@@ -40,9 +40,9 @@ class ManyGroupsCommandTest {
                     "--timeout",
                     "60",
                     "-e",
-                    here.endpoint());
+                    testNode.endpoint());
 
-            assertThat(printed.toString()).contains("4711");
+            assertThat(output.toString()).contains("4711");
             assertThat(exitCode).isEqualTo(ExitCode.OK);
         }
     }

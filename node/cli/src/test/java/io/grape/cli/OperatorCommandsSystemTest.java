@@ -23,7 +23,7 @@ class OperatorCommandsSystemTest {
     private Path directory;
 
     @Test
-    void collectionsPointsAndStatusFromTheCommandLine() {
+    void managesCollectionsAndReportsStatus() {
         int port = TestPorts.free();
         String endpoint = "localhost:" + port;
         try (GrapeNode node = GrapeNode.launch(NodeConfig.single(directory.resolve("data"), port))) {
@@ -73,12 +73,12 @@ class OperatorCommandsSystemTest {
             assertThat(run("collection", "drop", "words", "-e", endpoint)).isEqualTo(ExitCode.USAGE);
             assertThat(run("collection", "drop", "words", "--yes", "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
-            assertThat(run("collection", "describe", "words", "-e", endpoint)).isEqualTo(ExitCode.REFUSED);
+            assertThat(run("collection", "describe", "words", "-e", endpoint)).isEqualTo(ExitCode.REJECTED);
         }
     }
 
     @Test
-    void pointsWithNumbersAndUuidsAreCountedScrolledFollowedAndDeleted() throws Exception {
+    void pointCommandsSupportNumericAndUuidIds() throws Exception {
         int port = TestPorts.free();
         String endpoint = "localhost:" + port;
         String uuid = "6b1f8a0e-3c1d-4f53-9d61-5d0e8f3a9c22";
@@ -131,12 +131,12 @@ class OperatorCommandsSystemTest {
     }
 
     @Test
-    void whatAKeyMayNotDoIsForbidden() throws Exception {
+    void enforcesApiKeyRoles() throws Exception {
         int port = TestPorts.free();
         String endpoint = "localhost:" + port;
         Path keys = directory.resolve("keys.yaml");
         Path reader = addKey(keys, "reader", "read");
-        Path boss = addKey(keys, "boss", "admin");
+        Path admin = addKey(keys, "boss", "admin");
         assertThat(run("keys", "list", "--json", "--file", keys.toString())).isEqualTo(ExitCode.OK);
         assertThat(out.toString())
                 .contains("[{\"name\":\"reader\",\"role\":\"read\"},{\"name\":\"boss\",\"role\":\"admin\"}]");
@@ -147,18 +147,18 @@ class OperatorCommandsSystemTest {
                 Map.of("GRAPE_SECURITY_KEYS_FILE", keys.toString(), "GRAPE_HTTP_ENABLED", "false"));
         try (GrapeNode node = GrapeNode.launch(config)) {
             assertThat(node.config().operation().security().keysFile()).isEqualTo(keys);
-            assertThat(run("status", "-e", endpoint)).isEqualTo(ExitCode.REFUSED);
+            assertThat(run("status", "-e", endpoint)).isEqualTo(ExitCode.REJECTED);
             assertThat(err.toString()).contains("AUTHENTICATION_FAILED");
             assertThat(run("status", "-e", endpoint, "--api-key-file", reader.toString()))
                     .isEqualTo(ExitCode.OK);
             String[] create = {"collection", "create", "words", "--dimension", "2", "--metric", "dot", "-e", endpoint};
-            assertThat(run(with(create, "--api-key-file", reader.toString()))).isEqualTo(ExitCode.REFUSED);
+            assertThat(run(concat(create, "--api-key-file", reader.toString()))).isEqualTo(ExitCode.REJECTED);
             assertThat(err.toString()).contains("FORBIDDEN");
-            assertThat(run(with(create, "--api-key-file", boss.toString()))).isEqualTo(ExitCode.OK);
+            assertThat(run(concat(create, "--api-key-file", admin.toString()))).isEqualTo(ExitCode.OK);
             assertThat(run("collections", "-e", endpoint, "--api-key-file", reader.toString()))
                     .isEqualTo(ExitCode.OK);
             assertThat(run("delete", "-c", "words", "1", "-e", endpoint, "--api-key-file", reader.toString()))
-                    .isEqualTo(ExitCode.REFUSED);
+                    .isEqualTo(ExitCode.REJECTED);
         }
     }
 
@@ -179,7 +179,7 @@ class OperatorCommandsSystemTest {
     }
 
     @Test
-    void theConfigurationIsPrintedAsAFileThatReadsBack() throws Exception {
+    void printedConfigurationRoundTrips() throws Exception {
         Path file = Files.writeString(directory.resolve("node.yaml"), "raft: {heartbeat-ms: 77}");
         assertThat(run("serve", "--config", file.toString(), "--print-config")).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains("heartbeat-ms: 77");
@@ -188,7 +188,7 @@ class OperatorCommandsSystemTest {
     }
 
     @Test
-    void completionNamesEveryCommand() {
+    void completionScriptListsCommands() {
         assertThat(run("completion")).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains("complete -F", "collection", "cluster", "keys", "--endpoints");
     }
@@ -199,9 +199,9 @@ class OperatorCommandsSystemTest {
         return Files.writeString(directory.resolve(name + ".key"), out.toString());
     }
 
-    private static String[] with(String[] arguments, String... more) {
-        String[] all = java.util.Arrays.copyOf(arguments, arguments.length + more.length);
-        System.arraycopy(more, 0, all, arguments.length, more.length);
+    private static String[] concat(String[] arguments, String... extraArguments) {
+        String[] all = java.util.Arrays.copyOf(arguments, arguments.length + extraArguments.length);
+        System.arraycopy(extraArguments, 0, all, arguments.length, extraArguments.length);
         return all;
     }
 

@@ -26,15 +26,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests {@code grape rebalance} against one node with two data groups. */
 class RebalanceCommandTest {
     private static final int SHARDS = 64;
-    private static final int MOVED = 6;
+    private static final int MOVED_SHARDS = 6;
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
-    private final TestNode here;
+    private final TestNode testNode;
 
     RebalanceCommandTest(@TempDir Path directory) {
-        here = new TestNode(directory, SHARDS, 2);
+        testNode = new TestNode(directory, SHARDS, 2);
     }
 
     private int run(String... args) {
@@ -43,28 +43,28 @@ class RebalanceCommandTest {
         return GrapeCli.run(new PrintWriter(out, true), new PrintWriter(err, true), args);
     }
 
-    private String rebalance(String... more) {
-        String[] args = new String[more.length + 3];
+    private String rebalance(String... subcommand) {
+        String[] args = new String[subcommand.length + 3];
         args[0] = "rebalance";
-        System.arraycopy(more, 0, args, 1, more.length);
-        args[more.length + 1] = "-e";
-        args[more.length + 2] = here.endpoint();
+        System.arraycopy(subcommand, 0, args, 1, subcommand.length);
+        args[subcommand.length + 1] = "-e";
+        args[subcommand.length + 2] = testNode.endpoint();
         assertThat(run(args)).as(err.toString()).isEqualTo(ExitCode.OK);
         return out.toString();
     }
 
-    private static int owned(ShardTable table, int groupId) {
-        int owned = 0;
+    private static int shardCount(ShardTable table, int groupId) {
+        int count = 0;
         for (int shard = 0; shard < table.shardCount(); shard++) {
-            owned += table.groupOf(shard) == groupId ? 1 : 0;
+            count += table.groupOf(shard) == groupId ? 1 : 0;
         }
-        return owned;
+        return count;
     }
 
     @Test
-    void aPlanIsShownPausedCarriedOutAndRemembered() {
-        try (GrapeNode node = here.launchToLead();
-                GrapeClient client = here.connect()) {
+    void pausedRebalanceSurvivesRestartAndCompletes() {
+        try (GrapeNode node = testNode.launchAndAwaitLeader();
+                GrapeClient client = testNode.connect()) {
             assertThat(node.leaderNodeId()).isZero();
             CollectionInfo points = client.createCollection("points", 2, Metric.DOT);
             PointBatch batch = new PointBatch(2);
@@ -89,25 +89,25 @@ class RebalanceCommandTest {
                     () -> client.shards().rebalance().isRunning());
             Rebalance paused = client.shards().rebalance();
             assertThat(paused.isPaused()).isTrue();
-            assertThat(paused.count(MoveState.WAITS)).isEqualTo(MOVED);
+            assertThat(paused.count(MoveState.PENDING)).isEqualTo(MOVED_SHARDS);
             assertThat(client.shards().run().runId()).isEqualTo(1);
             assertThat(rebalance("status")).contains("run 1 in progress, paused", "[....", "0 of 6 shards");
         }
         // The plan and the paused state both survive a restart.
-        try (GrapeNode node = here.launchToLead();
-                GrapeClient client = here.connect()) {
+        try (GrapeNode node = testNode.launchAndAwaitLeader();
+                GrapeClient client = testNode.connect()) {
             assertThat(node.leaderNodeId()).isZero();
             assertThat(client.shards().rebalance().isPaused()).isTrue();
             assertThat(rebalance("resume")).contains("run 1 in progress");
             Await.until(
                     "balance",
                     Duration.ofSeconds(60),
-                    () -> owned(client.shards().table(), 1) == SHARDS / 2
+                    () -> shardCount(client.shards().table(), 1) == SHARDS / 2
                             && !client.shards().rebalance().isRunning());
-            Rebalance ended = client.shards().rebalance();
-            assertThat(ended.count(MoveState.DONE)).isEqualTo(MOVED);
-            assertThat(ended.moves()).extracting(Rebalance.Move::reason).containsOnly(MoveReason.COUNT);
-            assertThat(ended.isAutomatic()).isFalse();
+            Rebalance finished = client.shards().rebalance();
+            assertThat(finished.count(MoveState.DONE)).isEqualTo(MOVED_SHARDS);
+            assertThat(finished.moves()).extracting(Rebalance.Move::reason).containsOnly(MoveReason.COUNT);
+            assertThat(finished.isAutomatic()).isFalse();
             assertThat(rebalance("status")).contains("run 1 finished", "6 of 6 shards", "##] 100 %");
             assertThat(rebalance("status", "--json")).contains("\"run\":1", "\"state\":\"done\"");
             assertThat(client.on(client.collection("points"))
@@ -119,25 +119,25 @@ class RebalanceCommandTest {
     }
 
     private static void unbalance(GrapeClient client) {
-        List<Integer> ofOne = IntStream.range(0, SHARDS)
+        List<Integer> groupOneShards = IntStream.range(0, SHARDS)
                 .filter(shard -> client.shards().table().groupOf(shard) == 1)
-                .limit(MOVED)
+                .limit(MOVED_SHARDS)
                 .boxed()
                 .toList();
-        ofOne.forEach(shard -> client.shards().move(shard, 2));
+        groupOneShards.forEach(shard -> client.shards().move(shard, 2));
         Await.until(
                 "shards to migrate",
                 Duration.ofSeconds(60),
-                () -> owned(client.shards().table(), 2) == SHARDS / 2 + MOVED);
+                () -> shardCount(client.shards().table(), 2) == SHARDS / 2 + MOVED_SHARDS);
     }
 
     @Test
-    void barsAndTimesAreReadable() {
-        assertThat(RebalanceReport.bar(0, 0)).isEqualTo("[" + ".".repeat(30) + "]   0 %");
-        assertThat(RebalanceReport.bar(1, 2)).isEqualTo("[" + "#".repeat(15) + ".".repeat(15) + "]  50 %");
-        assertThat(RebalanceReport.bar(3, 2)).endsWith("] 100 %");
-        assertThat(RebalanceReport.text(Duration.ofSeconds(9))).isEqualTo("9 s");
-        assertThat(RebalanceReport.text(Duration.ofSeconds(69))).isEqualTo("1 min 09 s");
-        assertThat(RebalanceReport.text(Duration.ofSeconds(7300))).isEqualTo("2 h 01 min");
+    void formatsProgressBarsAndDurations() {
+        assertThat(RebalanceReport.progressBar(0, 0)).isEqualTo("[" + ".".repeat(30) + "]   0 %");
+        assertThat(RebalanceReport.progressBar(1, 2)).isEqualTo("[" + "#".repeat(15) + ".".repeat(15) + "]  50 %");
+        assertThat(RebalanceReport.progressBar(3, 2)).endsWith("] 100 %");
+        assertThat(RebalanceReport.formatDuration(Duration.ofSeconds(9))).isEqualTo("9 s");
+        assertThat(RebalanceReport.formatDuration(Duration.ofSeconds(69))).isEqualTo("1 min 09 s");
+        assertThat(RebalanceReport.formatDuration(Duration.ofSeconds(7300))).isEqualTo("2 h 01 min");
     }
 }

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests replica placement under write load while nodes join, drain, leave and fail. */
 class ReplicasSystemTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int POINTS = 300;
 
     @TempDir
@@ -57,27 +57,27 @@ class ReplicasSystemTest {
     }
 
     private void launch(int nodeId) {
-        NodeConfig usual = NodeConfig.single(directory.resolve("n" + nodeId), 9);
+        NodeConfig defaults = NodeConfig.single(directory.resolve("n" + nodeId), 9);
         MemberConfig self = members.get(nodeId);
-        List<MemberConfig> known = new ArrayList<>(
+        List<MemberConfig> configuredMembers = new ArrayList<>(
                 members.stream().filter(member -> !member.joining()).toList());
         if (self.joining()) {
-            known.add(self);
+            configuredMembers.add(self);
         }
         running.put(
                 nodeId,
                 GrapeNode.launch(new NodeConfig(
                         nodeId,
-                        known,
-                        usual.dataDirectory(),
-                        usual.syncPolicy(),
-                        usual.timing(),
-                        usual.journal(),
-                        usual.aeron(),
-                        usual.limits(),
+                        configuredMembers,
+                        defaults.dataDirectory(),
+                        defaults.syncPolicy(),
+                        defaults.timing(),
+                        defaults.journal(),
+                        defaults.aeron(),
+                        defaults.limits(),
                         groups,
-                        usual.index(),
-                        usual.operation())));
+                        defaults.index(),
+                        defaults.operation())));
     }
 
     private void stop(int nodeId) {
@@ -119,17 +119,17 @@ class ReplicasSystemTest {
                 .build());
     }
 
-    private static void await(GrapeClient client, String what, Predicate<ReplicaPlacement> until) {
-        Await.until(what, PATIENCE, () -> {
+    private static void await(GrapeClient client, String description, Predicate<ReplicaPlacement> condition) {
+        Await.until(description, TIMEOUT, () -> {
             try {
-                return until.test(client.admin().placement());
-            } catch (GrapeException notNow) {
+                return condition.test(client.admin().placement());
+            } catch (GrapeException ex) {
                 return false;
             }
         });
     }
 
-    private static boolean standOn(ReplicaPlacement placement, int groups, int nodes) {
+    private static boolean isServingWith(ReplicaPlacement placement, int groups, int nodes) {
         return placement.isSettled()
                 && placement.groups().stream()
                                 .filter(group -> group.phase() == ReplicaPlacement.Phase.SERVING
@@ -140,7 +140,7 @@ class ReplicasSystemTest {
 
     @Test
     @Tag("slow")
-    void oneNodeGrowsToThreeAndToFiveAndShrinksAgainUnderAWriter() throws InterruptedException {
+    void scalesFromOneToFiveNodesAndBackUnderWriteLoad() throws InterruptedException {
         for (int node = 0; node < 5; node++) {
             members.add(new MemberConfig(node, "localhost:" + TestPorts.free(), node > 0));
         }
@@ -154,15 +154,15 @@ class ReplicasSystemTest {
             try {
                 add(1);
                 add(2);
-                await(client, "three groups on three nodes", placement -> standOn(placement, 3, 3));
+                await(client, "three groups on three nodes", placement -> isServingWith(placement, 3, 3));
                 add(3);
                 add(4);
-                await(client, "five groups on five nodes", placement -> standOn(placement, 5, 5));
-                String listed = run("node", "list");
-                assertThat(listed)
+                await(client, "five groups on five nodes", placement -> isServingWith(placement, 5, 5));
+                String listing = run("node", "list");
+                assertThat(listing)
                         .contains("group 0 (metadata): replicas on 0, 1, 2, 3, 4")
                         .contains("group 5 (home node 4): serving, 0 shards, replicas on 0, 1, 2, 3, 4");
-                assertThat(run(ExitCode.REFUSED, "node", "remove", "4"))
+                assertThat(run(ExitCode.REJECTED, "node", "remove", "4"))
                         .contains("NODE_NOT_EMPTY", "grape node drain 4");
                 // The node's home group owns no shards, so it may be parked before the first poll and not be counted.
                 assertThat(run("node", "drain", "4"))
@@ -171,7 +171,7 @@ class ReplicasSystemTest {
                 run("node", "remove", "4");
                 Await.until(
                         "node 4 to be removed",
-                        PATIENCE,
+                        TIMEOUT,
                         () -> !client.memberIds().contains(4));
                 stop(4);
                 stop(3);
@@ -181,11 +181,11 @@ class ReplicasSystemTest {
                 stop.set(true);
                 writer.join();
             }
-            readBack(client, points, acknowledged);
+            verifyWrites(client, points, acknowledged);
         }
         restart();
         try (GrapeClient client = connect()) {
-            readBack(client, client.collection("points"), acknowledged);
+            verifyWrites(client, client.collection("points"), acknowledged);
         }
     }
 
@@ -196,7 +196,7 @@ class ReplicasSystemTest {
     }
 
     @Test
-    void aReplicaMovesByHandAndANodeThatIsDownIsReplaced() throws InterruptedException {
+    void movesReplicaManuallyAndReplacesFailedNode() throws InterruptedException {
         groups = new GroupSettings(16, 2, new PlacementSettings(3, 9, 0, Map.of()));
         for (int node = 0; node < 5; node++) {
             members.add(new MemberConfig(node, "localhost:" + TestPorts.free(), node > 2));
@@ -217,13 +217,13 @@ class ReplicasSystemTest {
                         "replicas on node 3",
                         placement ->
                                 placement.isSettled() && !placement.groupsOf(3).isEmpty());
-                moveByHand(client);
+                moveReplicaManually(client);
                 stop(2);
                 add(4);
                 assertThat(run("node", "replace", "2", "4")).contains("Replaced node 2 with node 4");
-                ReplicaPlacement placed = client.admin().placement();
-                assertThat(placed.groups()).allMatch(group -> group.replicas().size() == 3);
-                assertThat(placed.groupsOf(2)).isEmpty();
+                ReplicaPlacement finalPlacement = client.admin().placement();
+                assertThat(finalPlacement.groups()).allMatch(group -> group.replicas().size() == 3);
+                assertThat(finalPlacement.groupsOf(2)).isEmpty();
                 assertThat(run(ExitCode.CONFIGURATION, "node", "drain", "9")).contains("no node of the cluster");
                 assertThat(run(ExitCode.CONFIGURATION, "node", "move-replica", "7", "0", "1"))
                         .contains("no group 7");
@@ -233,12 +233,12 @@ class ReplicasSystemTest {
                 stop.set(true);
                 writer.join();
             }
-            readBack(client, points, acknowledged);
+            verifyWrites(client, points, acknowledged);
         }
     }
 
     @Test
-    void whatLiesOnANodeOfAGroupThatHasLeftItIsRemovedWhenItStartsAndTheGroupMayComeBack() throws IOException {
+    void removedReplicaIsDeletedOnRestartAndCanBeAddedBack() throws IOException {
         groups = new GroupSettings(16, 2, new PlacementSettings(3, 9, 0, Map.of()));
         for (int node = 0; node < 4; node++) {
             members.add(new MemberConfig(node, "localhost:" + TestPorts.free(), node > 2));
@@ -256,28 +256,28 @@ class ReplicasSystemTest {
                     "replicas on node 3",
                     placement -> placement.isSettled() && !placement.groupsOf(3).isEmpty());
             ReplicaPlacement.Group group = client.admin().placement().groups().getFirst();
-            int here = group.replicas().getLast().nodeId();
-            int there = List.of(0, 1, 2, 3).stream()
-                    .filter(node -> !group.names(node))
+            int sourceNode = group.replicas().getLast().nodeId();
+            int targetNode = List.of(0, 1, 2, 3).stream()
+                    .filter(node -> !group.includesNode(node))
                     .findFirst()
                     .orElseThrow();
-            move(group, here, there);
-            Path left = directory.resolve("n" + here).resolve("collections").resolve("" + group.groupId());
-            assertThat(files(left)).as("while the node runs").isNotEmpty();
-            stop(here);
-            launch(here);
-            assertThat(files(left)).isEmpty();
+            move(group, sourceNode, targetNode);
+            Path replicaDirectory = directory.resolve("n" + sourceNode).resolve("collections").resolve("" + group.groupId());
+            assertThat(files(replicaDirectory)).as("while the node runs").isNotEmpty();
+            stop(sourceNode);
+            launch(sourceNode);
+            assertThat(files(replicaDirectory)).isEmpty();
             await(client, "placement to settle after the restart", ReplicaPlacement::isSettled);
-            move(group, there, here);
-            readBack(client, points, acknowledged);
-            assertThat(files(left)).isNotEmpty();
+            move(group, targetNode, sourceNode);
+            verifyWrites(client, points, acknowledged);
+            assertThat(files(replicaDirectory)).isNotEmpty();
             int other = group.replicas().getFirst().nodeId();
             Await.until(
                     "the same state on both nodes",
-                    PATIENCE,
-                    () -> status(client, here, group).appliedIndex()
+                    TIMEOUT,
+                    () -> status(client, sourceNode, group).appliedIndex()
                                     == status(client, other, group).appliedIndex()
-                            && status(client, here, group).stateHash()
+                            && status(client, sourceNode, group).stateHash()
                                     == status(client, other, group).stateHash());
         }
     }
@@ -290,8 +290,8 @@ class ReplicasSystemTest {
         run("node", "move-replica", Integer.toString(group.groupId()), Integer.toString(from), Integer.toString(to));
     }
 
-    private static List<Path> files(Path below) throws IOException {
-        try (Stream<Path> all = Files.walk(below)) {
+    private static List<Path> files(Path root) throws IOException {
+        try (Stream<Path> all = Files.walk(root)) {
             return all.filter(Files::isRegularFile).toList();
         }
     }
@@ -306,20 +306,20 @@ class ReplicasSystemTest {
     }
 
     /** Moves a replica to the one node that does not host its group, then moves it back. */
-    private void moveByHand(GrapeClient client) {
+    private void moveReplicaManually(GrapeClient client) {
         ReplicaPlacement.Group group = client.admin().placement().groups().getFirst();
         int to = List.of(0, 1, 2, 3).stream()
-                .filter(node -> !group.names(node))
+                .filter(node -> !group.includesNode(node))
                 .findFirst()
                 .orElseThrow();
         int from = group.replicas().getFirst().nodeId();
         String groupId = Integer.toString(group.groupId());
-        String there = run("node", "move-replica", groupId, Integer.toString(from), Integer.toString(to));
-        assertThat(there).contains("Moved replica of group " + groupId + " from node " + from + " to node " + to);
+        String output = run("node", "move-replica", groupId, Integer.toString(from), Integer.toString(to));
+        assertThat(output).contains("Moved replica of group " + groupId + " from node " + from + " to node " + to);
         ReplicaPlacement.Group moved = client.admin().placement().groups().getFirst();
         assertThat(moved.isPinned()).isTrue();
-        assertThat(moved.names(to)).isTrue();
-        assertThat(moved.names(from)).isFalse();
+        assertThat(moved.includesNode(to)).isTrue();
+        assertThat(moved.includesNode(from)).isFalse();
         run("node", "move-replica", groupId, Integer.toString(to), Integer.toString(from));
     }
 
@@ -343,22 +343,22 @@ class ReplicasSystemTest {
 
     /** Retries a batch that is rejected during an ownership change. The upsert is idempotent. */
     private static void upsert(GrapeClient client, CollectionInfo points, PointBatch batch) {
-        Await.until("a batch", PATIENCE, () -> {
+        Await.until("a batch", TIMEOUT, () -> {
             try {
                 client.upsert(points, batch);
                 return true;
-            } catch (GrapeException refused) {
+            } catch (GrapeException rejection) {
                 return false;
             }
         });
     }
 
-    private static void readBack(GrapeClient client, CollectionInfo points, long[] acknowledged) {
+    private static void verifyWrites(GrapeClient client, CollectionInfo points, long[] acknowledged) {
         long[] ids = LongStream.range(0, POINTS).toArray();
-        GetResult got = client.get(points, ids, true, Consistency.LINEARIZABLE);
+        GetResult result = client.get(points, ids, true, Consistency.LINEARIZABLE);
         for (int id = 0; id < POINTS; id++) {
-            assertThat(got.points().get(id).isPresent()).as("point %d", id).isTrue();
-            assertThat(got.points().get(id).payload())
+            assertThat(result.points().get(id).isPresent()).as("point %d", id).isTrue();
+            assertThat(result.points().get(id).payload())
                     .as("point %d", id)
                     .isEqualTo(Long.toString(acknowledged[id]).getBytes(StandardCharsets.US_ASCII));
         }

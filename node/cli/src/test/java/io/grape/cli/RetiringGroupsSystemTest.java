@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class RetiringGroupsSystemTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int POINTS = 200;
     private static final int SHARDS = 16;
 
@@ -60,26 +60,26 @@ class RetiringGroupsSystemTest {
     }
 
     private void launch(int nodeId) {
-        NodeConfig usual = NodeConfig.single(directory.resolve("n" + nodeId), 9);
+        NodeConfig defaults = NodeConfig.single(directory.resolve("n" + nodeId), 9);
         MemberConfig self = members.get(nodeId);
-        List<MemberConfig> known = new ArrayList<>(List.of(members.getFirst()));
+        List<MemberConfig> configuredMembers = new ArrayList<>(List.of(members.getFirst()));
         if (self.joining()) {
-            known.add(self);
+            configuredMembers.add(self);
         }
         running.put(
                 nodeId,
                 GrapeNode.launch(new NodeConfig(
                         nodeId,
-                        known,
-                        usual.dataDirectory(),
-                        usual.syncPolicy(),
-                        usual.timing(),
-                        usual.journal(),
-                        usual.aeron(),
-                        usual.limits(),
-                        new GroupSettings(SHARDS, GroupSettings.ONE_A_MEMBER, placement),
-                        usual.index(),
-                        usual.operation())));
+                        configuredMembers,
+                        defaults.dataDirectory(),
+                        defaults.syncPolicy(),
+                        defaults.timing(),
+                        defaults.journal(),
+                        defaults.aeron(),
+                        defaults.limits(),
+                        new GroupSettings(SHARDS, GroupSettings.ONE_PER_NODE, placement),
+                        defaults.index(),
+                        defaults.operation())));
     }
 
     private void add(int nodeId) {
@@ -105,29 +105,29 @@ class RetiringGroupsSystemTest {
                 .build());
     }
 
-    private static void await(GrapeClient client, String what, Predicate<ReplicaPlacement> until) {
-        Await.until(what, PATIENCE, () -> {
+    private static void await(GrapeClient client, String description, Predicate<ReplicaPlacement> condition) {
+        Await.until(description, TIMEOUT, () -> {
             try {
-                return until.test(client.admin().placement());
-            } catch (GrapeException notNow) {
+                return condition.test(client.admin().placement());
+            } catch (GrapeException ex) {
                 return false;
             }
         });
     }
 
-    private static boolean isSpread(ReplicaPlacement placement, int groups) {
+    private static boolean isBalanced(ReplicaPlacement placement, int groups) {
         return placement.groups().size() == groups
                 && placement.groups().stream().allMatch(group -> group.shards() >= SHARDS / groups);
     }
 
-    private static boolean serve(ReplicaPlacement placement, int groups) {
+    private static boolean allServing(ReplicaPlacement placement, int groups) {
         return placement.isSettled()
                 && placement.groups().size() == groups
                 && placement.groups().stream().allMatch(group -> group.phase() == ReplicaPlacement.Phase.SERVING);
     }
 
     @Test
-    void aGroupThatIsMadeGetsShardsAndOneThatRetiresHandsThemOnUnderAWriter() throws InterruptedException {
+    void shardsMigrateToNewGroupAndOffRetiringGroupUnderWriteLoad() throws InterruptedException {
         for (int node = 0; node < 3; node++) {
             members.add(new MemberConfig(node, "localhost:" + TestPorts.free(), node > 0));
         }
@@ -141,13 +141,13 @@ class RetiringGroupsSystemTest {
             try {
                 add(1);
                 add(2);
-                await(client, "three serving groups", placed -> serve(placed, 3));
+                await(client, "three serving groups", current -> allServing(current, 3));
                 run("rebalance", "run");
-                await(client, "shards for the new groups", placed -> isSpread(placed, 3));
+                await(client, "shards for the new groups", current -> isBalanced(current, 3));
                 assertThatThrownBy(() -> client.admin().removeNode(2))
                         .isInstanceOfSatisfying(
                                 GrapeException.class,
-                                refused -> assertThat(refused.code()).isEqualTo(ErrorCode.NODE_NOT_EMPTY));
+                                rejection -> assertThat(rejection.code()).isEqualTo(ErrorCode.NODE_NOT_EMPTY));
                 assertThat(run("node", "drain", "2")).contains("Node 2 is drained");
                 ReplicaPlacement.Group retired =
                         client.admin().placement().groups().getLast();
@@ -159,7 +159,7 @@ class RetiringGroupsSystemTest {
                 writer.join();
             }
             running.remove(2).close();
-            readBack(client, points, acknowledged);
+            verifyWrites(client, points, acknowledged);
         }
     }
 
@@ -168,7 +168,7 @@ class RetiringGroupsSystemTest {
      * between leaders.
      */
     @Test
-    void shardsMoveBetweenGroupsThatShareNoNodeAndBackUnderAWriter() throws InterruptedException {
+    void shardsMigrateBetweenDisjointGroupsUnderWriteLoad() throws InterruptedException {
         placement = new PlacementSettings(1, 9, 0, Map.of());
         for (int node = 0; node < 2; node++) {
             members.add(new MemberConfig(node, "localhost:" + TestPorts.free(), node > 0));
@@ -182,11 +182,11 @@ class RetiringGroupsSystemTest {
             writer.start();
             try {
                 add(1);
-                await(client, "two serving groups", placed -> serve(placed, 2));
+                await(client, "two serving groups", current -> allServing(current, 2));
                 assertThat(client.admin().placement().groupsOf(1)).hasSize(1);
                 run("rebalance", "run");
-                await(client, "shards for the new group", placed -> isSpread(placed, 2));
-                readBackSome(client, points, acknowledged);
+                await(client, "shards for the new group", current -> isBalanced(current, 2));
+                verifyWritesSoFar(client, points, acknowledged);
                 run("node", "drain", "1");
                 assertThat(client.admin().placement().groups().getLast().shards())
                         .isZero();
@@ -195,18 +195,18 @@ class RetiringGroupsSystemTest {
                 stop.set(true);
                 writer.join();
             }
-            readBack(client, points, acknowledged);
+            verifyWrites(client, points, acknowledged);
         }
     }
 
     /** Asserts, while writes continue, that each point is at least as recent as its last acknowledged write. */
-    private static void readBackSome(GrapeClient client, CollectionInfo points, long[] acknowledged) {
+    private static void verifyWritesSoFar(GrapeClient client, CollectionInfo points, long[] acknowledged) {
         long[] before = acknowledged.clone();
         long[] ids = LongStream.range(0, POINTS).toArray();
-        GetResult got = client.get(points, ids, true, Consistency.LINEARIZABLE);
+        GetResult result = client.get(points, ids, true, Consistency.LINEARIZABLE);
         for (int id = 0; id < POINTS; id++) {
             if (before[id] > 0) {
-                String payload = new String(got.points().get(id).payload(), StandardCharsets.US_ASCII);
+                String payload = new String(result.points().get(id).payload(), StandardCharsets.US_ASCII);
                 assertThat(Long.parseLong(payload)).as("point %d", id).isGreaterThanOrEqualTo(before[id]);
             }
         }
@@ -233,22 +233,22 @@ class RetiringGroupsSystemTest {
 
     /** Retries a batch that is rejected during an ownership change. The upsert is idempotent. */
     private static void upsert(GrapeClient client, CollectionInfo points, PointBatch batch) {
-        Await.until("a batch", PATIENCE, () -> {
+        Await.until("a batch", TIMEOUT, () -> {
             try {
                 client.upsert(points, batch);
                 return true;
-            } catch (GrapeException refused) {
+            } catch (GrapeException rejection) {
                 return false;
             }
         });
     }
 
-    private static void readBack(GrapeClient client, CollectionInfo points, long[] acknowledged) {
+    private static void verifyWrites(GrapeClient client, CollectionInfo points, long[] acknowledged) {
         long[] ids = LongStream.range(0, POINTS).toArray();
-        GetResult got = client.get(points, ids, true, Consistency.LINEARIZABLE);
+        GetResult result = client.get(points, ids, true, Consistency.LINEARIZABLE);
         for (int id = 0; id < POINTS; id++) {
-            assertThat(got.points().get(id).isPresent()).as("point %d", id).isTrue();
-            assertThat(got.points().get(id).payload())
+            assertThat(result.points().get(id).isPresent()).as("point %d", id).isTrue();
+            assertThat(result.points().get(id).payload())
                     .as("point %d", id)
                     .isEqualTo(Long.toString(acknowledged[id]).getBytes(StandardCharsets.US_ASCII));
         }

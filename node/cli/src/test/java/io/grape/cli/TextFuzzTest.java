@@ -32,9 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("fuzz")
 class TextFuzzTest {
-    private static final int TRIES = 400 * Integer.getInteger("grape.fuzz.factor", 1);
-    private static final Set<ErrorCode> ALLOWED = EnumSet.of(ErrorCode.INVALID_CONFIGURATION, ErrorCode.DATA_CORRUPT);
-    private static final List<String> NASTY = List.of(
+    private static final int ITERATIONS = 400 * Integer.getInteger("grape.fuzz.factor", 1);
+    private static final Set<ErrorCode> ALLOWED_ERRORS = EnumSet.of(ErrorCode.INVALID_CONFIGURATION, ErrorCode.DATA_CORRUPT);
+    private static final List<String> EDGE_CASE_TOKENS = List.of(
             "null",
             "~",
             "{}",
@@ -75,90 +75,90 @@ class TextFuzzTest {
         void read(Path file) throws IOException;
     }
 
-    private static String damaged(String text, Random random) {
-        StringBuilder all = new StringBuilder(text);
-        int damages = 1 + random.nextInt(4);
-        for (int i = 0; i < damages; i++) {
-            int at = all.isEmpty() ? 0 : random.nextInt(all.length());
-            int end = Math.min(all.length(), at + random.nextInt(12));
+    private static String mutate(String text, Random random) {
+        StringBuilder result = new StringBuilder(text);
+        int mutations = 1 + random.nextInt(4);
+        for (int i = 0; i < mutations; i++) {
+            int start = result.isEmpty() ? 0 : random.nextInt(result.length());
+            int end = Math.min(result.length(), start + random.nextInt(12));
             switch (random.nextInt(4)) {
-                case 0 -> all.replace(at, end, NASTY.get(random.nextInt(NASTY.size())));
-                case 1 -> all.delete(at, end);
-                case 2 -> all.insert(at, all.substring(at, end));
-                default -> all.setLength(random.nextInt(all.length() + 1));
+                case 0 -> result.replace(start, end, EDGE_CASE_TOKENS.get(random.nextInt(EDGE_CASE_TOKENS.size())));
+                case 1 -> result.delete(start, end);
+                case 2 -> result.insert(start, result.substring(start, end));
+                default -> result.setLength(random.nextInt(result.length() + 1));
             }
         }
-        return all.toString();
+        return result.toString();
     }
 
-    private void fuzz(String whole, Reader reader) throws IOException {
+    private void fuzz(String validText, Reader reader) throws IOException {
         Path file = directory.resolve("file");
-        for (long seed = 1; seed <= TRIES; seed++) {
+        for (long seed = 1; seed <= ITERATIONS; seed++) {
             Random random = new Random(seed);
-            byte[] bytes = damaged(whole, random).getBytes(StandardCharsets.UTF_8);
+            byte[] bytes = mutate(validText, random).getBytes(StandardCharsets.UTF_8);
             if (random.nextInt(8) == 0 && bytes.length > 0) {
                 bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
             }
             Files.write(file, bytes);
             try {
                 reader.read(file);
-            } catch (GrapeException refused) {
-                assertThat(ALLOWED)
-                        .as("seed %d: %s", seed, refused.getMessage())
-                        .contains(refused.code());
-                assertThat(refused.getMessage()).as("seed %d", seed).isNotBlank();
+            } catch (GrapeException rejection) {
+                assertThat(ALLOWED_ERRORS)
+                        .as("seed %d: %s", seed, rejection.getMessage())
+                        .contains(rejection.code());
+                assertThat(rejection.getMessage()).as("seed %d", seed).isNotBlank();
             } catch (IOException fault) {
                 assertThat(fault).as("seed %d", seed).hasMessage(fault.getMessage());
-            } catch (RuntimeException | StackOverflowError defect) {
-                throw new AssertionError("seed " + seed + ": " + new String(bytes, StandardCharsets.UTF_8), defect);
+            } catch (RuntimeException | StackOverflowError unexpected) {
+                throw new AssertionError("seed " + seed + ": " + new String(bytes, StandardCharsets.UTF_8), unexpected);
             }
         }
     }
 
     @Test
-    void configurations() throws IOException {
-        String whole = ConfigPrinter.print(NodeConfig.single(directory, 9410));
-        assertThat(NodeConfigFile.parse(whole, directory)).isNotNull();
-        fuzz(whole, NodeConfigFile::load);
+    void fuzzConfigurationFile() throws IOException {
+        String validText = ConfigPrinter.print(NodeConfig.single(directory, 9410));
+        assertThat(NodeConfigFile.parse(validText, directory)).isNotNull();
+        fuzz(validText, NodeConfigFile::load);
     }
 
     @Test
-    void environments() {
+    void fuzzEnvironmentVariables() {
         List<String> names =
                 List.of("GRAPE_RAFT_HEARTBEAT_MS", "GRAPE_CLUSTER_MEMBERS", "GRAPE_DATA_DIRECTORY", "GRAPE_X");
-        for (long seed = 1; seed <= TRIES; seed++) {
+        for (long seed = 1; seed <= ITERATIONS; seed++) {
             Random random = new Random(seed);
             String name = names.get(random.nextInt(names.size()));
-            String value = damaged("100", random);
+            String value = mutate("100", random);
             try {
                 NodeConfigFile.single(directory, 9410, Map.of(name, value));
-            } catch (GrapeException refused) {
-                assertThat(refused.code()).as("seed %d", seed).isEqualTo(ErrorCode.INVALID_CONFIGURATION);
+            } catch (GrapeException rejection) {
+                assertThat(rejection.code()).as("seed %d", seed).isEqualTo(ErrorCode.INVALID_CONFIGURATION);
             }
         }
     }
 
     @Test
-    void keys() throws IOException {
+    void fuzzKeyFile() throws IOException {
         Path file = directory.resolve("keys.yaml");
         KeyFile.write(
                 file,
                 List.of(
-                        ApiKey.make("one", Role.READ, new SecureRandom()).key(),
-                        ApiKey.make("two", Role.ADMIN, new SecureRandom()).key()));
+                        ApiKey.generate("one", Role.READ, new SecureRandom()).key(),
+                        ApiKey.generate("two", Role.ADMIN, new SecureRandom()).key()));
         fuzz(Files.readString(file), KeyFile::read);
     }
 
     @Test
-    void recordsOfLocalClusters() throws IOException {
+    void fuzzClusterRecord() throws IOException {
         Path cluster = Files.createDirectory(directory.resolve("cluster"));
         new ClusterRecord(List.of(
                         new ClusterRecord.Member(1, 4711, 99, "127.0.0.1:9001"),
                         new ClusterRecord.Member(2, 4712, 99, "127.0.0.1:9002")))
                 .write(cluster);
         Path record = cluster.resolve("cluster.yaml");
-        fuzz(Files.readString(record), damaged -> {
-            Files.copy(damaged, record, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+        fuzz(Files.readString(record), mutated -> {
+            Files.copy(mutated, record, java.nio.file.StandardCopyOption.REPLACE_EXISTING);
             ClusterRecord.read(cluster);
         });
     }

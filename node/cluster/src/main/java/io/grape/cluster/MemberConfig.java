@@ -20,7 +20,7 @@ public record MemberConfig(int nodeId, String endpoint, boolean joining) {
     }
 
     /** Returns whether the id and endpoint are valid. An empty endpoint denotes a node that is being removed. */
-    public static boolean isNode(int nodeId, String endpoint) {
+    public static boolean isValid(int nodeId, String endpoint) {
         return nodeId >= 0 && nodeId <= MAX_NODE_ID && (endpoint.isEmpty() || portOf(endpoint) > 0);
     }
 
@@ -28,8 +28,8 @@ public record MemberConfig(int nodeId, String endpoint, boolean joining) {
     public static int portOf(String endpoint) {
         int colon = endpoint.lastIndexOf(':');
         int port = -1;
-        boolean isShort = endpoint.length() <= MAX_ENDPOINT_LENGTH;
-        if (isShort && colon > 0 && endpoint.substring(colon + 1).matches("\\d{1,5}")) {
+        boolean hasValidLength = endpoint.length() <= MAX_ENDPOINT_LENGTH;
+        if (hasValidLength && colon > 0 && endpoint.substring(colon + 1).matches("\\d{1,5}")) {
             port = Integer.parseInt(endpoint.substring(colon + 1));
         }
         return port < 1 || port > 65_535 ? -1 : port;

@@ -4,9 +4,9 @@ import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.DurableFile;
-import io.grape.platform.file.ExclusiveFile;
+import io.grape.platform.file.LockFile;
 import io.grape.shards.ShardTable;
-import io.grape.store.checkpoint.CheckpointCopy;
+import io.grape.store.checkpoint.LocalBackup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,21 +35,21 @@ public final class DataDirectory implements AutoCloseable {
     /** The directory format version that this release reads and writes. */
     public static final int FORMAT = 3;
 
-    private static final String IDENTITY = "node.identity";
-    private static final String CRC = "crc=";
+    private static final String IDENTITY_FILE = "node.identity";
+    private static final String CRC_PREFIX = "crc=";
 
     private final Path path;
-    private final ExclusiveFile lock;
+    private final LockFile lock;
     private final Identity identity;
 
     /**
      * The contents of the identity file.
      *
-     * @param diskId the storage id, always positive
+     * @param storageId the storage id, always positive
      * @param incarnation the start count, from 1
-     * @param shape the cluster's bootstrap parameters
+     * @param clusterParams the cluster's bootstrap parameters
      */
-    private record Identity(long diskId, long incarnation, Shape shape) {}
+    private record Identity(long storageId, long incarnation, ClusterParams clusterParams) {}
 
     /**
      * The parameters that are fixed at cluster bootstrap and stored with the data.
@@ -57,9 +57,9 @@ public final class DataDirectory implements AutoCloseable {
      * @param shards number of shards
      * @param groups initial number of data groups
      */
-    public record Shape(int shards, int groups) {}
+    public record ClusterParams(int shards, int groups) {}
 
-    private DataDirectory(Path path, ExclusiveFile lock, Identity identity) {
+    private DataDirectory(Path path, LockFile lock, Identity identity) {
         this.path = path;
         this.lock = lock;
         this.identity = identity;
@@ -67,28 +67,28 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Opens the directory with the default shard count and one data group. */
     public static DataDirectory open(Path path, int nodeId) {
-        return open(path, nodeId, new Shape(ShardTable.DEFAULT_SHARD_COUNT, 1));
+        return open(path, nodeId, new ClusterParams(ShardTable.DEFAULT_SHARD_COUNT, 1));
     }
 
     /**
      * Creates or opens a data directory, locks it and increments its incarnation.
      *
-     * @param shape stored in a new directory, and checked against an existing one
+     * @param clusterParams stored in a new directory, and checked against an existing one
      * @throws GrapeException with DATA_LOCKED, DATA_OWNED_BY_OTHER_NODE, DATA_FORMAT_UNSUPPORTED, DATA_CORRUPT or
      *     INVALID_CONFIGURATION
      */
-    public static DataDirectory open(Path path, int nodeId, Shape shape) {
+    public static DataDirectory open(Path path, int nodeId, ClusterParams clusterParams) {
         try {
-            DurableFile.makeDirectories(path);
-            ExclusiveFile lock = ExclusiveFile.tryTake(path, "node.lock");
+            DurableFile.createDirectories(path);
+            LockFile lock = LockFile.tryAcquire(path, "node.lock");
             if (lock == null) {
                 throw new GrapeException(
                         ErrorCode.DATA_LOCKED,
                         path + " is locked by another process: stop that process, or use a different data directory");
             }
             try {
-                requireNoCopyUnderWay(path);
-                return new DataDirectory(path, lock, nextLife(path, nodeId, shape));
+                checkNoIncompleteCopy(path);
+                return new DataDirectory(path, lock, advanceIncarnation(path, nodeId, clusterParams));
             } catch (IOException | RuntimeException ex) {
                 lock.close();
                 throw ex;
@@ -99,21 +99,21 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static void requireNoCopyUnderWay(Path path) {
-        if (Files.exists(path.resolve(CheckpointCopy.UNFINISHED))) {
+    private static void checkNoIncompleteCopy(Path path) {
+        if (Files.exists(path.resolve(LocalBackup.UNFINISHED_MARKER))) {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT,
                     path + " contains an incomplete copy: delete it, then copy or restore again. No data was modified");
         }
     }
 
-    private static Identity nextLife(Path path, int nodeId, Shape shape) throws IOException {
-        Path file = path.resolve(IDENTITY);
+    private static Identity advanceIncarnation(Path path, int nodeId, ClusterParams clusterParams) throws IOException {
+        Path file = path.resolve(IDENTITY_FILE);
         long incarnation = 1;
-        long diskId = 0;
+        long storageId = 0;
         if (Files.exists(file)) {
-            Map<String, String> identity = read(file);
-            long format = number(file, identity, "format");
+            Map<String, String> identity = readIdentity(file);
+            long format = parseLong(file, identity, "format");
             if (format > FORMAT) {
                 throw new GrapeException(
                         ErrorCode.DATA_FORMAT_UNSUPPORTED,
@@ -124,30 +124,30 @@ public final class DataDirectory implements AutoCloseable {
                         ErrorCode.DATA_FORMAT_UNSUPPORTED,
                         path + " has the obsolete single-group format " + format + ", but this release requires format " + FORMAT + ": ingest the points again into an empty directory, or keep using the older release." + " No data was modified");
             }
-            long owner = number(file, identity, "node");
+            long owner = parseLong(file, identity, "node");
             if (owner != nodeId) {
                 throw new GrapeException(
                         ErrorCode.DATA_OWNED_BY_OTHER_NODE,
                         path + " belongs to node " + owner + ", not to node " + nodeId + ": check node.id and data.directory");
             }
-            incarnation = number(file, identity, "incarnation") + 1;
-            diskId = number(file, identity, "disk");
-            Shape formed = new Shape((int) number(file, identity, "shards"), (int) number(file, identity, "groups"));
-            if (!formed.equals(shape)) {
+            incarnation = parseLong(file, identity, "incarnation") + 1;
+            storageId = parseLong(file, identity, "disk");
+            ClusterParams stored = new ClusterParams((int) parseLong(file, identity, "shards"), (int) parseLong(file, identity, "groups"));
+            if (!stored.equals(clusterParams)) {
                 throw new GrapeException(
                         ErrorCode.INVALID_CONFIGURATION,
-                        path + " was created with " + formed.shards() + " shards and " + formed.groups() + " groups, but the configuration has " + shape.shards() + " and " + shape.groups() + ": set cluster.shards and cluster.groups to the original values");
+                        path + " was created with " + stored.shards() + " shards and " + stored.groups() + " groups, but the configuration has " + clusterParams.shards() + " and " + clusterParams.groups() + ": set cluster.shards and cluster.groups to the original values");
             }
         }
-        diskId = diskId == 0 ? drawDiskId() : diskId;
-        String text = "format=" + FORMAT + "\nnode=" + nodeId + "\ndisk=" + diskId + "\nincarnation=" + incarnation
-                + "\nshards=" + shape.shards() + "\ngroups=" + shape.groups() + "\n";
-        DurableFile.replace(path, IDENTITY, StandardCharsets.UTF_8.encode(text + CRC + crc(text) + "\n"));
-        return new Identity(diskId, incarnation, shape);
+        storageId = storageId == 0 ? generateStorageId() : storageId;
+        String text = "format=" + FORMAT + "\nnode=" + nodeId + "\ndisk=" + storageId + "\nincarnation=" + incarnation
+                + "\nshards=" + clusterParams.shards() + "\ngroups=" + clusterParams.groups() + "\n";
+        DurableFile.replace(path, IDENTITY_FILE, StandardCharsets.UTF_8.encode(text + CRC_PREFIX + crc(text) + "\n"));
+        return new Identity(storageId, incarnation, clusterParams);
     }
 
-    /** Generates a positive id from 59 random bits, which fits in the 18 digits that {@link #number} accepts. */
-    private static long drawDiskId() {
+    /** Generates a positive id from 59 random bits, which fits in the 18 digits that {@link #parseLong} accepts. */
+    private static long generateStorageId() {
         return 1 + (new SecureRandom().nextLong() >>> 5);
     }
 
@@ -157,31 +157,31 @@ public final class DataDirectory implements AutoCloseable {
         return Long.toString(crc.getValue());
     }
 
-    private static Map<String, String> read(Path file) throws IOException {
+    private static Map<String, String> readIdentity(Path file) throws IOException {
         Map<String, String> identity = new LinkedHashMap<>();
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-        int crcAt = text.indexOf(CRC);
-        if (crcAt >= 0) {
+        int crcOffset = text.indexOf(CRC_PREFIX);
+        if (crcOffset >= 0) {
             // Files written by earlier versions have no checksum.
-            String expected = crc(text.substring(0, crcAt));
-            String found = text.substring(crcAt + CRC.length()).trim();
+            String expected = crc(text.substring(0, crcOffset));
+            String found = text.substring(crcOffset + CRC_PREFIX.length()).trim();
             if (!expected.equals(found)) {
                 throw new GrapeException(
                         ErrorCode.DATA_CORRUPT,
-                        file + " is corrupt at offset " + crcAt + ": expected checksum " + expected + ", found " + found + "; restore the file, or move the directory aside and rebuild the node from its peers");
+                        file + " is corrupt at offset " + crcOffset + ": expected checksum " + expected + ", found " + found + "; restore the file, or move the directory aside and rebuild the node from its peers");
             }
         }
         for (String line : text.split("\n", -1)) {
-            int equals = line.indexOf('=');
-            if (equals > 0) {
+            int separator = line.indexOf('=');
+            if (separator > 0) {
                 identity.put(
-                        line.substring(0, equals), line.substring(equals + 1).trim());
+                        line.substring(0, separator), line.substring(separator + 1).trim());
             }
         }
         return identity;
     }
 
-    private static long number(Path file, Map<String, String> identity, String key) {
+    private static long parseLong(Path file, Map<String, String> identity, String key) {
         String value = identity.get(key);
         if (value == null || !value.matches("\\d{1,18}")) {
             throw new GrapeException(
@@ -217,13 +217,13 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Returns the positive random id generated when the directory was created. */
-    public long diskId() {
-        return identity.diskId();
+    public long storageId() {
+        return identity.storageId();
     }
 
     /** Returns the cluster's bootstrap parameters. */
-    public Shape shape() {
-        return identity.shape();
+    public ClusterParams clusterParams() {
+        return identity.clusterParams();
     }
 
     @Override

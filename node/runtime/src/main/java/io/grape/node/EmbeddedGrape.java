@@ -42,12 +42,12 @@ public final class EmbeddedGrape implements AutoCloseable {
     public static EmbeddedGrape start(Path dataDirectory) {
         try {
             return start(NodeConfig.single(dataDirectory, FreePorts.find(1).getFirst()));
-        } catch (IOException none) {
+        } catch (IOException ex) {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "cannot find a free UDP port on the loopback interface: " + none,
-                    none);
+                    "cannot find a free UDP port on the loopback interface: " + ex,
+                    ex);
         }
     }
 
@@ -66,21 +66,21 @@ public final class EmbeddedGrape implements AutoCloseable {
      * Like {@link #start(NodeConfig)}, with custom client settings.
      *
      * @param config the node configuration
-     * @param tuning adjusts the client configuration, whose connection settings are already filled in
+     * @param customizer adjusts the client configuration, whose connection settings are already filled in
      */
-    public static EmbeddedGrape start(NodeConfig config, UnaryOperator<ClientConfig.Builder> tuning) {
+    public static EmbeddedGrape start(NodeConfig config, UnaryOperator<ClientConfig.Builder> customizer) {
         GrapeNode node = GrapeNode.launch(config);
         try {
             // Leaders on other nodes send their responses over the network.
             ClientConfig.Builder builder = ClientConfig.builder()
                     .ipc(node.driverDirectory())
-                    .responseHost(SourceAddress.towards(List.of(config.endpoint())))
+                    .responseHost(SourceAddress.selectFor(List.of(config.endpoint())))
                     .connectTimeout(CONNECT_TIMEOUT);
             return new EmbeddedGrape(
-                    node, GrapeClient.connect(tuning.apply(builder).build()));
-        } catch (RuntimeException failed) {
+                    node, GrapeClient.connect(customizer.apply(builder).build()));
+        } catch (RuntimeException ex) {
             node.close();
-            throw failed;
+            throw ex;
         }
     }
 

@@ -18,13 +18,13 @@ import org.slf4j.LoggerFactory;
 final class FatalHandler implements ErrorHandler {
     private static final Logger LOG = LoggerFactory.getLogger(FatalHandler.class);
 
-    private final AtomicReference<@Nullable Throwable> first = new AtomicReference<>();
+    private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
     private final CountDownLatch stopped;
-    private final NoRoom noRoom;
+    private final DiskFullClassifier diskFullClassifier;
 
     /** @param stopped counted down when the node must stop */
-    FatalHandler(CountDownLatch stopped, NoRoom noRoom) {
-        this.noRoom = noRoom;
+    FatalHandler(CountDownLatch stopped, DiskFullClassifier diskFullClassifier) {
+        this.diskFullClassifier = diskFullClassifier;
         this.stopped = stopped;
     }
 
@@ -41,11 +41,11 @@ final class FatalHandler implements ErrorHandler {
     Throwable stop(Throwable thrown) {
         Throwable cause = thrown.getCause();
         Throwable failure = thrown instanceof AgentTerminationException && cause != null ? cause : thrown;
-        if (noRoom.explains(failure)) {
-            failure = noRoom.fault(ErrorCode.STORAGE_FULL, failure);
+        if (diskFullClassifier.isDiskFull(failure)) {
+            failure = diskFullClassifier.toFault(ErrorCode.STORAGE_FULL, failure);
         }
-        if (first.compareAndSet(null, failure)) {
-            String code = failure instanceof GrapeException known ? known.code().name() : "INTERNAL";
+        if (firstFailure.compareAndSet(null, failure)) {
+            String code = failure instanceof GrapeException grapeException ? grapeException.code().name() : "INTERNAL";
             LOG.error("Fatal error, stopping node: code={} text={}", code, failure.getMessage(), failure);
         }
         stopped.countDown();
@@ -55,6 +55,6 @@ final class FatalHandler implements ErrorHandler {
     /** Returns the first failure, or null if there was none. */
     @Nullable
     Throwable failure() {
-        return first.get();
+        return firstFailure.get();
     }
 }

@@ -3,7 +3,7 @@ package io.grape.node;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.NodeConfig;
-import io.grape.raft.core.Formation;
+import io.grape.raft.core.BootstrapPolicy;
 import io.grape.store.checkpoint.CheckpointCounters;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -27,16 +27,16 @@ public final class GrapeNode implements AutoCloseable {
     private final NodeConfig config;
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final NoRoom noRoom;
-    private final FatalHandler fatal;
+    private final DiskFullClassifier diskFullClassifier;
+    private final FatalHandler fatalHandler;
     private final AtomicBoolean closed = new AtomicBoolean();
-    private @Nullable Assembly assembly;
-    private @Nullable Instruments instruments;
+    private @Nullable NodeBuilder builder;
+    private @Nullable NodeTelemetry telemetry;
 
     private GrapeNode(NodeConfig config) {
         this.config = config;
-        this.noRoom = new NoRoom(config.dataDirectory());
-        this.fatal = new FatalHandler(stopped, noRoom);
+        this.diskFullClassifier = new DiskFullClassifier(config.dataDirectory());
+        this.fatalHandler = new FatalHandler(stopped, diskFullClassifier);
     }
 
     /**
@@ -46,37 +46,37 @@ public final class GrapeNode implements AutoCloseable {
      *     DISK_SPACE
      */
     public static GrapeNode launch(NodeConfig config) {
-        return launch(config, Formation.ALL_MEMBERS);
+        return launch(config, BootstrapPolicy.ALL_MEMBERS);
     }
 
     /**
      * Like {@link #launch(NodeConfig)}, with an explicit bootstrap policy.
      *
-     * @param formation determines when a node with a new data directory may vote; misuse of any policy other than
+     * @param bootstrapPolicy determines when a node with a new data directory may vote; misuse of any policy other than
      *     {@code ALL_MEMBERS} can lose acknowledged writes
      */
-    public static GrapeNode launch(NodeConfig config, Formation formation) {
-        return launch(config, formation, NodeSeams.NONE);
+    public static GrapeNode launch(NodeConfig config, BootstrapPolicy bootstrapPolicy) {
+        return launch(config, bootstrapPolicy, NodeEnvironment.DEFAULT);
     }
 
     /**
      * Like {@link #launch(NodeConfig, Formation)}, with support for fault injection.
      *
-     * @param seams the network faults, file system and clock to use
+     * @param environment the network faults, file system and clock to use
      */
-    public static GrapeNode launch(NodeConfig config, Formation formation, NodeSeams seams) {
-        NodeThreads.requireProcessors(config.aeron());
+    public static GrapeNode launch(NodeConfig config, BootstrapPolicy bootstrapPolicy, NodeEnvironment environment) {
+        NodeThreads.validateAffinity(config.aeron());
         GrapeNode node = new GrapeNode(config);
         try {
-            Instruments instruments = new Instruments(config, node.fatal, version());
-            node.instruments = instruments;
-            node.resources.push(instruments);
-            node.assembly = Assembly.start(config, formation, seams, node.fatal, node.resources, instruments);
+            NodeTelemetry telemetry = new NodeTelemetry(config, node.fatalHandler, version());
+            node.telemetry = telemetry;
+            node.resources.push(telemetry);
+            node.builder = NodeBuilder.start(config, bootstrapPolicy, environment, node.fatalHandler, node.resources, telemetry);
         } catch (RuntimeException | Error ex) {
             // Clean up after an Error too: an embedding process that lacks the required JVM flags keeps running.
-            node.closeQuietly(ex);
-            if (node.noRoom.explains(ex)) {
-                throw node.noRoom.fault(ErrorCode.DISK_SPACE, ex);
+            node.closeAfterFailure(ex);
+            if (node.diskFullClassifier.isDiskFull(ex)) {
+                throw node.diskFullClassifier.toFault(ErrorCode.DISK_SPACE, ex);
             }
             throw ex;
         }
@@ -97,7 +97,7 @@ public final class GrapeNode implements AutoCloseable {
 
     /** Returns the URL of the HTTP server, or null if it is disabled. */
     public @Nullable String httpUrl() {
-        return instruments == null ? null : instruments.url();
+        return telemetry == null ? null : telemetry.url();
     }
 
     static String version() {
@@ -107,26 +107,26 @@ public final class GrapeNode implements AutoCloseable {
 
     /** Returns the node id of the metadata leader, or -1 if unknown. */
     public int leaderNodeId() {
-        return assembly == null ? -1 : assembly.status().leaderNodeId();
+        return builder == null ? -1 : builder.status().leaderNodeId();
     }
 
     /** Returns the checkpoint counters of a local group. */
     CheckpointCounters checkpointCounters(int groupId) {
-        return started().checkpoints().get(groupId).counters();
+        return requireStarted().checkpoints().get(groupId).counters();
     }
 
     /**
      * Returns the media driver's directory, through which clients on the same machine can connect over shared memory.
      */
     public Path driverDirectory() {
-        return started().driverDirectory();
+        return requireStarted().driverDirectory();
     }
 
-    private Assembly started() {
-        if (assembly == null) {
+    private NodeBuilder requireStarted() {
+        if (builder == null) {
             throw new IllegalStateException("the node did not start");
         }
-        return assembly;
+        return builder;
     }
 
     /**
@@ -136,9 +136,9 @@ public final class GrapeNode implements AutoCloseable {
      */
     public void awaitShutdown() throws InterruptedException {
         stopped.await();
-        Throwable failure = fatal.failure();
-        if (failure instanceof GrapeException known) {
-            throw known;
+        Throwable failure = fatalHandler.failure();
+        if (failure instanceof GrapeException grapeException) {
+            throw grapeException;
         }
         if (failure != null) {
             throw new GrapeException(ErrorCode.INTERNAL, "a node thread failed: " + failure, failure);
@@ -151,13 +151,13 @@ public final class GrapeNode implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        if (instruments != null) {
-            instruments.stopping();
+        if (telemetry != null) {
+            telemetry.onStopping();
         }
-        RuntimeException failed = closeAll();
+        RuntimeException closeFailure = closeAll();
         stopped.countDown();
-        if (failed != null) {
-            throw failed;
+        if (closeFailure != null) {
+            throw closeFailure;
         }
         LOG.info("Node stopped: id={}", config.nodeId());
     }
@@ -167,13 +167,13 @@ public final class GrapeNode implements AutoCloseable {
      * for the node's threads and release memory that they are still reading.
      */
     private @Nullable RuntimeException closeAll() {
-        AtomicReference<@Nullable RuntimeException> failed = new AtomicReference<>();
-        Thread closing = new Thread(() -> failed.set(closeInOrder()), "grape-" + config.nodeId() + "-close");
-        closing.start();
+        AtomicReference<@Nullable RuntimeException> closeFailure = new AtomicReference<>();
+        Thread closeThread = new Thread(() -> closeFailure.set(closeInOrder()), "grape-" + config.nodeId() + "-close");
+        closeThread.start();
         boolean interrupted = false;
-        while (closing.isAlive()) {
+        while (closeThread.isAlive()) {
             try {
-                closing.join();
+                closeThread.join();
             } catch (InterruptedException ex) {
                 interrupted = true;
             }
@@ -181,33 +181,33 @@ public final class GrapeNode implements AutoCloseable {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
-        return failed.get();
+        return closeFailure.get();
     }
 
     private @Nullable RuntimeException closeInOrder() {
-        RuntimeException first = null;
+        RuntimeException firstFailure = null;
         while (!resources.isEmpty()) {
             try {
                 resources.pop().close();
             } catch (Exception | Error ex) {
-                RuntimeException failure = ex instanceof RuntimeException known
-                        ? known
+                RuntimeException failure = ex instanceof RuntimeException unchecked
+                        ? unchecked
                         : new GrapeException(ErrorCode.IO_FAILURE, "failed to close a resource during shutdown: " + ex, ex);
-                if (first == null) {
-                    first = failure;
+                if (firstFailure == null) {
+                    firstFailure = failure;
                 } else {
-                    first.addSuppressed(failure);
+                    firstFailure.addSuppressed(failure);
                 }
             }
         }
-        return first;
+        return firstFailure;
     }
 
-    private void closeQuietly(Throwable because) {
+    private void closeAfterFailure(Throwable cause) {
         closed.set(true);
-        RuntimeException failed = closeAll();
-        if (failed != null) {
-            because.addSuppressed(failed);
+        RuntimeException closeFailure = closeAll();
+        if (closeFailure != null) {
+            cause.addSuppressed(closeFailure);
         }
         stopped.countDown();
     }

@@ -24,17 +24,17 @@ class AeronCountersTest {
     private Path directory;
 
     private static Map<String, Long> counters(Aeron aeron) {
-        Map<String, Long> all = new TreeMap<>();
+        Map<String, Long> values = new TreeMap<>();
         aeron.countersReader().forEach((id, typeId, key, label) -> {
             if (label.startsWith("grape ")) {
-                all.put(typeId + " " + label, aeron.countersReader().getCounterValue(id));
+                values.put(typeId + " " + label, aeron.countersReader().getCounterValue(id));
             }
         });
-        return all;
+        return values;
     }
 
     @Test
-    void theDriverOfANodeCountsWhatItsGroupsDo() {
+    void driverCountersReflectGroupProgress() {
         int port = TestPorts.free();
         try (GrapeNode node = GrapeNode.launch(NodeConfig.single(directory, port));
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port));
@@ -45,18 +45,18 @@ class AeronCountersTest {
                     .position()
                     .index();
             Wait.until("the counters to update", Duration.ofSeconds(30), () -> {
-                Map<String, Long> all = counters(aeron);
-                return all.getOrDefault("9415 grape 0 group 1 applied", 0L) >= index
-                        && all.getOrDefault("9422 grape 0 sessions", 0L) == 1;
+                Map<String, Long> values = counters(aeron);
+                return values.getOrDefault("9415 grape 0 group 1 applied", 0L) >= index
+                        && values.getOrDefault("9422 grape 0 sessions", 0L) == 1;
             });
-            Map<String, Long> all = counters(aeron);
-            assertThat(all)
+            Map<String, Long> values = counters(aeron);
+            assertThat(values)
                     .containsEntry("9410 grape 0 group 0 leader", 0L)
                     .containsEntry("9410 grape 0 group 1 leader", 0L)
                     .containsKeys("9411 grape 0 group 1 term", "9412 grape 0 group 1 last", "9421 grape 0 in flight");
-            assertThat(all.get("9413 grape 0 group 1 durable")).isGreaterThanOrEqualTo(index);
-            assertThat(all.get("9414 grape 0 group 1 commit")).isGreaterThanOrEqualTo(index);
-            assertThat(all.get("9420 grape 0 batches")).isPositive();
+            assertThat(values.get("9413 grape 0 group 1 durable")).isGreaterThanOrEqualTo(index);
+            assertThat(values.get("9414 grape 0 group 1 commit")).isGreaterThanOrEqualTo(index);
+            assertThat(values.get("9420 grape 0 batches")).isPositive();
         }
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests peer authentication by restarting one of three nodes with a different secret. */
 class ClusterSecretTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     private Path directory;
@@ -36,46 +36,46 @@ class ClusterSecretTest {
 
     private GrapeNode launch(int nodeId, String secret) throws IOException {
         Path file = Files.writeString(directory.resolve("secret-" + nodeId), secret + "\n");
-        NodeConfig usual = NodeConfig.single(directory.resolve("n" + nodeId), 9);
+        NodeConfig defaults = NodeConfig.single(directory.resolve("n" + nodeId), 9);
         return GrapeNode.launch(new NodeConfig(
                 nodeId,
                 members,
-                usual.dataDirectory(),
-                usual.syncPolicy(),
-                usual.timing(),
-                usual.journal(),
-                usual.aeron(),
-                usual.limits(),
-                usual.groups(),
-                usual.index(),
-                new OperationSettings(HttpSettings.none(), new SecuritySettings(null, 10, file, false))));
+                defaults.dataDirectory(),
+                defaults.syncPolicy(),
+                defaults.timing(),
+                defaults.journal(),
+                defaults.aeron(),
+                defaults.limits(),
+                defaults.groups(),
+                defaults.index(),
+                new OperationSettings(HttpSettings.disabled(), new SecuritySettings(null, 10, file, false))));
     }
 
     @Test
-    void aMajorityThatKnowsTheSecretServesAndWhoComesBackWithAnotherIsNotHeard() throws IOException {
+    void majorityKeepsServingAndRejectsNodeWithWrongSecret() throws IOException {
         for (int nodeId = 0; nodeId < 3; nodeId++) {
             members.add(new MemberConfig(nodeId, "localhost:" + TestPorts.free()));
         }
         String secret = "shared secret of the nodes in this test cluster";
-        try (GrapeNode one = launch(0, secret);
-                GrapeNode two = launch(1, secret);
+        try (GrapeNode first = launch(0, secret);
+                GrapeNode second = launch(1, secret);
                 GrapeClient client = connectTo(2)) {
             // Bootstrap requires all initial members.
-            try (GrapeNode three = launch(2, secret)) {
-                assertThat(three.config().nodeId()).isEqualTo(2);
+            try (GrapeNode third = launch(2, secret)) {
+                assertThat(third.config().nodeId()).isEqualTo(2);
                 CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
                 assertThat(client.upsert(points, new PointBatch(1).add(1, new float[] {1}))
                                 .changed())
                         .isOne();
             }
-            try (GrapeNode stranger = launch(2, secret.toUpperCase(Locale.ROOT))) {
+            try (GrapeNode wrongSecretNode = launch(2, secret.toUpperCase(Locale.ROOT))) {
                 CollectionInfo points = client.collection("points");
                 for (int id = 2; id < 20; id++) {
                     client.upsert(points, new PointBatch(1).add(id, new float[] {id}));
                 }
                 assertThat(client.collection("points").points()).isEqualTo(19);
-                assertThat(one.leaderNodeId()).isEqualTo(two.leaderNodeId()).isIn(0, 1);
-                assertThat(stranger.leaderNodeId()).as("the rejected node never discovers a leader").isNegative();
+                assertThat(first.leaderNodeId()).isEqualTo(second.leaderNodeId()).isIn(0, 1);
+                assertThat(wrongSecretNode.leaderNodeId()).as("the rejected node never discovers a leader").isNegative();
             }
         }
     }
@@ -85,13 +85,13 @@ class ClusterSecretTest {
                 .endpoints(members.subList(0, nodes).stream()
                         .map(MemberConfig::endpoint)
                         .toList())
-                .connectTimeout(PATIENCE)
-                .requestTimeout(PATIENCE)
+                .connectTimeout(TIMEOUT)
+                .requestTimeout(TIMEOUT)
                 .build());
     }
 
     @Test
-    void aSecretThatCannotBeReadOrIsShortKeepsTheNodeFromStarting() {
+    void shortSecretPreventsStartup() {
         members.add(new MemberConfig(0, "localhost:" + TestPorts.free()));
         assertThatThrownBy(() -> launch(0, "short"))
                 .isInstanceOf(GrapeException.class)

@@ -55,7 +55,7 @@ class CollectionOperationsTest {
         grape.close();
     }
 
-    private static CollectionInfo points(String name, int count) {
+    private static CollectionInfo createCollection(String name, int count) {
         CollectionInfo collection = grape.client().createCollection(name, 2, Metric.EUCLIDEAN);
         PointBatch batch = new PointBatch(2);
         // Insert out of id order.
@@ -67,7 +67,7 @@ class CollectionOperationsTest {
         return collection;
     }
 
-    private static void assertRefused(ThrowingCallable call, ErrorCode code) {
+    private static void assertRejected(ThrowingCallable call, ErrorCode code) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(code));
@@ -77,19 +77,19 @@ class CollectionOperationsTest {
         try {
             grape.client().on(collection).count(Consistency.LINEARIZABLE);
             return false;
-        } catch (GrapeException refused) {
-            return refused.code() == ErrorCode.UNKNOWN_COLLECTION;
+        } catch (GrapeException ex) {
+            return ex.code() == ErrorCode.UNKNOWN_COLLECTION;
         }
     }
 
     @Test
-    void countsWhatIsLive() {
-        CollectionInfo counted = points("counted", 20);
-        WriteResult deleted = grape.client().delete(counted, 3, 4, 99);
-        assertThat(grape.client().on(counted).count(Consistency.LINEARIZABLE).points())
+    void countsLivePoints() {
+        CollectionInfo collection = createCollection("counted", 20);
+        WriteResult deleted = grape.client().delete(collection, 3, 4, 99);
+        assertThat(grape.client().on(collection).count(Consistency.LINEARIZABLE).points())
                 .isEqualTo(18);
         assertThat(grape.client()
-                        .on(counted)
+                        .on(collection)
                         .count(Consistency.atLeast(deleted.position()))
                         .positions()
                         .getFirst()
@@ -97,35 +97,35 @@ class CollectionOperationsTest {
                 .isGreaterThanOrEqualTo(deleted.position().index());
         grape.client().dropCollection("counted");
         // The drop propagates asynchronously from the metadata group to the data group.
-        Wait.until("the collection to be dropped", Duration.ofSeconds(30), () -> isUnknown(counted));
+        Wait.until("the collection to be dropped", Duration.ofSeconds(30), () -> isUnknown(collection));
     }
 
     @Test
-    void aScrollGivesEveryPointOnceInOrderAsOfItsFirstPage() {
-        CollectionInfo scrolled = points("scrolled", 100);
+    void scrollReturnsSnapshotOfFirstPageInIdOrder() {
+        CollectionInfo collection = createCollection("scrolled", 100);
         UUID uuid = new UUID(-1, 5000);
         grape.client()
                 .upsert(
-                        scrolled,
+                        collection,
                         new PointBatch(2).add(uuid, new float[] {9, 9}, null).add(-1, new float[] {8, 8}));
-        var on = grape.client().on(scrolled);
+        var operations = grape.client().on(collection);
 
-        ScrollPage first = on.scrollPage(ScrollCursor.START, 30, true, Consistency.LINEARIZABLE);
+        ScrollPage first = operations.scrollPage(ScrollCursor.START, 30, true, Consistency.LINEARIZABLE);
         assertThat(first.points()).hasSize(30);
         assertThat(first.points().get(7).vector()).containsExactly(7, 1);
         assertThat(first.points().get(7).payload()).isEqualTo("p7".getBytes());
         // Writes between pages are not part of the scroll's snapshot.
-        grape.client().delete(scrolled, 50, 51);
+        grape.client().delete(collection, 50, 51);
         grape.client()
                 .upsert(
-                        scrolled,
+                        collection,
                         new PointBatch(2).add(60, new float[] {-60, 0}).add(1000, new float[] {1, 1}));
 
         List<Long> ids = new ArrayList<>();
         ScrollPage page = first;
         first.points().forEach(point -> ids.add(point.id()));
         while (!page.isLast()) {
-            page = on.scrollPage(page.next(), 30, true, Consistency.LOCAL);
+            page = operations.scrollPage(page.next(), 30, true, Consistency.LOCAL);
             for (StoredPoint point : page.points()) {
                 ids.add(point.id());
                 if (point.id() == 60) {
@@ -138,101 +138,101 @@ class CollectionOperationsTest {
         // Ids are compared as unsigned: -1 is the largest numeric id, and UUIDs sort after it.
         assertThat(ids.subList(100, 102)).containsExactly(-1L, 5000L);
 
-        List<Long> now = new ArrayList<>();
-        on.scroll(7, false, Consistency.LINEARIZABLE).forEach(point -> now.add(point.id()));
-        assertThat(now).hasSize(101).contains(1000L).doesNotContain(50L, 51L);
+        List<Long> currentIds = new ArrayList<>();
+        operations.scroll(7, false, Consistency.LINEARIZABLE).forEach(point -> currentIds.add(point.id()));
+        assertThat(currentIds).hasSize(101).contains(1000L).doesNotContain(50L, 51L);
     }
 
     @Test
-    void aPageIsCutWhereTheMessageIsFull() {
-        CollectionInfo heavy = grape.client().createCollection("heavy", 2, Metric.DOT);
+    void scrollPageIsLimitedByMessageSize() {
+        CollectionInfo collection = grape.client().createCollection("heavy", 2, Metric.DOT);
         for (int i = 0; i < 10; i++) {
-            grape.client().upsert(heavy, new PointBatch(2).add(i, new float[] {1, 1}, new byte[60_000]));
+            grape.client().upsert(collection, new PointBatch(2).add(i, new float[] {1, 1}, new byte[60_000]));
         }
-        ScrollPage page = grape.client().on(heavy).scrollPage(ScrollCursor.START, 10, true, Consistency.LINEARIZABLE);
+        ScrollPage page = grape.client().on(collection).scrollPage(ScrollCursor.START, 10, true, Consistency.LINEARIZABLE);
         assertThat(page.points()).hasSize(2);
         assertThat(page.isLast()).isFalse();
         List<StoredPoint> all = new ArrayList<>();
-        grape.client().on(heavy).scroll(10, true, Consistency.LINEARIZABLE).forEach(all::add);
+        grape.client().on(collection).scroll(10, true, Consistency.LINEARIZABLE).forEach(all::add);
         assertThat(all)
                 .hasSize(10)
                 .allSatisfy(point -> assertThat(point.payload()).hasSize(60_000));
-        assertRefused(
-                () -> grape.client().on(heavy).scrollPage(ScrollCursor.START, 100_000, true, Consistency.LOCAL),
+        assertRejected(
+                () -> grape.client().on(collection).scrollPage(ScrollCursor.START, 100_000, true, Consistency.LOCAL),
                 ErrorCode.BATCH_TOO_LARGE);
     }
 
     @Test
-    void severalQueriesInOneRequestGetWhatEachWouldGetAlone() {
-        CollectionInfo searched = points("searched", 50);
+    void batchSearchMatchesIndividualSearches() {
+        CollectionInfo collection = createCollection("searched", 50);
         float[][] queries = {{3, 1}, {40.2f, 1}, {-5, 1}};
-        List<SearchResult> together = grape.client().on(searched).searchBatch(queries, 4, Consistency.LINEARIZABLE);
-        assertThat(together).hasSize(3);
+        List<SearchResult> batchResults = grape.client().on(collection).searchBatch(queries, 4, Consistency.LINEARIZABLE);
+        assertThat(batchResults).hasSize(3);
         for (int i = 0; i < queries.length; i++) {
-            SearchResult alone = grape.client().search(searched, queries[i], 4, Consistency.LOCAL);
-            assertThat(together.get(i).hits()).isEqualTo(alone.hits());
-            assertThat(together.get(i).scanned()).isEqualTo(alone.scanned());
+            SearchResult singleResult = grape.client().search(collection, queries[i], 4, Consistency.LOCAL);
+            assertThat(batchResults.get(i).hits()).isEqualTo(singleResult.hits());
+            assertThat(batchResults.get(i).scanned()).isEqualTo(singleResult.scanned());
         }
-        var on = grape.client().on(searched);
-        assertRefused(() -> on.searchBatch(new float[][] {{1}}, 4, Consistency.LOCAL), ErrorCode.DIMENSION_MISMATCH);
-        assertRefused(() -> on.searchBatch(queries, 0, Consistency.LOCAL), ErrorCode.INVALID_K);
-        assertRefused(() -> on.searchBatch(new float[200][2], 1000, Consistency.LOCAL), ErrorCode.BATCH_TOO_LARGE);
-        assertRefused(() -> on.searchBatch(new float[][] {{1, Float.NaN}}, 4, Consistency.LOCAL), ErrorCode.NOT_FINITE);
+        var operations = grape.client().on(collection);
+        assertRejected(() -> operations.searchBatch(new float[][] {{1}}, 4, Consistency.LOCAL), ErrorCode.DIMENSION_MISMATCH);
+        assertRejected(() -> operations.searchBatch(queries, 0, Consistency.LOCAL), ErrorCode.INVALID_K);
+        assertRejected(() -> operations.searchBatch(new float[200][2], 1000, Consistency.LOCAL), ErrorCode.BATCH_TOO_LARGE);
+        assertRejected(() -> operations.searchBatch(new float[][] {{1, Float.NaN}}, 4, Consistency.LOCAL), ErrorCode.NOT_FINITE);
     }
 
     @Test
-    void aCollectionGetsAnotherNameAndNothingElseOfItChanges() {
-        CollectionInfo before = points("old-name", 5);
+    void renamePreservesIdAndPoints() {
+        CollectionInfo before = createCollection("old-name", 5);
         CollectionInfo after = grape.client().on(before).rename("new-name");
         assertThat(after.id()).isEqualTo(before.id());
         assertThat(after.points()).isEqualTo(5);
-        assertRefused(() -> grape.client().collection("old-name"), ErrorCode.UNKNOWN_COLLECTION);
+        assertRejected(() -> grape.client().collection("old-name"), ErrorCode.UNKNOWN_COLLECTION);
         assertThat(grape.client()
                         .upsert(before, new PointBatch(2).add(99, new float[] {1, 1}))
                         .changed())
                 .as("writes address the collection by id")
                 .isOne();
-        points("taken", 1);
-        assertRefused(() -> grape.client().on(after).rename("taken"), ErrorCode.COLLECTION_EXISTS);
-        assertRefused(() -> grape.client().on(after).rename("Not A Name"), ErrorCode.INVALID_COLLECTION);
+        createCollection("taken", 1);
+        assertRejected(() -> grape.client().on(after).rename("taken"), ErrorCode.COLLECTION_EXISTS);
+        assertRejected(() -> grape.client().on(after).rename("Not A Name"), ErrorCode.INVALID_COLLECTION);
         assertThat(grape.client().on(after).rename("new-name").id()).isEqualTo(before.id());
     }
 
     @Test
-    void theFeedGivesEachWriteThatChangedSomethingOnceInOrder() {
-        CollectionInfo fed = grape.client().createCollection("fed", 2, Metric.EUCLIDEAN);
+    void changeFeedReturnsEachEffectiveWriteOnceInOrder() {
+        CollectionInfo collection = grape.client().createCollection("fed", 2, Metric.EUCLIDEAN);
         WriteResult first = grape.client()
                 .upsert(
-                        fed,
+                        collection,
                         new PointBatch(2)
                                 .add(1, new float[] {1, 2}, "one".getBytes())
                                 .add(2, new float[] {3, 4}));
         ChangeFeed feed = grape.client().changes(first.position());
-        assertRefused(
+        assertRejected(
                 () -> grape.client()
                         .upsert(
-                                fed,
+                                collection,
                                 new PointBatch(2).add(1, new float[] {9, 9}).ifVersion(12345)),
                 ErrorCode.VERSION_MISMATCH);
-        grape.client().delete(fed, 777);
-        WriteResult deleted = grape.client().delete(fed, 2);
-        grape.client().on(fed).rename("fed-later");
+        grape.client().delete(collection, 777);
+        WriteResult deleted = grape.client().delete(collection, 2);
+        grape.client().on(collection).rename("fed-later");
         grape.client().dropCollection("fed-later");
 
         List<Change> changes = new ArrayList<>();
         while (changes.isEmpty() || changes.getLast().kind() != Change.Kind.DELETED) {
             changes.addAll(feed.poll(Duration.ofSeconds(30)));
         }
-        changes.removeIf(change -> change.collectionId() != fed.id());
+        changes.removeIf(change -> change.collectionId() != collection.id());
         assertThat(changes).extracting(Change::kind).containsExactly(Change.Kind.UPSERTED, Change.Kind.DELETED);
-        List<Change> ofCollections = new ArrayList<>();
+        List<Change> catalogChanges = new ArrayList<>();
         ChangeFeed metadata = grape.client().changes(new Position(0, 1));
-        while (ofCollections.isEmpty()
-                || ofCollections.getLast().collectionId() != fed.id()
-                || ofCollections.getLast().kind() != Change.Kind.DROPPED) {
-            ofCollections.addAll(metadata.poll(Duration.ofSeconds(30)));
+        while (catalogChanges.isEmpty()
+                || catalogChanges.getLast().collectionId() != collection.id()
+                || catalogChanges.getLast().kind() != Change.Kind.DROPPED) {
+            catalogChanges.addAll(metadata.poll(Duration.ofSeconds(30)));
         }
-        assertThat(ofCollections)
+        assertThat(catalogChanges)
                 .extracting(Change::kind, Change::name)
                 .contains(
                         Tuple.tuple(Change.Kind.CREATED, "fed"),
@@ -250,63 +250,63 @@ class CollectionOperationsTest {
     }
 
     @Test
-    void theFeedSaysWhenAPositionIsAheadOrCannotBe() {
-        WriteResult now = grape.client().upsert(points("ahead", 1), new PointBatch(2).add(5, new float[] {1, 1}));
-        Position next = new Position(now.position().groupId(), now.position().index() + 1);
+    void changeFeedIsEmptyAtFuturePositionAndRejectsInvalidPosition() {
+        WriteResult written = grape.client().upsert(createCollection("ahead", 1), new PointBatch(2).add(5, new float[] {1, 1}));
+        Position next = new Position(written.position().groupId(), written.position().index() + 1);
         assertThat(grape.client().changes(next).poll(Duration.ZERO)).isEmpty();
-        assertRefused(() -> grape.client().changes(new Position(0, 0)), ErrorCode.INVALID_CONFIGURATION);
+        assertRejected(() -> grape.client().changes(new Position(0, 0)), ErrorCode.INVALID_CONFIGURATION);
     }
 
     @Test
-    void theExampleOfThePageRuns() throws IOException {
-        assertThat(CollectionExample.run(grape.client(), points("films", 3))).isEqualTo(3 + 3 + 2);
+    void documentedExampleRuns() throws IOException {
+        assertThat(CollectionExample.run(grape.client(), createCollection("films", 3))).isEqualTo(3 + 3 + 2);
         String source =
                 Files.readString(Path.of("../..", "node/runtime/src/test/java/io/grape/node/CollectionExample.java"));
         String begin = "// PAGE begins\n";
         String end = "\n        // PAGE ends";
-        String shown = source.substring(source.indexOf(begin) + begin.length(), source.indexOf(end))
+        String snippet = source.substring(source.indexOf(begin) + begin.length(), source.indexOf(end))
                 .stripIndent();
         assertThat(Files.readString(Path.of("../..", "docs/collections.md")))
-                .contains("```java\n" + shown + "\n```");
+                .contains("```java\n" + snippet + "\n```");
     }
 
     @Test
-    void whereTheGroupsAreSeveralTheAnswersAreThoseOfAll() {
-        NodeConfig one = NodeConfig.single(directory.resolve("several"), TestPorts.free());
+    void operationsCombineResultsOfAllGroups() {
+        NodeConfig defaults = NodeConfig.single(directory.resolve("several"), TestPorts.free());
         NodeConfig config = new NodeConfig(
-                one.nodeId(),
-                one.members(),
-                one.dataDirectory(),
-                one.syncPolicy(),
-                one.timing(),
-                one.journal(),
-                one.aeron(),
-                one.limits(),
+                defaults.nodeId(),
+                defaults.members(),
+                defaults.dataDirectory(),
+                defaults.syncPolicy(),
+                defaults.timing(),
+                defaults.journal(),
+                defaults.aeron(),
+                defaults.limits(),
                 new GroupSettings(1024, 3),
-                one.index(),
-                one.operation());
-        try (EmbeddedGrape several = EmbeddedGrape.start(config)) {
-            CollectionInfo spread = several.client().createCollection("spread", 2, Metric.EUCLIDEAN);
+                defaults.index(),
+                defaults.operation());
+        try (EmbeddedGrape multiGroup = EmbeddedGrape.start(config)) {
+            CollectionInfo collection = multiGroup.client().createCollection("spread", 2, Metric.EUCLIDEAN);
             PointBatch batch = new PointBatch(2);
             for (int i = 0; i < 90; i++) {
                 batch.add(i, new float[] {i, 1});
             }
-            several.client().upsert(spread, batch);
-            var on = several.client().on(spread);
-            assertThat(on.count(Consistency.LINEARIZABLE).points()).isEqualTo(90);
-            assertThat(on.count(Consistency.LINEARIZABLE).positions()).hasSize(3);
+            multiGroup.client().upsert(collection, batch);
+            var operations = multiGroup.client().on(collection);
+            assertThat(operations.count(Consistency.LINEARIZABLE).points()).isEqualTo(90);
+            assertThat(operations.count(Consistency.LINEARIZABLE).positions()).hasSize(3);
             List<Long> ids = new ArrayList<>();
-            on.scroll(7, true, Consistency.LINEARIZABLE).forEach(point -> ids.add(point.id()));
+            operations.scroll(7, true, Consistency.LINEARIZABLE).forEach(point -> ids.add(point.id()));
             assertThat(ids).hasSize(90).doesNotHaveDuplicates();
-            List<SearchResult> found = on.searchBatch(new float[][] {{10, 1}, {70, 1}}, 3, Consistency.LINEARIZABLE);
-            assertThat(found.get(0).hits()).extracting(hit -> hit.id()).containsExactlyInAnyOrder(9L, 10L, 11L);
-            assertThat(found.get(1).hits().getFirst().id()).isEqualTo(70);
-            assertThat(found.get(1).scanned()).isEqualTo(90);
-            CollectionInfo renamed = on.rename("spread-later");
-            several.client().upsert(renamed, new PointBatch(2).add(1000, new float[] {1, 1}));
-            assertThat(on.count(Consistency.LINEARIZABLE).points()).isEqualTo(91);
-            for (int groupId : several.client().groupIds()) {
-                assertThat(several.client().changes(new Position(groupId, 1)).poll(Duration.ofSeconds(30)))
+            List<SearchResult> results = operations.searchBatch(new float[][] {{10, 1}, {70, 1}}, 3, Consistency.LINEARIZABLE);
+            assertThat(results.get(0).hits()).extracting(hit -> hit.id()).containsExactlyInAnyOrder(9L, 10L, 11L);
+            assertThat(results.get(1).hits().getFirst().id()).isEqualTo(70);
+            assertThat(results.get(1).scanned()).isEqualTo(90);
+            CollectionInfo renamed = operations.rename("spread-later");
+            multiGroup.client().upsert(renamed, new PointBatch(2).add(1000, new float[] {1, 1}));
+            assertThat(operations.count(Consistency.LINEARIZABLE).points()).isEqualTo(91);
+            for (int groupId : multiGroup.client().groupIds()) {
+                assertThat(multiGroup.client().changes(new Position(groupId, 1)).poll(Duration.ofSeconds(30)))
                         .isNotEmpty()
                         .allSatisfy(change ->
                                 assertThat(change.position().groupId()).isEqualTo(groupId));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.node.config.ConfigKey;
 import io.grape.node.config.ConfigKeys;
 import io.grape.server.metrics.MetricsPageTest;
-import io.grape.server.metrics.Registrar.Described;
+import io.grape.server.metrics.MetricRegistrar.MetricDescriptor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ class DeployFilesTest {
     private static final Path DEPLOY = Path.of("../../deploy");
 
     @Test
-    void everyFileOfYamlAndJsonParses() throws IOException {
+    void allYamlAndJsonFilesParse() throws IOException {
         for (Path file : files(".yaml", ".json")) {
             Iterable<Object> documents =
                     new Load(LoadSettings.builder().build()).loadAllFromString(Files.readString(file));
@@ -39,24 +39,24 @@ class DeployFilesTest {
     }
 
     @Test
-    void dashboardAndAlertsNameMetricsThatExist() throws IOException {
+    void dashboardAndAlertsReferenceExistingMetrics() throws IOException {
         Set<String> known = new HashSet<>();
-        for (Described metric : MetricsPageTest.all()) {
+        for (MetricDescriptor metric : MetricsPageTest.allMetrics()) {
             known.add(metric.name());
             if (metric.type().equals("histogram")) {
                 known.addAll(List.of(metric.name() + "_bucket", metric.name() + "_sum", metric.name() + "_count"));
             }
         }
         for (Path file : List.of(DEPLOY.resolve("grafana/grape.json"), DEPLOY.resolve("prometheus/alerts.yaml"))) {
-            Set<String> named = find("\\bgrape_[a-z_]+", Files.readString(file));
-            assertThat(named).hasSizeGreaterThan(8);
-            assertThat(known).as(file.toString()).containsAll(named);
+            Set<String> referenced = find("\\bgrape_[a-z_]+", Files.readString(file));
+            assertThat(referenced).hasSizeGreaterThan(8);
+            assertThat(known).as(file.toString()).containsAll(referenced);
         }
     }
 
     @Test
-    void variablesAreKeysAndProbesArePages() throws IOException {
-        Set<String> variables = ConfigKeys.ALL.stream().map(ConfigKey::variable).collect(Collectors.toSet());
+    void environmentVariablesAndProbePathsExist() throws IOException {
+        Set<String> variables = ConfigKeys.ALL.stream().map(ConfigKey::environmentVariable).collect(Collectors.toSet());
         for (Path file : files(".yaml", "Dockerfile")) {
             assertThat(variables)
                     .as(file.toString())
@@ -67,17 +67,17 @@ class DeployFilesTest {
     }
 
     @Test
-    void theImageIsMadeOfWhatTheBuildLeaves() throws IOException {
+    void imageUsesDistributionArchive() throws IOException {
         String dockerfile = Files.readString(DEPLOY.resolve("Dockerfile"));
         assertThat(dockerfile).contains("COPY node/cli/target/grape-*.tar.gz", "ENTRYPOINT [\"/opt/grape/bin/grape\"]");
         assertThat(DEPLOY.resolveSibling(".dockerignore")).content().contains("!node/cli/target/grape-*.tar.gz");
         assertThat(DEPLOY.resolve("kubernetes/grape.yaml")).content().contains("/opt/grape/bin/grape serve");
     }
 
-    private static List<Path> files(String... endings) throws IOException {
-        try (Stream<Path> all = Files.walk(DEPLOY)) {
-            List<Path> found = all.filter(file -> Stream.of(endings)
-                            .anyMatch(ending -> file.getFileName().toString().endsWith(ending)))
+    private static List<Path> files(String... suffixes) throws IOException {
+        try (Stream<Path> paths = Files.walk(DEPLOY)) {
+            List<Path> found = paths.filter(file -> Stream.of(suffixes)
+                            .anyMatch(suffix -> file.getFileName().toString().endsWith(suffix)))
                     .toList();
             assertThat(found).isNotEmpty();
             return found;

@@ -6,7 +6,7 @@ import io.grape.codecs.sbe.Metric;
 import io.grape.platform.JavaCommand;
 import io.grape.store.CollectionStores;
 import io.grape.store.config.IndexSettings;
-import io.grape.store.state.Activity;
+import io.grape.store.state.WorkloadMonitor;
 import io.grape.store.state.NodeBudget;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -21,17 +21,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("slow")
 class EarlyStopTest {
-    private static final String MADE = "store created";
+    private static final String STORE_CREATED = "store created";
     private static final long BUDGET_BYTES = 64L << 20;
 
     @Test
-    void theFirstStoreOfAProcessCanBeMadeWhileThatEnds(@TempDir Path directory) throws IOException {
+    void firstStoreCanBeCreatedDuringJvmShutdown(@TempDir Path directory) throws IOException {
         Process process = new ProcessBuilder(
                         JavaCommand.of(Child.class.getName(), List.of("-Xmx128m", "-Dstores=" + directory)))
                 .redirectErrorStream(true)
                 .start();
         try (BufferedReader lines = process.inputReader()) {
-            assertThat(lines.lines()).contains(MADE);
+            assertThat(lines.lines()).contains(STORE_CREATED);
         }
     }
 
@@ -44,11 +44,11 @@ class EarlyStopTest {
                     BUDGET_BYTES,
                     new NodeBudget(BUDGET_BYTES),
                     IndexSettings.defaults(),
-                    new Activity());
+                    new WorkloadMonitor());
             stores.start();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-                stores.ofGroup(1).create(1, 2, Metric.DOT).close();
-                System.out.println(MADE);
+                stores.factoryFor(1).create(1, 2, Metric.DOT).close();
+                System.out.println(STORE_CREATED);
             }));
         }
     }

@@ -33,7 +33,7 @@ class EmbeddedGrapeTest {
     private Path directory;
 
     @Test
-    void theExampleOfThePageRunsAndWhatItWroteIsThereAtTheNextStart() throws IOException {
+    void documentedExampleRunsAndDataSurvivesRestart() throws IOException {
         assertThat(EmbeddedExample.run(directory)).isEqualTo(7);
         try (EmbeddedGrape grape = EmbeddedGrape.start(directory)) {
             assertThat(grape.client().collection("films").points()).isEqualTo(2);
@@ -42,14 +42,14 @@ class EmbeddedGrapeTest {
                 Files.readString(Path.of("../..", "node/runtime/src/test/java/io/grape/node/EmbeddedExample.java"));
         String begin = "// PAGE begins\n";
         String end = "\n        // PAGE ends";
-        String shown = source.substring(source.indexOf(begin) + begin.length(), source.indexOf(end))
+        String snippet = source.substring(source.indexOf(begin) + begin.length(), source.indexOf(end))
                 .stripIndent();
         assertThat(Files.readString(Path.of("../..", "docs/embedded.md")))
-                .contains("```java\n" + shown + "\n```");
+                .contains("```java\n" + snippet + "\n```");
     }
 
     @Test
-    void threeOfThemAreReplicasThatOthersReachToo() {
+    void embeddedNodesReplicateAndServeRemoteClients() {
         List<MemberConfig> members = List.of(
                 new MemberConfig(1, "localhost:" + TestPorts.free()),
                 new MemberConfig(2, "localhost:" + TestPorts.free()),
@@ -79,9 +79,9 @@ class EmbeddedGrapeTest {
                                 .hits())
                         .hasSize(1);
             }
-            try (GrapeClient other =
+            try (GrapeClient remoteClient =
                     GrapeClient.connect(ClientConfig.of(members.get(2).endpoint()))) {
-                assertThat(other.collection("points").points()).isOne();
+                assertThat(remoteClient.collection("points").points()).isOne();
             }
         } finally {
             CloseHelper.closeAll(replicas);

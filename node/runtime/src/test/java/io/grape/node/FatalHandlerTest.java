@@ -13,40 +13,40 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 class FatalHandlerTest {
-    private static final long PLENTY = 1L << 40;
+    private static final long AMPLE_FREE_BYTES = 1L << 40;
 
-    private final InternalError mapping = new InternalError("a fault occurred in an unsafe memory access operation");
+    private final InternalError mmapFault = new InternalError("a fault occurred in an unsafe memory access operation");
 
     @Test
-    void aFullDiskIsNamedHoweverItWasMet() {
+    void classifiesEveryKindOfDiskFullFailure() {
         for (Throwable failure : List.of(
                 new VectorsException(Reason.DISK_FULL, "no segment"),
                 new VectorsException(Reason.IO_FAILED, "no file", new IOException("No space left on device")),
-                mapping)) {
-            assertThat(lastWord(failure, 0))
+                mmapFault)) {
+            assertThat(reportedFailure(failure, 0))
                     .hasMessageContainingAll("/data", "free disk space", failure.getMessage())
                     .isInstanceOfSatisfying(
                             GrapeException.class,
-                            known -> assertThat(known.code()).isEqualTo(ErrorCode.STORAGE_FULL));
+                            ex -> assertThat(ex.code()).isEqualTo(ErrorCode.STORAGE_FULL));
         }
     }
 
     @Test
-    void whatTheSystemSaidOfAFailedWriteIsNotHidden() {
+    void includesUnderlyingIoError() {
         Throwable failure = new VectorsException(Reason.DISK_FULL, "disk full?", new IOException("Input/output error"));
 
-        assertThat(lastWord(failure, PLENTY)).hasMessageContaining("Input/output error");
+        assertThat(reportedFailure(failure, AMPLE_FREE_BYTES)).hasMessageContaining("Input/output error");
     }
 
     @Test
-    void noDefectIsBlamedOnTheDisk() {
-        Throwable defect = new IllegalStateException();
+    void doesNotClassifyOtherFailuresAsDiskFull() {
+        Throwable bug = new IllegalStateException();
 
-        assertThat(lastWord(defect, 0)).isSameAs(defect);
-        assertThat(lastWord(mapping, PLENTY)).isSameAs(mapping);
+        assertThat(reportedFailure(bug, 0)).isSameAs(bug);
+        assertThat(reportedFailure(mmapFault, AMPLE_FREE_BYTES)).isSameAs(mmapFault);
     }
 
-    private static Throwable lastWord(Throwable failure, long freeBytes) {
-        return new FatalHandler(new CountDownLatch(1), new NoRoom(Path.of("/data"), () -> freeBytes)).stop(failure);
+    private static Throwable reportedFailure(Throwable failure, long freeBytes) {
+        return new FatalHandler(new CountDownLatch(1), new DiskFullClassifier(Path.of("/data"), () -> freeBytes)).stop(failure);
     }
 }

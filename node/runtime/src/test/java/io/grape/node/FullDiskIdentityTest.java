@@ -31,11 +31,11 @@ class FullDiskIdentityTest {
     }
 
     @Test
-    void anIdentityThatFindsNoRoomStaysAsItWasAndTheNextLifeCountsOn() throws IOException {
+    void failedIdentityUpdatePreservesFileAndIncarnation() throws IOException {
         Path data = disk.data();
-        long diskId;
+        long storageId;
         try (DataDirectory first = DataDirectory.open(data, 1)) {
-            diskId = first.diskId();
+            storageId = first.storageId();
         }
         byte[] identity = Files.readAllBytes(data.resolve("node.identity"));
         disk.fill();
@@ -46,21 +46,21 @@ class FullDiskIdentityTest {
                     .hasMessageContaining("No space left");
             assertThat(data.resolve("node.identity")).hasBinaryContent(identity);
         }
-        disk.makeRoom();
-        try (DataDirectory again = DataDirectory.open(data, 1)) {
-            assertThat(again.diskId()).isEqualTo(diskId);
-            assertThat(again.incarnation()).isEqualTo(2);
+        disk.freeSpace();
+        try (DataDirectory reopened = DataDirectory.open(data, 1)) {
+            assertThat(reopened.storageId()).isEqualTo(storageId);
+            assertThat(reopened.incarnation()).isEqualTo(2);
         }
     }
 
     @Test
-    void aNewDirectoryThatFindsNoRoomIsRefusedAndIsMadeWhenThereIsSome() throws IOException {
+    void directoryCreationFailsOnFullDiskAndSucceedsLater() throws IOException {
         Path data = disk.data();
         disk.fill();
         assertThatThrownBy(() -> DataDirectory.open(data, 1)).isInstanceOf(FaultException.class);
-        disk.makeRoom();
-        try (DataDirectory made = DataDirectory.open(data, 1)) {
-            assertThat(made.incarnation()).isEqualTo(1);
+        disk.freeSpace();
+        try (DataDirectory created = DataDirectory.open(data, 1)) {
+            assertThat(created.incarnation()).isEqualTo(1);
         }
     }
 }

@@ -41,7 +41,7 @@ class GraphSearchSystemTest {
     private GrapeNode node;
 
     @Test
-    void searchesGoThroughTheGraphWhichOutlivesARestartAndObeysTheOptions() throws Exception {
+    void graphSearchHonorsOptionsAndSurvivesRestart() throws Exception {
         try (GrapeClient client = start()) {
             CollectionInfo points = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
             for (int first = 0; first < POINTS; first += BATCH) {
@@ -51,21 +51,21 @@ class GraphSearchSystemTest {
                 }
                 client.upsert(points, batch);
             }
-            awaitLinked(client, points);
-            assertNearlyTheSame(client, points);
+            awaitIndexed(client, points);
+            assertHighRecall(client, points);
             assertOptions(client, points);
-            assertRefusals(client, points);
+            assertInvalidOptionsRejected(client, points);
         } finally {
             node.close();
         }
-        assertThat(Files.exists(store().resolve("graph.manifest"))).isTrue();
+        assertThat(Files.exists(storeDirectory().resolve("graph.manifest"))).isTrue();
 
         try (GrapeClient client = start()) {
             CollectionInfo points = client.collection("points");
             SearchResult first = client.search(points, vector(7), K, Consistency.LINEARIZABLE);
             assertThat(first.exact()).isFalse();
             assertThat(first.scanned()).isZero();
-            assertNearlyTheSame(client, points);
+            assertHighRecall(client, points);
             client.upsert(points, new PointBatch(DIMENSION).add(POINTS, vector(POINTS)));
             assertThat(client.search(points, vector(POINTS), 1, Consistency.LINEARIZABLE)
                             .hits())
@@ -78,11 +78,11 @@ class GraphSearchSystemTest {
 
     private GrapeClient start() {
         NodeConfig base = NodeConfig.single(directory, TestPorts.free());
-        node = GrapeNode.launch(base.withIndex(new IndexSettings(true, 500, 64, 2, IndexSettings.Tails.DEFAULT)));
+        node = GrapeNode.launch(base.withIndex(new IndexSettings(true, 500, 64, 2, IndexSettings.BacklogLimits.DEFAULT)));
         return GrapeClient.connect(ClientConfig.of(node.config().endpoint()));
     }
 
-    private Path store() throws Exception {
+    private Path storeDirectory() throws Exception {
         try (var found = Files.find(directory, 6, (path, attributes) -> path.endsWith("segment-0"))) {
             return found.findFirst().orElseThrow().getParent();
         }
@@ -92,28 +92,28 @@ class GraphSearchSystemTest {
      * Searches for the last point, which is indexed last and, as an exact match, is never pruned from the scan of
      * unindexed rows.
      */
-    private static void awaitLinked(GrapeClient client, CollectionInfo points) {
-        long begunNs = System.nanoTime();
+    private static void awaitIndexed(GrapeClient client, CollectionInfo points) {
+        long startNs = System.nanoTime();
         SearchResult result = client.search(points, vector(POINTS - 1), 1, Consistency.LOCAL);
         while (result.exact() || result.scanned() > 0) {
-            assertThat(Duration.ofNanos(System.nanoTime() - begunNs)).isLessThan(Duration.ofMinutes(1));
+            assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isLessThan(Duration.ofMinutes(1));
             result = client.search(points, vector(POINTS - 1), 1, Consistency.LOCAL);
         }
     }
 
-    private static void assertNearlyTheSame(GrapeClient client, CollectionInfo points) {
-        int common = 0;
+    private static void assertHighRecall(GrapeClient client, CollectionInfo points) {
+        int matches = 0;
         for (int query = 0; query < 20; query++) {
             float[] vector = vector(-1 - query);
             SearchResult exact = client.search(points, vector, K, Consistency.LINEARIZABLE, SearchOptions.EXACT);
-            SearchResult near = client.search(points, vector, K, Consistency.LINEARIZABLE);
+            SearchResult approximate = client.search(points, vector, K, Consistency.LINEARIZABLE);
             assertThat(exact.exact()).isTrue();
-            assertThat(near.exact()).isFalse();
-            assertThat(near.ef()).isEqualTo(128);
+            assertThat(approximate.exact()).isFalse();
+            assertThat(approximate.ef()).isEqualTo(128);
             Set<SearchHit> expected = new HashSet<>(exact.hits());
-            common += (int) near.hits().stream().filter(expected::contains).count();
+            matches += (int) approximate.hits().stream().filter(expected::contains).count();
         }
-        assertThat(common).isGreaterThan(20 * K * 95 / 100);
+        assertThat(matches).isGreaterThan(20 * K * 95 / 100);
     }
 
     private static void assertOptions(GrapeClient client, CollectionInfo points) {
@@ -122,37 +122,37 @@ class GraphSearchSystemTest {
                 .hits();
         long[] denied = nearest.stream().limit(3).mapToLong(SearchHit::id).toArray();
 
-        SearchResult without = client.search(points, query, K, Consistency.LOCAL, SearchOptions.EXACT.denying(denied));
-        assertThat(without.hits().subList(0, K - 3)).isEqualTo(nearest.subList(3, K));
-        SearchResult nearWithout =
+        SearchResult exactFiltered = client.search(points, query, K, Consistency.LOCAL, SearchOptions.EXACT.denying(denied));
+        assertThat(exactFiltered.hits().subList(0, K - 3)).isEqualTo(nearest.subList(3, K));
+        SearchResult approximateFiltered =
                 client.search(points, query, K, Consistency.LOCAL, SearchOptions.DEFAULT.denying(denied));
-        assertThat(nearWithout.hits()).hasSize(K).doesNotContainAnyElementsOf(nearest.subList(0, 3));
+        assertThat(approximateFiltered.hits()).hasSize(K).doesNotContainAnyElementsOf(nearest.subList(0, 3));
 
         long[] allowed =
                 LongStream.concat(LongStream.of(denied), LongStream.of(99_999)).toArray();
-        SearchResult among =
+        SearchResult allowedOnly =
                 client.search(points, query, K, Consistency.LOCAL, SearchOptions.DEFAULT.allowing(allowed));
-        assertThat(among.exact()).isTrue();
-        assertThat(among.hits()).isEqualTo(nearest.subList(0, 3));
-        assertThat(among.scanned()).isEqualTo(3);
+        assertThat(allowedOnly.exact()).isTrue();
+        assertThat(allowedOnly.hits()).isEqualTo(nearest.subList(0, 3));
+        assertThat(allowedOnly.scanned()).isEqualTo(3);
 
         float limit = nearest.get(4).score();
-        SearchResult within =
+        SearchResult withinLimit =
                 client.search(points, query, K, Consistency.LOCAL, SearchOptions.EXACT.withScoreLimit(limit));
-        assertThat(within.hits()).isEqualTo(nearest.subList(0, 5));
+        assertThat(withinLimit.hits()).isEqualTo(nearest.subList(0, 5));
         assertThat(client.search(points, query, 1, Consistency.LOCAL, SearchOptions.DEFAULT.withEf(4096))
                         .ef())
                 .isEqualTo(4096);
     }
 
-    private static void assertRefusals(GrapeClient client, CollectionInfo points) {
-        assertRefused(client, points, SearchOptions.DEFAULT.withEf(-1), ErrorCode.INVALID_EF);
-        assertRefused(client, points, SearchOptions.DEFAULT.withEf(4097), ErrorCode.INVALID_EF);
-        assertRefused(client, points, SearchOptions.DEFAULT.allowing(), ErrorCode.INVALID_FILTER);
-        assertRefused(client, points, SearchOptions.DEFAULT.denying(new long[4097]), ErrorCode.INVALID_FILTER);
+    private static void assertInvalidOptionsRejected(GrapeClient client, CollectionInfo points) {
+        assertRejected(client, points, SearchOptions.DEFAULT.withEf(-1), ErrorCode.INVALID_EF);
+        assertRejected(client, points, SearchOptions.DEFAULT.withEf(4097), ErrorCode.INVALID_EF);
+        assertRejected(client, points, SearchOptions.DEFAULT.allowing(), ErrorCode.INVALID_FILTER);
+        assertRejected(client, points, SearchOptions.DEFAULT.denying(new long[4097]), ErrorCode.INVALID_FILTER);
     }
 
-    private static void assertRefused(
+    private static void assertRejected(
             GrapeClient client, CollectionInfo points, SearchOptions options, ErrorCode code) {
         assertThatThrownBy(() -> client.search(points, vector(0), 1, Consistency.LOCAL, options))
                 .isInstanceOfSatisfying(

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests joining a cluster with a configuration that lists only one existing member. */
 class JoiningNodeSystemTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     private Path directory;
@@ -49,22 +49,22 @@ class JoiningNodeSystemTest {
     }
 
     private void launch(int nodeId) {
-        NodeConfig usual = NodeConfig.single(directory.resolve("n" + nodeId), 9);
-        List<MemberConfig> known = nodeId == 0 ? List.of(members.get(0)) : List.of(members.get(0), members.get(nodeId));
+        NodeConfig defaults = NodeConfig.single(directory.resolve("n" + nodeId), 9);
+        List<MemberConfig> configuredMembers = nodeId == 0 ? List.of(members.get(0)) : List.of(members.get(0), members.get(nodeId));
         running.put(
                 nodeId,
                 GrapeNode.launch(new NodeConfig(
                         nodeId,
-                        known,
-                        usual.dataDirectory(),
-                        usual.syncPolicy(),
-                        usual.timing(),
-                        usual.journal(),
-                        usual.aeron(),
-                        usual.limits(),
-                        usual.groups(),
-                        usual.index(),
-                        usual.operation())));
+                        configuredMembers,
+                        defaults.dataDirectory(),
+                        defaults.syncPolicy(),
+                        defaults.timing(),
+                        defaults.journal(),
+                        defaults.aeron(),
+                        defaults.limits(),
+                        defaults.groups(),
+                        defaults.index(),
+                        defaults.operation())));
     }
 
     private GrapeClient connect(int... nodeIds) {
@@ -78,18 +78,18 @@ class JoiningNodeSystemTest {
     private void join(GrapeClient client, int nodeId) {
         client.admin().addNode(nodeId, members.get(nodeId).endpoint());
         launch(nodeId);
-        Wait.until("node " + nodeId + " to host its assigned replicas", PATIENCE, () -> {
+        Wait.until("node " + nodeId + " to host its assigned replicas", TIMEOUT, () -> {
             try {
                 ReplicaPlacement placement = client.admin().placement();
                 return placement.isSettled() && !placement.groupsOf(nodeId).isEmpty();
-            } catch (GrapeException notNow) {
+            } catch (GrapeException retryable) {
                 return false;
             }
         });
     }
 
     @Test
-    void aNodeAnswersALeaderThatItsConfigurationDoesNotName() {
+    void nodeRespondsToLeaderMissingFromItsConfiguration() {
         for (int nodeId = 0; nodeId < 4; nodeId++) {
             members.add(new MemberConfig(nodeId, "localhost:" + TestPorts.free(), nodeId > 0));
         }
@@ -99,7 +99,7 @@ class JoiningNodeSystemTest {
             join(client, 2);
         }
         running.remove(0).close();
-        Wait.until("a leader without node 0", PATIENCE, () -> running.get(1).leaderNodeId() > 0);
+        Wait.until("a leader without node 0", TIMEOUT, () -> running.get(1).leaderNodeId() > 0);
         launch(0);
         try (GrapeClient client = connect(0, 1, 2)) {
             join(client, 3);
@@ -107,12 +107,12 @@ class JoiningNodeSystemTest {
     }
 
     @Test
-    void aClusterIsNotSettledWhileANodeThatWasAddedHasNoVoteInGroupZero() {
+    void clusterIsNotSettledUntilAddedNodeIsMetadataVoter() {
         members.add(new MemberConfig(0, "localhost:" + TestPorts.free(), false));
         launch(0);
         try (GrapeClient client = connect(0)) {
             Wait.until(
-                    "a settled node", PATIENCE, () -> client.admin().placement().isSettled());
+                    "a settled node", TIMEOUT, () -> client.admin().placement().isSettled());
             client.admin().addNode(1, "localhost:" + TestPorts.free());
             ReplicaPlacement placement = client.admin().placement();
             assertThat(placement.isSettled()).isFalse();
@@ -124,7 +124,7 @@ class JoiningNodeSystemTest {
 
     /** The first node's configuration does not list the nodes that joined later. */
     @Test
-    void aNodeThatBeganAloneIsRepairedByThoseThatCameLater() throws IOException {
+    void initialNodeIsRepairedFromNodesThatJoinedLater() throws IOException {
         for (int nodeId = 0; nodeId < 3; nodeId++) {
             members.add(new MemberConfig(nodeId, "localhost:" + TestPorts.free(), nodeId > 0));
         }
@@ -141,11 +141,11 @@ class JoiningNodeSystemTest {
             join(client, 2);
         }
         running.remove(0).close();
-        damageFirstRecord(directory.resolve("n0").resolve("journal"));
+        corruptFirstRecord(directory.resolve("n0").resolve("journal"));
         launch(0);
         for (int groupId = 0; groupId <= 1; groupId++) {
             CheckpointCounters group = running.get(0).checkpointCounters(groupId);
-            Wait.until("the repair of group " + groupId, PATIENCE, () -> !group.isUnderRepair());
+            Wait.until("the repair of group " + groupId, TIMEOUT, () -> !group.isUnderRepair());
         }
         try (GrapeClient client = connect(0, 1, 2)) {
             CollectionInfo points = client.collection("points");
@@ -156,7 +156,7 @@ class JoiningNodeSystemTest {
         }
     }
 
-    private static void damageFirstRecord(Path journal) throws IOException {
+    private static void corruptFirstRecord(Path journal) throws IOException {
         try (Stream<Path> files = Files.list(journal)) {
             Path first = files.filter(file -> file.toString().endsWith(".journal"))
                     .min(Comparator.naturalOrder())

@@ -25,29 +25,29 @@ class ManyCheckpointsTest {
             new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, 4, 16, 256 << 10, 8L << 30, 32L << 30);
 
     @Test
-    void checkpointsTakeNeitherAThreadNorABufferForEachGroup(@TempDir Path directory) {
-        TestNode place = new TestNode(directory, 64, GROUPS, LIMITS);
+    void checkpointsShareThreadsAndBuffersAcrossGroups(@TempDir Path directory) {
+        TestNode testNode = new TestNode(directory, 64, GROUPS, LIMITS);
         CollectionInfo points;
-        long threads;
-        long mib;
-        try (GrapeNode _ = place.launchToLead();
-                GrapeClient client = place.connect()) {
+        long threadsBefore;
+        long directMibBefore;
+        try (GrapeNode _ = testNode.launchAndAwaitLeader();
+                GrapeClient client = testNode.connect()) {
             points = client.createCollection("points", 1, Metric.EUCLIDEAN);
             PointBatch batch = new PointBatch(1);
             for (int id = 0; id < POINTS; id++) {
                 batch.add(id, new float[] {id});
             }
             assertThat(client.upsert(points, batch).positions()).hasSize(GROUPS);
-            threads = startedThreads();
-            mib = directMib();
+            threadsBefore = startedThreads();
+            directMibBefore = directMib();
         }
 
         SoftAssertions.assertSoftly(softly -> {
-            softly.assertThat(startedThreads() - threads).as("threads").isLessThan(GROUPS / 2);
-            softly.assertThat(directMib() - mib).as("MiB").isLessThan(GROUPS / 2);
+            softly.assertThat(startedThreads() - threadsBefore).as("threads").isLessThan(GROUPS / 2);
+            softly.assertThat(directMib() - directMibBefore).as("MiB").isLessThan(GROUPS / 2);
         });
-        try (GrapeNode _ = place.launchToLead();
-                GrapeClient client = place.connect()) {
+        try (GrapeNode _ = testNode.launchAndAwaitLeader();
+                GrapeClient client = testNode.connect()) {
             assertThat(client.on(points).count(Consistency.LINEARIZABLE).points())
                     .isEqualTo(POINTS);
         }

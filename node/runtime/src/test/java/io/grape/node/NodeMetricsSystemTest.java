@@ -27,10 +27,10 @@ class NodeMetricsSystemTest {
     private Path directory;
 
     @Test
-    void whatANodeDoesIsInItsMetrics() throws Exception {
+    void metricsReflectNodeActivity() throws Exception {
         int port = TestPorts.free();
         NodeConfig config = NodeConfig.single(directory, port)
-                .with(new OperationSettings(new HttpSettings(true, HttpSettings.LOOPBACK, 0, null, null)));
+                .withOperation(new OperationSettings(new HttpSettings(true, HttpSettings.LOOPBACK, 0, null, null)));
         try (GrapeNode node = GrapeNode.launch(config);
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
             CollectionInfo points = client.createCollection("points", 2, Metric.EUCLIDEAN);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.file.PlatformFiles;
-import io.grape.raft.core.Formation;
+import io.grape.raft.core.BootstrapPolicy;
 import io.grape.server.TestPorts;
 import io.grape.transport.fault.LinkFaults;
 import java.nio.file.Path;
@@ -23,23 +23,23 @@ class NodeStopTest {
     private Path directory;
 
     /** Simulates a stalled disk by blocking the pipeline thread once, until it is released or a timeout expires. */
-    private static final class SlowTurn implements NanoClock {
+    private static final class StallingClock implements NanoClock {
         private final AtomicReference<@Nullable Thread> pipeline = new AtomicReference<>();
-        private final CountDownLatch wanted = new CountDownLatch(1);
-        private final CountDownLatch begun = new CountDownLatch(1);
-        private final CountDownLatch over = new CountDownLatch(1);
+        private final CountDownLatch armed = new CountDownLatch(1);
+        private final CountDownLatch stalled = new CountDownLatch(1);
+        private final CountDownLatch released = new CountDownLatch(1);
         private final int seconds;
 
-        SlowTurn(int seconds) {
+        StallingClock(int seconds) {
             this.seconds = seconds;
         }
 
         @Override
         public long nanoTime() {
             Thread thread = Thread.currentThread();
-            if (wanted.getCount() == 0 && thread.getName().equals("pipeline") && pipeline.compareAndSet(null, thread)) {
-                begun.countDown();
-                await(over, seconds);
+            if (armed.getCount() == 0 && thread.getName().equals("pipeline") && pipeline.compareAndSet(null, thread)) {
+                stalled.countDown();
+                await(released, seconds);
             }
             return System.nanoTime();
         }
@@ -54,25 +54,25 @@ class NodeStopTest {
     }
 
     @Test
-    void whoeverIsInterruptedWhileClosingStillWaitsForTheNodesThreads() {
-        SlowTurn turn = new SlowTurn(1);
-        GrapeNode node = launch(turn);
-        turn.wanted.countDown();
-        SlowTurn.await(turn.begun, 30);
+    void interruptedCloseStillWaitsForNodeThreads() {
+        StallingClock clock = new StallingClock(1);
+        GrapeNode node = launch(clock);
+        clock.armed.countDown();
+        StallingClock.await(clock.stalled, 30);
         Thread.currentThread().interrupt();
         node.close();
         assertThat(Thread.interrupted()).as("the interrupt status is preserved").isTrue();
-        assertThat(turn.pipeline.get()).isNotNull().matches(thread -> !thread.isAlive(), "has terminated");
-        turn.over.countDown();
+        assertThat(clock.pipeline.get()).isNotNull().matches(thread -> !thread.isAlive(), "has terminated");
+        clock.released.countDown();
     }
 
     /** An interrupt would close the thread's file channels and fail its final writes. */
     @Test
-    void aThreadThatADiskHoldsUpForSecondsIsWaitedForAndNotInterrupted() {
-        SlowTurn turn = new SlowTurn(8);
-        GrapeNode node = launch(turn);
-        turn.wanted.countDown();
-        SlowTurn.await(turn.begun, 30);
+    void closeWaitsForStalledThreadWithoutInterruptingIt() {
+        StallingClock clock = new StallingClock(8);
+        GrapeNode node = launch(clock);
+        clock.armed.countDown();
+        StallingClock.await(clock.stalled, 30);
         assertThatCode(node::close).doesNotThrowAnyException();
         assertThatCode(node::awaitShutdown).doesNotThrowAnyException();
     }
@@ -80,20 +80,20 @@ class NodeStopTest {
     private GrapeNode launch(NanoClock clock) {
         return GrapeNode.launch(
                 NodeConfig.single(directory, TestPorts.free()),
-                Formation.ALL_MEMBERS,
-                new NodeSeams(LinkFaults.NONE, new PlatformFiles(), clock));
+                BootstrapPolicy.ALL_MEMBERS,
+                new NodeEnvironment(LinkFaults.NONE, new PlatformFiles(), clock));
     }
 
     @Test
-    void aStartThatEndsInAnErrorLeavesTheDirectoryFree() {
-        NanoClock missing = () -> {
+    void errorDuringStartupUnlocksDataDirectory() {
+        NanoClock failingClock = () -> {
             throw new NoClassDefFoundError("injected");
         };
         NodeConfig config = NodeConfig.single(directory, TestPorts.free());
-        NodeSeams seams = new NodeSeams(LinkFaults.NONE, new PlatformFiles(), missing);
-        assertThatThrownBy(() -> GrapeNode.launch(config, Formation.ALL_MEMBERS, seams))
+        NodeEnvironment environment = new NodeEnvironment(LinkFaults.NONE, new PlatformFiles(), failingClock);
+        assertThatThrownBy(() -> GrapeNode.launch(config, BootstrapPolicy.ALL_MEMBERS, environment))
                 .isInstanceOf(NoClassDefFoundError.class);
-        DataDirectory.Shape shape = new DataDirectory.Shape(config.groups().shards(), config.groupCount());
-        DataDirectory.open(directory, config.nodeId(), shape).close();
+        DataDirectory.ClusterParams clusterParams = new DataDirectory.ClusterParams(config.groups().shards(), config.groupCount());
+        DataDirectory.open(directory, config.nodeId(), clusterParams).close();
     }
 }

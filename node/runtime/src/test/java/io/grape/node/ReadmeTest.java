@@ -21,7 +21,7 @@ class ReadmeTest {
     private Path directory;
 
     @Test
-    void theExampleIsTheOneThatIsCompiled() throws IOException {
+    void exampleMatchesCompiledSource() throws IOException {
         String source = Files.readString(Path.of("../..", SOURCE));
         String begin = "// README begins\n";
         String end = "\n        // README ends";
@@ -35,14 +35,14 @@ class ReadmeTest {
     }
 
     @Test
-    void theExampleDoesWhatItSays() throws IOException {
+    void examplePrintsExpectedResults() throws IOException {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        PrintStream before = System.out;
+        PrintStream originalOut = System.out;
         try (GrapeNode node = GrapeNode.launch(NodeConfig.single(directory, TestPorts.free()))) {
             System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
             FiveMinuteExample.run(node.config().endpoint());
         } finally {
-            System.setOut(before);
+            System.setOut(originalOut);
         }
         assertThat(printed.toString(StandardCharsets.UTF_8).lines())
                 .hasSize(2)
@@ -50,7 +50,7 @@ class ReadmeTest {
     }
 
     @Test
-    void everyFileThatTheReadmePointsToIsThere() throws IOException {
+    void allRelativeLinksResolve() throws IOException {
         String readme = Files.readString(Path.of("../..", "README.md"));
         Stream<String> links = java.util.regex.Pattern.compile("]\\((?!http|#)([^)#]+)")
                 .matcher(readme)

@@ -33,7 +33,7 @@ record SmallDisk(Path root) implements AutoCloseable {
         }
     }
 
-    void makeRoom() throws IOException {
+    void freeSpace() throws IOException {
         Files.delete(root.resolve("filler"));
     }
 

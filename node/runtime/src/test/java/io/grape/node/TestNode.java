@@ -17,11 +17,11 @@ import java.time.Duration;
  * it is closed.
  */
 public final class TestNode {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     /** Retains the log from its first entry, however much a test writes. */
-    private static final JournalSettings ALL_IS_KEPT =
+    private static final JournalSettings RETAIN_FULL_LOG =
             new JournalSettings(64, 256, new CheckpointSettings(100_000, 256, 300, 100_000_000, 4096, 64, 2));
 
     private final int port = TestPorts.free();
@@ -34,19 +34,19 @@ public final class TestNode {
 
     /** Configures a node with the given limits, without starting it. */
     public TestNode(Path directory, int shards, int groups, NodeLimits limits) {
-        NodeConfig usual = NodeConfig.single(directory, port);
+        NodeConfig defaults = NodeConfig.single(directory, port);
         this.config = new NodeConfig(
-                usual.nodeId(),
-                usual.members(),
+                defaults.nodeId(),
+                defaults.members(),
                 directory,
-                usual.syncPolicy(),
-                usual.timing(),
-                ALL_IS_KEPT,
-                usual.aeron(),
+                defaults.syncPolicy(),
+                defaults.timing(),
+                RETAIN_FULL_LOG,
+                defaults.aeron(),
                 limits,
                 new GroupSettings(shards, groups),
-                usual.index(),
-                usual.operation());
+                defaults.index(),
+                defaults.operation());
     }
 
     /** Returns the node's endpoint. */
@@ -60,9 +60,9 @@ public final class TestNode {
     }
 
     /** Starts the node and waits until it leads the metadata group. */
-    public GrapeNode launchToLead() {
+    public GrapeNode launchAndAwaitLeader() {
         GrapeNode node = launch();
-        Wait.until("a leader", PATIENCE, () -> node.leaderNodeId() == config.nodeId());
+        Wait.until("a leader", TIMEOUT, () -> node.leaderNodeId() == config.nodeId());
         return node;
     }
 

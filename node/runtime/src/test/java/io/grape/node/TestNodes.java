@@ -84,10 +84,10 @@ final class TestNodes implements AutoCloseable {
         return directory.resolve("n" + nodeId);
     }
 
-    GrapeClient connect(Duration patience) {
+    GrapeClient connect(Duration requestTimeout) {
         return GrapeClient.connect(ClientConfig.builder()
                 .endpoints(members.stream().map(MemberConfig::endpoint).toList())
-                .requestTimeout(patience)
+                .requestTimeout(requestTimeout)
                 .build());
     }
 

@@ -18,32 +18,32 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three in-process nodes with different limits, as during a rolling configuration change. */
 class UnequalLimitsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
-    void replicasDecideAlikeWhateverLimitsTheirNodesHave(@TempDir Path directory) {
+    void replicasAgreeDespiteDifferentLimits(@TempDir Path directory) {
         try (TestNodes nodes = new TestNodes(directory, new CheckpointSettings(1_000, 1024, 300, 200, 256))) {
-            IntStream.rangeClosed(1, 3).forEach(nodeId -> nodes.start(nodeId, withCollections(nodeId)));
-            try (GrapeClient client = nodes.connect(PATIENCE)) {
+            IntStream.rangeClosed(1, 3).forEach(nodeId -> nodes.start(nodeId, withMaxCollections(nodeId)));
+            try (GrapeClient client = nodes.connect(TIMEOUT)) {
                 assertThatThrownBy(() ->
                                 IntStream.range(0, 64).forEach(i -> client.createCollection("c" + i, 1, Metric.DOT)))
                         .isInstanceOfSatisfying(
                                 GrapeException.class,
                                 ex -> assertThat(ex.code()).isEqualTo(ErrorCode.COLLECTION_LIMIT));
 
-                Wait.until("the metadata replicas to converge", PATIENCE, () -> states(client) == 1);
+                Wait.until("the metadata replicas to converge", TIMEOUT, () -> distinctStateHashes(client) == 1);
             }
         }
     }
 
-    private static long states(GrapeClient client) {
+    private static long distinctStateHashes(GrapeClient client) {
         return IntStream.rangeClosed(1, 3)
                 .mapToLong(nodeId -> client.node(nodeId).statusAsync(0).join().stateHash())
                 .distinct()
                 .count();
     }
 
-    private static NodeLimits withCollections(int most) {
-        return new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, most, 16, 256 << 10, 8L << 30, 32L << 30);
+    private static NodeLimits withMaxCollections(int maxCollections) {
+        return new NodeLimits(128 << 10, 1024, 1024, 1024, 16, 64, maxCollections, 16, 256 << 10, 8L << 30, 32L << 30);
     }
 }

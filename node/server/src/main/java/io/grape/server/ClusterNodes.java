@@ -18,17 +18,17 @@ public final class ClusterNodes {
     private final int localNodeId;
     private final List<MemberConfig> configured;
     private final ClusterState cluster;
-    private volatile Map<Integer, String> heardOf = Map.of();
-    private volatile Nodes nodes;
+    private volatile Map<Integer, String> discovered = Map.of();
+    private volatile Snapshot snapshot;
 
-    private record Nodes(
-            NodeRegistry registry, Map<Integer, String> heardOf, List<MemberConfig> members, List<Peer> peers) {}
+    private record Snapshot(
+            NodeRegistry registry, Map<Integer, String> discovered, List<MemberConfig> members, List<Peer> peers) {}
 
     public ClusterNodes(int localNodeId, List<MemberConfig> configured, ClusterState cluster) {
         this.localNodeId = localNodeId;
         this.configured = List.copyOf(configured);
         this.cluster = cluster;
-        this.nodes = nodes(cluster.registry(), heardOf);
+        this.snapshot = buildSnapshot(cluster.registry(), discovered);
     }
 
     /** Returns the nodes that clients may connect to, including the local node. */
@@ -57,47 +57,47 @@ public final class ClusterNodes {
      *
      * @return whether any node was added
      */
-    boolean learn(Map<Integer, String> told) {
-        Map<Integer, String> more = new TreeMap<>(heardOf);
-        told.forEach((nodeId, endpoint) -> {
-            boolean isNode = !endpoint.isEmpty() && MemberConfig.isNode(nodeId, endpoint);
-            if (isNode && nodeId != localNodeId && !isPeer(nodeId)) {
-                more.put(nodeId, endpoint);
+    boolean addDiscovered(Map<Integer, String> endpoints) {
+        Map<Integer, String> merged = new TreeMap<>(discovered);
+        endpoints.forEach((nodeId, endpoint) -> {
+            boolean isValid = !endpoint.isEmpty() && MemberConfig.isValid(nodeId, endpoint);
+            if (isValid && nodeId != localNodeId && !isPeer(nodeId)) {
+                merged.put(nodeId, endpoint);
             }
         });
-        boolean isNews = !more.equals(heardOf);
-        heardOf = Map.copyOf(more);
-        return isNews;
+        boolean changed = !merged.equals(discovered);
+        discovered = Map.copyOf(merged);
+        return changed;
     }
 
-    private Nodes current() {
+    private Snapshot current() {
         NodeRegistry registry = cluster.registry();
-        Map<Integer, String> told = heardOf;
-        Nodes known = nodes;
-        if (known.registry().equals(registry) && known.heardOf().equals(told)) {
-            return known;
+        Map<Integer, String> endpoints = discovered;
+        Snapshot cached = snapshot;
+        if (cached.registry().equals(registry) && cached.discovered().equals(endpoints)) {
+            return cached;
         }
-        Nodes next = nodes(registry, told);
-        nodes = next;
+        Snapshot next = buildSnapshot(registry, endpoints);
+        snapshot = next;
         return next;
     }
 
-    private Nodes nodes(NodeRegistry registry, Map<Integer, String> told) {
-        Map<Integer, MemberConfig> all = new TreeMap<>();
-        told.forEach((nodeId, endpoint) -> all.put(nodeId, new MemberConfig(nodeId, endpoint, true)));
-        configured.forEach(member -> all.put(member.nodeId(), member));
+    private Snapshot buildSnapshot(NodeRegistry registry, Map<Integer, String> endpoints) {
+        Map<Integer, MemberConfig> membersById = new TreeMap<>();
+        endpoints.forEach((nodeId, endpoint) -> membersById.put(nodeId, new MemberConfig(nodeId, endpoint, true)));
+        configured.forEach(member -> membersById.put(member.nodeId(), member));
         registry.nodes().forEach((nodeId, endpoint) -> {
             if (!endpoint.isEmpty()) {
-                all.put(nodeId, new MemberConfig(nodeId, endpoint, true));
+                membersById.put(nodeId, new MemberConfig(nodeId, endpoint, true));
             }
         });
-        List<Peer> peers = all.values().stream()
+        List<Peer> peers = membersById.values().stream()
                 .filter(member -> member.nodeId() != localNodeId)
                 .map(member -> new Peer(member.nodeId(), member.endpoint(), member.endpoint()))
                 .toList();
-        List<MemberConfig> members = all.values().stream()
+        List<MemberConfig> members = membersById.values().stream()
                 .filter(member -> !registry.isRemoved(member.nodeId()))
                 .toList();
-        return new Nodes(registry, told, members, peers);
+        return new Snapshot(registry, endpoints, members, peers);
     }
 }

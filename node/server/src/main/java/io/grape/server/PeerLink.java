@@ -1,6 +1,6 @@
 package io.grape.server;
 
-import io.grape.codecs.FrameCheck;
+import io.grape.codecs.FrameValidator;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
@@ -26,31 +26,31 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class PeerLink implements PeerSender, Agent {
     /** Fragments polled per duty cycle (two 256 KiB chunks), which bounds the delay to log entries. */
-    private static final int BULK_LIMIT = 256;
+    private static final int BULK_FRAGMENT_LIMIT = 256;
 
     private final NodeTransport transport;
     private final int maxLength;
-    private final AddressBook addresses;
+    private final PeerDiscovery discovery;
     private final NanoClock clock;
-    private List<Peer> known = List.of();
-    private Chunks chunks = (message, offset, length) -> true;
+    private List<Peer> currentPeers = List.of();
+    private ChunkHandler chunkHandler = (message, offset, length) -> true;
     private final MessageHandler onBulk = this::onBulk;
 
     /** @param maxLength maximum length of an inbound chunk in bytes */
-    public PeerLink(NodeTransport transport, int maxLength, AddressBook addresses, NanoClock clock) {
+    public PeerLink(NodeTransport transport, int maxLength, PeerDiscovery discovery, NanoClock clock) {
         this.transport = transport;
         this.maxLength = maxLength;
-        this.addresses = addresses;
+        this.discovery = discovery;
         this.clock = clock;
     }
 
     @Override
     @HotPath
     public boolean send(int nodeId, DirectBuffer message, int offset, int length) {
-        int template =
+        int templateId =
                 message.getShort(offset + MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN)
                         & 0xFFFF;
-        SendOutcome outcome = isBulk(template)
+        SendOutcome outcome = isBulk(templateId)
                 ? transport.sendBulkToPeer(nodeId, message, offset, length)
                 : transport.sendToPeer(nodeId, message, offset, length);
         return outcome == SendOutcome.SENT;
@@ -64,8 +64,8 @@ public final class PeerLink implements PeerSender, Agent {
 
     @Override
     @HotPath
-    public long refusals(int nodeId) {
-        return transport.refusals(nodeId);
+    public long portUnreachableCount(int nodeId) {
+        return transport.portUnreachableCount(nodeId);
     }
 
     @Override
@@ -77,53 +77,53 @@ public final class PeerLink implements PeerSender, Agent {
     @Override
     @HotPath
     public int doWork() {
-        List<Peer> wanted = addresses.peers();
-        if (!wanted.equals(known)) {
-            follow(wanted);
+        List<Peer> latestPeers = discovery.peers();
+        if (!latestPeers.equals(currentPeers)) {
+            addNewPeers(latestPeers);
         }
-        return addresses.ask(this, clock.nanoTime()) + transport.pollBulk(onBulk, BULK_LIMIT);
+        return discovery.queryIfDue(this, clock.nanoTime()) + transport.pollBulk(onBulk, BULK_FRAGMENT_LIMIT);
     }
 
     /** Peers are only ever added, so that a removed node can still be notified of its removal. */
-    private void follow(List<Peer> wanted) {
-        for (Peer peer : wanted) {
-            if (!known.contains(peer)) {
+    private void addNewPeers(List<Peer> latestPeers) {
+        for (Peer peer : latestPeers) {
+            if (!currentPeers.contains(peer)) {
                 transport.addPeer(peer);
             }
         }
-        known = wanted;
+        currentPeers = latestPeers;
     }
 
     @HotPath
     private boolean onBulk(DirectBuffer message, int offset, int length, int aeronSessionId) {
-        if (FrameCheck.check(message, offset, length) != ErrorCode.OK || length > maxLength) {
+        if (FrameValidator.validate(message, offset, length) != ErrorCode.OK || length > maxLength) {
             return true;
         }
-        int template =
+        int templateId =
                 message.getShort(offset + MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN)
                         & 0xFFFF;
-        if (template == NodeAddressesDecoder.TEMPLATE_ID) {
-            addresses.heard(this, message, offset);
+        if (templateId == NodeAddressesDecoder.TEMPLATE_ID) {
+            discovery.onMessage(this, message, offset);
             return true;
         }
-        return chunks.onChunk(message, offset, length);
+        return chunkHandler.onChunk(message, offset, length);
     }
 
     @HotPath
-    private static boolean isBulk(int template) {
-        return template == InstallSnapshotDecoder.TEMPLATE_ID
-                || template == ImportChunkDecoder.TEMPLATE_ID
-                || template == NodeAddressesDecoder.TEMPLATE_ID;
+    private static boolean isBulk(int templateId) {
+        return templateId == InstallSnapshotDecoder.TEMPLATE_ID
+                || templateId == ImportChunkDecoder.TEMPLATE_ID
+                || templateId == NodeAddressesDecoder.TEMPLATE_ID;
     }
 
     /** Sets the handler for inbound chunks. Chunks that arrive earlier are dropped, and the sender retransmits them. */
-    public void chunksGoTo(Chunks target) {
-        chunks = target;
+    public void setChunkHandler(ChunkHandler handler) {
+        chunkHandler = handler;
     }
 
     /** Receives shard and snapshot chunks. */
     @FunctionalInterface
-    public interface Chunks {
+    public interface ChunkHandler {
         /** See {@link io.grape.server.ingress.InboundAgent#onChunk}. */
         boolean onChunk(DirectBuffer message, int offset, int length);
     }

@@ -3,7 +3,7 @@ package io.grape.server;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.RequestSink;
-import io.grape.server.session.Refusals;
+import io.grape.server.session.ErrorMessages;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.store.query.QueryAgent;
 import org.agrona.DirectBuffer;
@@ -27,7 +27,7 @@ public final class RequestReplies implements RequestSink {
     }
 
     @Override
-    public void refused(long sessionId, long correlationId, int reason, int leaderNodeId) {
+    public void onRejected(long sessionId, long correlationId, int reason, int leaderNodeId) {
         ErrorCode code = switch (reason) {
             case NOT_LEADER -> ErrorCode.NOT_LEADER;
             case INDEX_NOT_REACHED -> ErrorCode.POSITION_NOT_REACHED;
@@ -35,12 +35,12 @@ public final class RequestReplies implements RequestSink {
             case TOO_LARGE -> ErrorCode.MESSAGE_TOO_LARGE;
             default -> ErrorCode.BACK_PRESSURE;
         };
-        replies.refused(sessionId, correlationId, code, leaderNodeId, Refusals.text(code));
+        replies.rejected(sessionId, correlationId, code, leaderNodeId, ErrorMessages.text(code));
     }
 
     @Override
     @HotPath
-    public boolean readReady(int groupId, DirectBuffer body, int offset, int length) {
+    public boolean onReadReady(int groupId, DirectBuffer body, int offset, int length) {
         return queries.write(QueryAgent.messageTypeOf(groupId), body, offset, length);
     }
 }

@@ -2,24 +2,24 @@ package io.grape.store;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.platform.AwaitedTask;
-import io.grape.platform.Processors;
+import io.grape.platform.JoinableTask;
+import io.grape.platform.CpuAffinity;
 import io.grape.platform.file.DurableFile;
 import io.grape.store.checkpoint.StoreOpener;
 import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.config.IndexSettings;
-import io.grape.store.state.Activity;
+import io.grape.store.state.WorkloadMonitor;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.NodeBudget;
-import io.grape.store.state.Shapes;
+import io.grape.store.state.WireConversions;
 import io.grape.store.state.StoreFactory;
-import io.grape.store.state.TailPacing;
+import io.grape.store.state.IndexingBackpressure;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.VectorsWarmup;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.VectorCollection;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,24 +43,24 @@ import org.slf4j.LoggerFactory;
  * creates and deletes a temporary one, so that the first collection does not stall the apply thread. This takes
  * seconds, so stores opened later (by snapshot installation or compaction) load their id maps on a separate thread.
  *
- * <p>Call {@link #start} and {@link #ofGroup} before the node runs. The factories are confined to the apply thread.
+ * <p>Call {@link #start} and {@link #factoryFor} before the node runs. The factories are confined to the apply thread.
  * {@link #open} is thread-safe.
  */
 public final class CollectionStores implements StoreOpener, AutoCloseable {
-    private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final int MOST_CLOSE_SECONDS = 30;
+    private static final long STARTUP_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int CLOSE_TIMEOUT_SECONDS = 30;
     private static final Logger LOG = LoggerFactory.getLogger(CollectionStores.class);
 
     private final Path directory;
     private final long budgetBytes;
     private final NodeBudget nodeBudget;
-    private final ThreadPoolExecutor background = oneAfterTheOther("grape-background");
-    private final ThreadPoolExecutor laterIdMaps = oneAfterTheOther("grape-id-maps");
-    private final ThreadPoolExecutor pages;
-    private final IndexSettings index;
-    private final TailPacing pacing;
+    private final ThreadPoolExecutor startupExecutor = newSerialExecutor("grape-background");
+    private final ThreadPoolExecutor idMapExecutor = newSerialExecutor("grape-id-maps");
+    private final ThreadPoolExecutor pageExecutor;
+    private final IndexSettings indexSettings;
+    private final IndexingBackpressure backpressure;
     private final IndexBuilder builder;
-    private final AwaitedTask<Boolean> warmUp;
+    private final JoinableTask<Boolean> warmUp;
     private volatile boolean recovered;
     private volatile boolean running;
     private volatile boolean closing;
@@ -68,35 +68,35 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     /**
      * @param budgetBytes off-heap limit for one collection in one group
      * @param nodeBudget off-heap limit shared by all stores
-     * @param index graph index settings
-     * @param activity the node's workload, used to throttle indexing
+     * @param indexSettings graph index settings
+     * @param workload the node's workload, used to throttle indexing
      */
-    public CollectionStores(Path directory, long budgetBytes, NodeBudget nodeBudget, IndexSettings index, Activity activity) {
-        this.pacing = new TailPacing(
-                activity,
-                (long) index.tails().deferredMib() << 20,
-                (long) index.tails().searchedKib() << 10);
-        this.builder = new IndexBuilder(pacing);
+    public CollectionStores(Path directory, long budgetBytes, NodeBudget nodeBudget, IndexSettings indexSettings, WorkloadMonitor workload) {
+        this.backpressure = new IndexingBackpressure(
+                workload,
+                (long) indexSettings.backlogLimits().deferredMib() << 20,
+                (long) indexSettings.backlogLimits().duringSearchKib() << 10);
+        this.builder = new IndexBuilder(backpressure);
         this.directory = directory;
         this.budgetBytes = budgetBytes;
         this.nodeBudget = nodeBudget;
-        this.index = index;
+        this.indexSettings = indexSettings;
         // Preallocates pages for the apply thread. After shutdown, writers allocate their own.
-        this.pages = new ThreadPoolExecutor(
+        this.pageExecutor = new ThreadPoolExecutor(
                 0,
                 1,
                 1,
                 TimeUnit.MINUTES,
                 new LinkedBlockingQueue<>(),
-                Processors.unboundThreads("grape-pages"),
+                CpuAffinity.unboundThreads("grape-pages"),
                 new ThreadPoolExecutor.DiscardPolicy());
-        this.warmUp = new AwaitedTask<>(this::warmUpStores);
+        this.warmUp = new JoinableTask<>(this::warmUpStores);
     }
 
     /** Creates a single-threaded executor whose thread exits when idle. */
-    private static ThreadPoolExecutor oneAfterTheOther(String name) {
+    private static ThreadPoolExecutor newSerialExecutor(String name) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Processors.unboundThreads(name));
+                1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), CpuAffinity.unboundThreads(name));
         executor.allowCoreThreadTimeOut(true);
         return executor;
     }
@@ -104,7 +104,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     /** Prepares the root directory. Must be called before any store is opened. */
     public void start() {
         try {
-            DurableFile.makeDirectories(directory);
+            DurableFile.createDirectories(directory);
             VectorsWarmup.removeLeftovers(directory);
         } catch (IOException ex) {
             throw new FaultException(
@@ -113,35 +113,35 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
                     "cannot create directory " + directory + ": " + ex,
                     ex);
         }
-        nodeBudget.disk().look();
-        VectorsWarmup.begin();
-        builder.hold();
+        nodeBudget.disk().refresh();
+        VectorsWarmup.initialize();
+        builder.pause();
     }
 
     /**
      * Starts warm-up and indexing in the background. Call after the checkpointed stores have been opened.
      *
-     * @param last task to run after all other startup work
+     * @param finalTask task to run after all other startup work
      */
-    public void started(Runnable last) {
+    public void startBackgroundTasks(Runnable finalTask) {
         running = true;
-        background.execute(unlessClosing(warmUp));
-        background.execute(
-                unlessClosing(() -> new VectorsWarmup(directory).warmUpKernels(index.enabled(), () -> closing)));
-        background.execute(builder::go);
-        background.execute(unlessClosing(last));
+        startupExecutor.execute(unlessClosing(warmUp));
+        startupExecutor.execute(
+                unlessClosing(() -> new VectorsWarmup(directory).warmUpKernels(indexSettings.enabled(), () -> closing)));
+        startupExecutor.execute(builder::resume);
+        startupExecutor.execute(unlessClosing(finalTask));
     }
 
     /** Starts preparing the collections for searches, and returns a thread-safe readiness check. */
-    public BooleanSupplier expectSearches() {
+    public BooleanSupplier prepareForSearches() {
         builder.expectSearches();
         return builder::isReadyForSearches;
     }
 
-    private Runnable unlessClosing(Runnable work) {
+    private Runnable unlessClosing(Runnable task) {
         return () -> {
             if (!closing) {
-                work.run();
+                task.run();
             }
         };
     }
@@ -150,18 +150,18 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     @Override
     public void close() {
         closing = true;
-        pages.shutdown();
-        end(background);
-        end(laterIdMaps);
+        pageExecutor.shutdown();
+        shutdownAndAwait(startupExecutor);
+        shutdownAndAwait(idMapExecutor);
     }
 
-    private void end(ThreadPoolExecutor executor) {
+    private void shutdownAndAwait(ThreadPoolExecutor executor) {
         executor.shutdown();
         try {
-            if (!executor.awaitTermination(MOST_CLOSE_SECONDS, TimeUnit.SECONDS)) {
+            if (!executor.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn(
                         "Background store tasks still running after {} s: directory={}",
-                        MOST_CLOSE_SECONDS,
+                        CLOSE_TIMEOUT_SECONDS,
                         directory);
             }
         } catch (InterruptedException ex) {
@@ -179,8 +179,8 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     }
 
     /** Delays background work so that it does not compete with the first requests after a restart. */
-    private static void giveWay() {
-        LockSupport.parkNanos(GRACE_NS);
+    private static void delayStartupTasks() {
+        LockSupport.parkNanos(STARTUP_DELAY_NS);
     }
 
     private void awaitWarmUp() {
@@ -196,40 +196,40 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     }
 
     /** Creates the group's directory and returns a factory for its stores. */
-    public StoreFactory ofGroup(int groupId) {
-        Path home = directory.resolve(Integer.toString(groupId));
+    public StoreFactory factoryFor(int groupId) {
+        Path groupDirectory = directory.resolve(Integer.toString(groupId));
         try {
-            DurableFile.makeDirectories(home);
+            DurableFile.createDirectories(groupDirectory);
         } catch (IOException ex) {
             throw new FaultException(
-                    FaultException.Severity.FAIL_NODE, ErrorCode.IO_FAILURE, "cannot create directory " + home + ": " + ex, ex);
+                    FaultException.Severity.FAIL_NODE, ErrorCode.IO_FAILURE, "cannot create directory " + groupDirectory + ": " + ex, ex);
         }
         return (collectionId, dimension, metric) -> {
             awaitWarmUp();
-            Path path = home.resolve(Integer.toString(collectionId));
-            VectorShape shape = new VectorShape(dimension, Shapes.metric(metric));
-            return keepLinked(VectorCollection.open(
-                    PointStoreConfig.of(path, shape, budgetBytes)
-                            .on(nodeBudget.disk())
-                            .helpedBy(pages),
-                    index.forDimension(dimension)));
+            Path path = groupDirectory.resolve(Integer.toString(collectionId));
+            VectorParams params = new VectorParams(dimension, WireConversions.metric(metric));
+            return register(VectorCollection.open(
+                    PointStoreConfig.of(path, params, budgetBytes)
+                            .withDiskSpace(nodeBudget.disk())
+                            .withPreallocator(pageExecutor),
+                    indexSettings.forDimension(dimension)));
         };
     }
 
-    private CollectionStore keepLinked(VectorCollection collection) {
+    private CollectionStore register(VectorCollection collection) {
         builder.add(collection);
-        return new MappedStore(collection, nodeBudget, pacing);
+        return new MappedStore(collection, nodeBudget, backpressure);
     }
 
     /**
      * Returns the agents that index all stores. Each needs its own thread and must stop before the stores are closed.
      */
-    public List<Agent> builders() {
-        List<Agent> builders = new ArrayList<>(List.of(builder));
-        for (int number = 2; number <= index.builders(); number++) {
-            builders.add(builder.newHelper(number));
+    public List<Agent> indexAgents() {
+        List<Agent> agents = new ArrayList<>(List.of(builder));
+        for (int number = 2; number <= indexSettings.builders(); number++) {
+            agents.add(builder.newWorker(number));
         }
-        return builders;
+        return agents;
     }
 
     /**
@@ -239,24 +239,24 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     @Override
     public CollectionStore open(Path path, StoreSection section) {
         StoreManifest.Sizes sizes = section.manifest().sizes();
-        PointStoreConfig usual = PointStoreConfig.of(path, section.shape(), budgetBytes);
-        PointStoreConfig asMade = new PointStoreConfig(
+        PointStoreConfig defaults = PointStoreConfig.of(path, section.params(), budgetBytes);
+        PointStoreConfig config = new PointStoreConfig(
                 path,
-                section.shape(),
+                section.params(),
                 sizes.segmentRows(),
                 sizes.extentBytes(),
                 budgetBytes,
-                usual.initialIdEntries(),
+                defaults.initialIdEntries(),
                 nodeBudget.disk(),
-                pages);
+                pageExecutor);
         if (!recovered && !running) {
-            background.execute(CollectionStores::giveWay);
+            startupExecutor.execute(CollectionStores::delayStartupTasks);
         }
         recovered = true;
-        return keepLinked(VectorCollection.open(
-                asMade,
-                index.forDimension(section.shape().dimension()),
+        return register(VectorCollection.open(
+                config,
+                indexSettings.forDimension(section.params().dimension()),
                 section.manifest(),
-                running ? laterIdMaps : background));
+                running ? idMapExecutor : startupExecutor));
     }
 }

@@ -2,12 +2,12 @@ package io.grape.store;
 
 import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.config.IndexSettings;
-import io.grape.store.state.Activity;
+import io.grape.store.state.WorkloadMonitor;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.NodeBudget;
 import io.grape.store.testing.Wait;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,18 +24,18 @@ class CollectionStoresTest {
     Path directory;
 
     @Test
-    void idMapOfALaterStoreDoesNotWaitForWhatTheStartLeftToDo() throws IOException {
+    void storeOpenedLaterLoadsIdMapWithoutWaitingForStartupTasks() throws IOException {
         StoreManifest empty = StoreManifest.empty(new StoreManifest.Sizes(0, 1024, 1 << 20), 0);
-        StoreSection section = new StoreSection(1, 7, new VectorShape(4, Metric.DOT), empty, new int[0][]);
+        StoreSection section = new StoreSection(1, 7, new VectorParams(4, Metric.DOT), empty, new int[0][]);
         Path path = Files.createDirectory(directory.resolve(section.directoryName()));
-        CompletableFuture<Void> restOfTheStart = new CompletableFuture<>();
+        CompletableFuture<Void> startupTask = new CompletableFuture<>();
         try (CollectionStores stores = new CollectionStores(
-                directory, BUDGET_BYTES, new NodeBudget(BUDGET_BYTES), IndexSettings.defaults(), new Activity())) {
-            stores.started(restOfTheStart::join);
+                directory, BUDGET_BYTES, new NodeBudget(BUDGET_BYTES), IndexSettings.defaults(), new WorkloadMonitor())) {
+            stores.startBackgroundTasks(startupTask::join);
             try (CollectionStore _ = stores.open(path, section)) {
                 Wait.until("the id map", Duration.ofMinutes(1), () -> Files.exists(path.resolve("ids-0")));
             } finally {
-                restOfTheStart.complete(null);
+                startupTask.complete(null);
             }
         }
     }

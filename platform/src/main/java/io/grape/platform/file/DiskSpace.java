@@ -10,7 +10,7 @@ public interface DiskSpace {
     long usableBytes(Path directory) throws IOException;
 
     /** Returns the bytes reserved for essential files, which optional files must leave free. */
-    default long keptBytes() {
+    default long reservedBytes() {
         return 0;
     }
 }

@@ -37,29 +37,29 @@ public final class DurableFile {
                 directory.resolve(name),
                 StandardCopyOption.ATOMIC_MOVE,
                 StandardCopyOption.REPLACE_EXISTING);
-        forceDirectory(directory);
+        syncDirectory(directory);
     }
 
     /** Syncs a directory, making its entries durable. */
-    public static void forceDirectory(Path directory) throws IOException {
+    public static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
     /** Durably creates a directory and any missing parents. Does nothing if it already exists. */
-    public static void makeDirectories(Path directory) throws IOException {
+    public static void createDirectories(Path directory) throws IOException {
         Deque<Path> missing = new ArrayDeque<>();
-        Path at = directory.toAbsolutePath();
-        while (at != null && !Files.isDirectory(at)) {
-            missing.push(at);
-            at = at.getParent();
+        Path ancestor = directory.toAbsolutePath();
+        while (ancestor != null && !Files.isDirectory(ancestor)) {
+            missing.push(ancestor);
+            ancestor = ancestor.getParent();
         }
         Files.createDirectories(directory);
-        for (Path made : missing) {
-            Path parent = made.getParent();
+        for (Path created : missing) {
+            Path parent = created.getParent();
             if (parent != null) {
-                forceDirectory(parent);
+                syncDirectory(parent);
             }
         }
     }

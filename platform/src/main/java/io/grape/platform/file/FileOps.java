@@ -26,7 +26,7 @@ public interface FileOps {
     void delete(Path path) throws IOException;
 
     /** Makes a directory's entries durable. */
-    void forceDirectory(Path directory) throws IOException;
+    void syncDirectory(Path directory) throws IOException;
 
     /** Returns the free space available to this process on the directory's volume. */
     long usableBytes(Path directory) throws IOException;

@@ -16,7 +16,7 @@ public interface JournalFile extends Closeable {
     void write(ByteBuffer source, long position) throws IOException;
 
     /** Makes all preceding writes durable. */
-    void force() throws IOException;
+    void sync() throws IOException;
 
     /** Maps the first {@code lengthBytes} bytes of the file. Later writes are visible through the mapping. */
     ByteBuffer map(boolean writable, int lengthBytes) throws IOException;
@@ -31,7 +31,7 @@ public interface JournalFile extends Closeable {
     void checkReadable(int offset, int lengthBytes) throws IOException;
 
     /** Makes a range of a writable mapping durable. */
-    void forceMapped(ByteBuffer mapping, int offset, int lengthBytes) throws IOException;
+    void syncMapped(ByteBuffer mapping, int offset, int lengthBytes) throws IOException;
 
     /** Releases a mapping. It must not be accessed afterwards. */
     void unmap(ByteBuffer mapping);

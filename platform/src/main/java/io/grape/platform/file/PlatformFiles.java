@@ -22,7 +22,7 @@ import org.agrona.BufferUtil;
 public final class PlatformFiles implements FileOps {
     @Override
     public void createDirectories(Path directory) throws IOException {
-        DurableFile.makeDirectories(directory);
+        DurableFile.createDirectories(directory);
     }
 
     @Override
@@ -54,8 +54,8 @@ public final class PlatformFiles implements FileOps {
     }
 
     @Override
-    public void forceDirectory(Path directory) throws IOException {
-        DurableFile.forceDirectory(directory);
+    public void syncDirectory(Path directory) throws IOException {
+        DurableFile.syncDirectory(directory);
     }
 
     @Override
@@ -64,7 +64,7 @@ public final class PlatformFiles implements FileOps {
     }
 
     private static final class PlatformFile implements JournalFile {
-        private static final int READ_BYTES = 1 << 18;
+        private static final int READ_BUFFER_BYTES = 1 << 18;
 
         private final FileChannel channel;
 
@@ -87,18 +87,18 @@ public final class PlatformFiles implements FileOps {
 
         @Override
         public void checkReadable(int offset, int lengthBytes) throws IOException {
-            ByteBuffer block = ByteBuffer.allocateDirect(Math.min(lengthBytes, READ_BYTES));
+            ByteBuffer block = ByteBuffer.allocateDirect(Math.min(lengthBytes, READ_BUFFER_BYTES));
             int end = offset + lengthBytes;
-            for (int at = offset; at < end; at += block.position()) {
-                block.clear().limit(Math.min(block.capacity(), end - at));
-                if (channel.read(block, at) <= 0) {
-                    throw new IOException("cannot read bytes [" + at + ", " + end + "): unexpected end of file");
+            for (int position = offset; position < end; position += block.position()) {
+                block.clear().limit(Math.min(block.capacity(), end - position));
+                if (channel.read(block, position) <= 0) {
+                    throw new IOException("cannot read bytes [" + position + ", " + end + "): unexpected end of file");
                 }
             }
         }
 
         @Override
-        public void force() throws IOException {
+        public void sync() throws IOException {
             channel.force(false);
         }
 
@@ -108,7 +108,7 @@ public final class PlatformFiles implements FileOps {
         }
 
         @Override
-        public void forceMapped(ByteBuffer mapping, int offset, int lengthBytes) throws IOException {
+        public void syncMapped(ByteBuffer mapping, int offset, int lengthBytes) throws IOException {
             try {
                 ((MappedByteBuffer) mapping).force(offset, lengthBytes);
             } catch (UncheckedIOException e) {

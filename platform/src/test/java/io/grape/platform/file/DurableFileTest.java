@@ -15,7 +15,7 @@ class DurableFileTest {
     @Test
     void replacesContentAndLeavesNoTemporaryFile() throws IOException {
         Path nested = directory.resolve("a/b");
-        DurableFile.makeDirectories(nested);
+        DurableFile.createDirectories(nested);
         DurableFile.replace(nested, "file", ByteBuffer.wrap(new byte[] {1, 2}));
         DurableFile.replace(nested, "file", ByteBuffer.wrap(new byte[] {3}));
         assertThat(nested.resolve("file")).hasBinaryContent(new byte[] {3});

@@ -23,11 +23,11 @@ class PlatformFilesTest {
         Path path = directory.resolve("file");
         try (JournalFile file = files.create(path)) {
             file.write(ByteBuffer.wrap(new byte[] {1, 2}), 0);
-            file.force();
+            file.sync();
             ByteBuffer mapping = file.map(true, 2);
             assertThat(mapping.get(1)).isEqualTo((byte) 2);
             mapping.put(0, (byte) 9);
-            file.forceMapped(mapping, 0, 2);
+            file.syncMapped(mapping, 0, 2);
             file.unmap(mapping);
         }
         assertThat(path).hasBinaryContent(new byte[] {9, 2});

@@ -8,7 +8,7 @@ import io.grape.raft.core.membership.Membership;
 import org.agrona.DirectBuffer;
 
 /**
- * Handles AppendEntries requests on a follower (Raft paper, section 5.3 and figure 2). {@link TermGate} has already
+ * Handles AppendEntries requests on a follower (Raft paper, section 5.3 and figure 2). {@link MessageDispatcher} has already
  * verified that the request is from the current term.
  *
  * <p>A successful response asserts that the log is durable up to the match index, so it goes through
@@ -37,19 +37,19 @@ final class AppendEntriesHandler {
     void onAppend(AppendEntriesDecoder append, DirectBuffer message, long nowNs, RaftOutput out) {
         long prevLogIndex = append.prevLogIndex();
         int leader = append.sourceNodeId();
-        if (!holds(prevLogIndex, append.prevLogTerm())) {
-            conflict(prevLogIndex, append, out);
+        if (!logMatches(prevLogIndex, append.prevLogTerm())) {
+            rejectWithHint(prevLogIndex, append, out);
             return;
         }
         int count = adapter.entryCount;
-        if (!store(append, message, prevLogIndex, count, nowNs)) {
+        if (!appendEntries(append, message, prevLogIndex, count, nowNs)) {
             return;
         }
         long lastIndex = state.log.lastIndex();
         state.commitIndex =
                 state.rules.followerCommit(state.commitIndex, append.leaderCommit(), prevLogIndex + count, lastIndex);
         state.trace.committedTo(state.commitIndex);
-        publisher.accepted(
+        publisher.appendAccepted(
                 state.rules.appendReplies(out),
                 leader,
                 state.rules.matchIndex(prevLogIndex, count, lastIndex),
@@ -62,12 +62,12 @@ final class AppendEntriesHandler {
      * in the log of every later leader (section 5.4.3).
      */
     @HotPath
-    private boolean holds(long prevLogIndex, long prevLogTerm) {
-        long heldTerm = state.log.termAt(prevLogIndex);
-        if (heldTerm == RaftLog.NULL_TERM) {
+    private boolean logMatches(long prevLogIndex, long prevLogTerm) {
+        long localTerm = state.log.termAt(prevLogIndex);
+        if (localTerm == RaftLog.NULL_TERM) {
             return prevLogIndex < state.commitIndex;
         }
-        return heldTerm == prevLogTerm;
+        return localTerm == prevLogTerm;
     }
 
     /**
@@ -75,7 +75,7 @@ final class AppendEntriesHandler {
      * entry conflicts with a committed entry or is malformed.
      */
     @HotPath
-    private boolean store(AppendEntriesDecoder append, DirectBuffer message, long prevLogIndex, int count, long nowNs) {
+    private boolean appendEntries(AppendEntriesDecoder append, DirectBuffer message, long prevLogIndex, int count, long nowNs) {
         RaftLog log = state.log;
         AppendEntriesDecoder.EntriesDecoder entries = append.entries();
         int payloadOffset = adapter.payloadsOffset;
@@ -84,8 +84,8 @@ final class AppendEntriesHandler {
             long index = prevLogIndex + i;
             long term = entries.term();
             int length = entries.length();
-            long heldTerm = index <= log.lastIndex() ? log.termAt(index) : term;
-            boolean conflicts = heldTerm != RaftLog.NULL_TERM && state.rules.conflicts(heldTerm, term);
+            long localTerm = index <= log.lastIndex() ? log.termAt(index) : term;
+            boolean conflicts = localTerm != RaftLog.NULL_TERM && state.rules.conflicts(localTerm, term);
             if (conflicts && index <= state.commitIndex) {
                 state.counters.commitConflicts++;
                 return false;
@@ -129,7 +129,7 @@ final class AppendEntriesHandler {
      * section 5.3).
      */
     @HotPath
-    private void conflict(long prevLogIndex, AppendEntriesDecoder append, RaftOutput out) {
+    private void rejectWithHint(long prevLogIndex, AppendEntriesDecoder append, RaftOutput out) {
         long lastIndex = state.log.lastIndex();
         long hintTerm = RaftLog.NULL_TERM;
         long hintIndex = lastIndex + 1;
@@ -138,7 +138,7 @@ final class AppendEntriesHandler {
             long low = Math.min(Math.max(state.commitIndex, state.log.firstIndex() - 1) + 1, prevLogIndex);
             hintIndex = TermSearch.firstOfTerm(state.log, hintTerm, low, prevLogIndex);
         }
-        publisher.conflict(
+        publisher.appendConflict(
                 out.sendNow(), append.sourceNodeId(), append.requestId(), append.readId(), hintTerm, hintIndex);
     }
 }

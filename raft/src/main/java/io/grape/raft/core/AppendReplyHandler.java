@@ -6,7 +6,7 @@ import io.grape.platform.HotPath;
 import io.grape.raft.core.progress.Progress;
 
 /**
- * Handles AppendEntries responses on the leader (Raft paper, section 5.3). {@link TermGate} has already verified that
+ * Handles AppendEntries responses on the leader (Raft paper, section 5.3). {@link MessageDispatcher} has already verified that
  * this replica is the leader of the response's term.
  *
  * <p>A response never lowers the match index. A rejection lowers the next index only if the rejected request is not
@@ -27,20 +27,20 @@ final class AppendReplyHandler {
         short outcome = reply.outcomeRaw();
         peer.isBehind(reply.isBehind() == 1);
         // Older schema versions have no promiseNs field; it decodes as the null value, which is negative.
-        peer.backsLease(
-                state.rules.backsLease(reply.promiseNs(), state.config.timing().electionTimeoutNs()));
+        peer.supportsLease(
+                state.rules.supportsLease(reply.promiseNs(), state.config.timing().electionTimeoutNs()));
         if (outcome == AppendOutcome.ACCEPTED.value()) {
             if (reply.matchIndex() > state.log.lastIndex()) {
                 state.counters.malformed++;
                 return false;
             }
-            peer.answered(reply.requestId(), reply.readId(), nowNs);
-            return peer.accepted(reply.requestId(), reply.matchIndex()) && state.advanceCommit();
+            peer.onResponse(reply.requestId(), reply.readId(), nowNs);
+            return peer.onAccepted(reply.requestId(), reply.matchIndex()) && state.advanceCommit();
         }
         if (outcome == AppendOutcome.CONFLICT.value()) {
-            peer.answered(reply.requestId(), reply.readId(), nowNs);
-            if (state.rules.conflictCounts(peer.conflictStands(reply.requestId()))) {
-                peer.probe(backUp(reply, peer));
+            peer.onResponse(reply.requestId(), reply.readId(), nowNs);
+            if (state.rules.acceptsConflict(peer.isConflictCurrent(reply.requestId()))) {
+                peer.becomeProbe(nextIndexAfterConflict(reply, peer));
             } else {
                 state.counters.stale++;
             }
@@ -54,7 +54,7 @@ final class AppendReplyHandler {
      * term must be replaced.
      */
     @HotPath
-    private long backUp(AppendReplyDecoder reply, Progress peer) {
+    private long nextIndexAfterConflict(AppendReplyDecoder reply, Progress peer) {
         long hintTerm = reply.hintTerm();
         long hintIndex = reply.hintIndex();
         if (hintTerm > 0) {

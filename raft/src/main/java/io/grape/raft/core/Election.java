@@ -9,7 +9,7 @@ import io.grape.raft.core.quorum.VoteResult;
  * Sends vote requests and counts the responses, for both the pre-vote and the election (Raft paper, section 5.2;
  * thesis, section 9.6).
  *
- * <p>This class only reports the result; {@link TermGate} changes the role. Confined to the group's pipeline thread.
+ * <p>This class only reports the result; {@link MessageDispatcher} changes the role. Confined to the group's pipeline thread.
  */
 final class Election {
     private final RaftState state;
@@ -21,8 +21,8 @@ final class Election {
     }
 
     /** Requests pre-votes for the next term, without incrementing the term or writing to the log. */
-    VoteResult askPreVotes(RaftOutput out) {
-        return ask(state.term + 1, true, false, out.sendNow());
+    VoteResult requestPreVotes(RaftOutput out) {
+        return broadcastRequest(state.term + 1, true, false, out.sendNow());
     }
 
     /**
@@ -30,14 +30,14 @@ final class Election {
      *
      * @param transfer whether the election is part of a leadership transfer, which overrides leader stickiness
      */
-    VoteResult askVotes(boolean transfer, RaftOutput out) {
-        return ask(state.term, false, transfer, state.rules.voteRequests(out));
+    VoteResult requestVotes(boolean transfer, RaftOutput out) {
+        return broadcastRequest(state.term, false, transfer, state.rules.voteRequests(out));
     }
 
-    private VoteResult ask(long electionTerm, boolean preVote, boolean transfer, MessageList list) {
+    private VoteResult broadcastRequest(long electionTerm, boolean preVote, boolean transfer, MessageList list) {
         Membership membership = state.membership();
-        state.tally.begin(membership);
-        state.tally.answer(state.config.nodeId(), true);
+        state.tally.reset(membership);
+        state.tally.recordVote(state.config.nodeId(), true);
         for (int i = 0; i < membership.memberCount(); i++) {
             int nodeId = membership.member(i);
             if (nodeId != state.config.nodeId() && membership.isVoter(nodeId)) {
@@ -52,11 +52,11 @@ final class Election {
         boolean preVote = reply.preVoteRaw() == BooleanType.TRUE.value();
         boolean granted = reply.grantedRaw() == BooleanType.TRUE.value();
         long expectedTerm = preVote && granted ? state.term + 1 : state.term;
-        if (preVote != (state.role == Role.PRE_CANDIDATE) || !state.rules.answerCounts(reply.term(), expectedTerm)) {
+        if (preVote != (state.role == Role.PRE_CANDIDATE) || !state.rules.acceptsResponse(reply.term(), expectedTerm)) {
             state.counters.stale++;
             return VoteResult.PENDING;
         }
-        state.tally.answer(reply.sourceNodeId(), granted);
+        state.tally.recordVote(reply.sourceNodeId(), granted);
         return state.tally.result(state.membership());
     }
 }

@@ -1,6 +1,6 @@
 package io.grape.raft.core;
 
-import io.grape.codecs.sbe.BeatState;
+import io.grape.codecs.sbe.HeartbeatState;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.progress.Progress;
 import io.grape.raft.core.progress.ProgressState;
@@ -24,48 +24,48 @@ import io.grape.raft.core.progress.ProgressState;
  */
 final class Hibernation {
     private final RaftState state;
-    private long activeNs;
+    private long lastActivityNs;
 
     /** Whether a hibernation request has been sent since the last activity. */
-    private boolean asked;
+    private boolean hibernationRequested;
 
     Hibernation(RaftState state, long nowNs) {
         this.state = state;
-        this.activeNs = nowNs;
+        this.lastActivityNs = nowNs;
     }
 
     /** Wakes the replica and restarts the idle timeout. */
     @HotPath
-    void stir(long nowNs) {
-        activeNs = nowNs;
-        if (state.isResting || asked) {
-            end(nowNs);
+    void recordActivity(long nowNs) {
+        lastActivityNs = nowNs;
+        if (state.isHibernating || hibernationRequested) {
+            wake(nowNs);
         }
     }
 
     /** Wakes the replica for an incoming message, and returns whether it was a hibernating follower. */
     @HotPath
-    boolean wakes(long nowNs) {
-        boolean rested = state.isResting && state.role == Role.FOLLOWER;
-        stir(nowNs);
-        if (rested) {
+    boolean wakeOnMessage(long nowNs) {
+        boolean wasHibernating = state.isHibernating && state.role == Role.FOLLOWER;
+        recordActivity(nowNs);
+        if (wasHibernating) {
             // The leader's node was reachable within the last election timeout. Give the leader a full timeout to make
             // contact.
-            long assumedNs = nowNs - state.config.timing().electionTimeoutNs() / 2;
-            state.lastLeaderContactNs = Math.max(state.lastLeaderContactNs, assumedNs);
+            long assumedContactNs = nowNs - state.config.timing().electionTimeoutNs() / 2;
+            state.lastLeaderContactNs = Math.max(state.lastLeaderContactNs, assumedContactNs);
             state.resetElectionTimer(nowNs);
         }
-        return rested;
+        return wasHibernating;
     }
 
     /** Wakes the leader after this follower has woken, unless the leader itself sent the message that woke it. */
-    void callLeader(long nowNs, RaftOutput out) {
+    void wakeLeader(long nowNs, RaftOutput out) {
         if (state.role == Role.FOLLOWER
                 && state.leaderNodeId != RaftGroup.NO_NODE
                 && state.lastLeaderContactNs != nowNs) {
-            state.trace.beatSent(true, state.leaderNodeId, state.term, 0, 0);
-            out.answers()
-                    .add(state.leaderNodeId, state.config.groupId(), state.term, 0, 0, 0, 0, BeatState.WOKEN.value());
+            state.trace.heartbeatSent(true, state.leaderNodeId, state.term, 0, 0);
+            out.heartbeatResponses()
+                    .add(state.leaderNodeId, state.config.groupId(), state.term, 0, 0, 0, 0, HeartbeatState.WOKEN.value());
         }
     }
 
@@ -73,36 +73,36 @@ final class Hibernation {
      * Ends hibernation and cancels pending hibernation requests. A woken leader gives its peers a full election
      * timeout to respond.
      */
-    void end(long nowNs) {
-        boolean rested = state.isResting;
-        state.isResting = false;
-        asked = false;
+    void wake(long nowNs) {
+        boolean wasHibernating = state.isHibernating;
+        state.isHibernating = false;
+        hibernationRequested = false;
         for (int i = 0; i < state.peers.count(); i++) {
             Progress peer = state.peers.peer(i);
-            peer.forgetRest();
-            if (rested && state.role == Role.LEADER) {
-                peer.contacted(nowNs);
+            peer.resetHibernation();
+            if (wasHibernating && state.role == Role.LEADER) {
+                peer.recordContact(nowNs);
             }
         }
     }
 
     /** Returns the state to send in the leader's next heartbeat to the peer, and records any hibernation request. */
     @HotPath
-    short stateFor(Progress peer, long requestId, long nowNs) {
-        if (!mayRest(nowNs)) {
-            return BeatState.AWAKE.value();
+    short heartbeatStateFor(Progress peer, long requestId, long nowNs) {
+        if (!canHibernate(nowNs)) {
+            return HeartbeatState.AWAKE.value();
         }
-        asked = true;
-        peer.askedToRest(requestId);
-        return BeatState.HIBERNATING.value();
+        hibernationRequested = true;
+        peer.sentHibernationRequest(requestId);
+        return HeartbeatState.HIBERNATING.value();
     }
 
     @HotPath
-    private boolean mayRest(long nowNs) {
-        long afterNs = state.config.timing().hibernateAfterNs();
-        if (afterNs == 0
-                || nowNs - activeNs < afterNs
-                || !isSettled()
+    private boolean canHibernate(long nowNs) {
+        long idleTimeoutNs = state.config.timing().hibernateAfterNs();
+        if (idleTimeoutNs == 0
+                || nowNs - lastActivityNs < idleTimeoutNs
+                || !isQuiescent()
                 || state.commitIndex < state.termStartIndex
                 || state.reads.count() > 0
                 || state.transferTarget != RaftGroup.NO_NODE) {
@@ -112,7 +112,7 @@ final class Hibernation {
             Progress peer = state.peers.peer(i);
             if (peer.state() != ProgressState.REPLICATE
                     || peer.match() != state.log.lastIndex()
-                    || !peer.takesFrames()) {
+                    || !peer.supportsCoalescing()) {
                 return false;
             }
         }
@@ -121,25 +121,25 @@ final class Hibernation {
 
     /** Returns whether the entire log is durable and committed, with no membership change in progress. */
     @HotPath
-    private boolean isSettled() {
+    private boolean isQuiescent() {
         long lastIndex = state.log.lastIndex();
         return state.commitIndex == lastIndex && state.durableIndex == lastIndex && !state.isChangePending();
     }
 
     /** Handles the state reported in a heartbeat response on the leader. */
     @HotPath
-    void onAnswer(short beatState, long requestId, Progress peer, long nowNs) {
-        if (beatState == BeatState.WOKEN.value()) {
-            stir(nowNs);
-        } else if (beatState == BeatState.HIBERNATING.value() && peer.answersRest(requestId) && mayRest(nowNs)) {
-            state.isResting = allRest();
+    void onResponse(short heartbeatState, long requestId, Progress peer, long nowNs) {
+        if (heartbeatState == HeartbeatState.WOKEN.value()) {
+            recordActivity(nowNs);
+        } else if (heartbeatState == HeartbeatState.HIBERNATING.value() && peer.onHibernationAck(requestId) && canHibernate(nowNs)) {
+            state.isHibernating = allPeersHibernating();
         }
     }
 
     @HotPath
-    private boolean allRest() {
+    private boolean allPeersHibernating() {
         for (int i = 0; i < state.peers.count(); i++) {
-            if (!state.peers.peer(i).isResting()) {
+            if (!state.peers.peer(i).isHibernating()) {
                 return false;
             }
         }
@@ -148,14 +148,14 @@ final class Hibernation {
 
     /** Handles the state requested in the leader's heartbeat, and returns the state to report in the response. */
     @HotPath
-    short onHeartbeat(short beatState, long index) {
-        if (state.pace.isBehind()) {
-            state.isResting = false;
-            return BeatState.BEHIND.value();
+    short onHeartbeat(short heartbeatState, long index) {
+        if (state.applyLag.isBehind()) {
+            state.isHibernating = false;
+            return HeartbeatState.BEHIND.value();
         }
-        boolean rests = beatState == BeatState.HIBERNATING.value() && index == state.log.lastIndex() && isSettled();
-        state.isResting = rests;
-        return rests ? BeatState.HIBERNATING.value() : BeatState.AWAKE.value();
+        boolean hibernate = heartbeatState == HeartbeatState.HIBERNATING.value() && index == state.log.lastIndex() && isQuiescent();
+        state.isHibernating = hibernate;
+        return hibernate ? HeartbeatState.HIBERNATING.value() : HeartbeatState.AWAKE.value();
     }
 
     /**
@@ -163,23 +163,23 @@ final class Hibernation {
      *
      * @return whether this replica woke from hibernation
      */
-    boolean onNodeGone(int nodeId, long nowNs) {
-        if (!state.isResting || !state.rules.heedsLostNode()) {
+    boolean onNodeLost(int nodeId, long nowNs) {
+        if (!state.isHibernating || !state.rules.wakesOnNodeLoss()) {
             return false;
         }
         if (state.role == Role.LEADER) {
             if (state.peers.find(nodeId) == null) {
                 return false;
             }
-            activeNs = nowNs;
-            end(nowNs);
+            lastActivityNs = nowNs;
+            wake(nowNs);
             return true;
         }
         if (state.leaderNodeId != nodeId) {
             return false;
         }
-        end(nowNs);
-        state.spreadElection(nowNs);
+        wake(nowNs);
+        state.scheduleJitteredElection(nowNs);
         return true;
     }
 }

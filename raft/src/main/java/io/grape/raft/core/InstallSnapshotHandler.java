@@ -29,7 +29,7 @@ final class InstallSnapshotHandler {
         long index = chunk.snapshotIndex();
         long totalLength = chunk.totalLength();
         if (!state.rules.mayInstall(index, state.commitIndex)) {
-            publisher.chunkStored(state.rules.appendReplies(out), chunk, totalLength, true);
+            publisher.snapshotReply(state.rules.appendReplies(out), chunk, totalLength, true);
             return;
         }
         Membership membership =
@@ -38,42 +38,42 @@ final class InstallSnapshotHandler {
             state.counters.malformed++;
             return;
         }
-        long held = state.snapshots.begin(index, chunk.snapshotTerm(), totalLength);
-        if (held < 0) {
-            state.counters.foreign += held == SnapshotStore.NOT_NOW ? 0 : 1;
+        long receivedBytes = state.snapshots.startReceive(index, chunk.snapshotTerm(), totalLength);
+        if (receivedBytes < 0) {
+            state.counters.foreign += receivedBytes == SnapshotStore.RETRY_LATER ? 0 : 1;
             return;
         }
-        if (chunk.chunkOffset() == held && adapter.chunkLength > 0) {
-            if (!state.snapshots.write(held, message, adapter.chunkOffset, adapter.chunkLength)) {
+        if (chunk.chunkOffset() == receivedBytes && adapter.chunkLength > 0) {
+            if (!state.snapshots.write(receivedBytes, message, adapter.chunkOffset, adapter.chunkLength)) {
                 return;
             }
-            held += adapter.chunkLength;
+            receivedBytes += adapter.chunkLength;
         }
-        if (held < totalLength) {
-            publisher.chunkStored(out.sendNow(), chunk, held, false);
+        if (receivedBytes < totalLength) {
+            publisher.snapshotReply(out.sendNow(), chunk, receivedBytes, false);
             return;
         }
         install(index, chunk.snapshotTerm(), membership, nowNs, out);
-        publisher.chunkStored(state.rules.appendReplies(out), chunk, totalLength, true);
+        publisher.snapshotReply(state.rules.appendReplies(out), chunk, totalLength, true);
     }
 
     private void install(long index, long term, Membership membership, long nowNs, RaftOutput out) {
         state.snapshots.install(index, term, membership);
-        boolean logGoesOn = state.log.termAt(index) == term;
+        boolean keepsLogSuffix = state.log.termAt(index) == term;
         if (state.rules.resetsLogWithSnapshot()) {
             state.log.compactTo(index, term);
         }
         state.trace.snapshotInstalled(index, term);
         state.commitIndex = index;
-        state.durableIndex = logGoesOn ? Math.max(state.durableIndex, index) : index;
-        if (logGoesOn) {
+        state.durableIndex = keepsLogSuffix ? Math.max(state.durableIndex, index) : index;
+        if (keepsLogSuffix) {
             state.history.compactedTo(index);
         } else {
             state.history.reset(index, membership);
         }
-        state.adoptMembership(nowNs);
+        state.applyMembership(nowNs);
         state.stageHardState();
         state.counters.snapshotsInstalled++;
-        out.snapshotHasBeenInstalled();
+        out.markSnapshotInstalled();
     }
 }

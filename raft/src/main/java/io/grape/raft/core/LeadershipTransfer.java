@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class LeadershipTransfer {
     private final RaftState state;
     private final RaftPublisher publisher;
-    private long lastAskedNs;
-    private boolean asked;
+    private long lastTimeoutNowNs;
+    private boolean timeoutNowSent;
 
     LeadershipTransfer(RaftState state, RaftPublisher publisher) {
         this.state = state;
@@ -23,15 +23,15 @@ final class LeadershipTransfer {
     }
 
     /** Starts a transfer. Returns false if the target is this node or is not a voter. */
-    boolean begin(int target, long nowNs) {
-        int chosen = target == RaftGroup.NO_NODE ? mostCaughtUp(nowNs) : target;
-        if (chosen == state.config.nodeId() || !state.membership().isIncoming(chosen)) {
+    boolean start(int target, long nowNs) {
+        int transferee = target == RaftGroup.NO_NODE ? selectTransferee(nowNs) : target;
+        if (transferee == state.config.nodeId() || !state.membership().isIncoming(transferee)) {
             return false;
         }
-        state.transferTarget = chosen;
+        state.transferTarget = transferee;
         state.transferDeadlineNs = nowNs + state.config.timing().electionTimeoutNs();
-        state.leaseGivenUp = true;
-        asked = false;
+        state.leaseRevoked = true;
+        timeoutNowSent = false;
         return true;
     }
 
@@ -39,17 +39,17 @@ final class LeadershipTransfer {
      * Sends TimeoutNow once the target has the entire log, or aborts the transfer at its deadline. Called at the end
      * of each batch.
      */
-    void proceed(long nowNs, RaftOutput out) {
+    void advance(long nowNs, RaftOutput out) {
         Progress peer = state.transferTarget == RaftGroup.NO_NODE ? null : state.peers.find(state.transferTarget);
         if (peer == null || nowNs >= state.transferDeadlineNs) {
             state.transferTarget = RaftGroup.NO_NODE;
             return;
         }
-        boolean again = asked && nowNs - lastAskedNs < state.config.timing().heartbeatIntervalNs();
-        if (!again && peer.match() == state.log.lastIndex()) {
-            ask(peer, out);
-            asked = true;
-            lastAskedNs = nowNs;
+        boolean sentRecently = timeoutNowSent && nowNs - lastTimeoutNowNs < state.config.timing().heartbeatIntervalNs();
+        if (!sentRecently && peer.match() == state.log.lastIndex()) {
+            sendTimeoutNow(peer, out);
+            timeoutNowSent = true;
+            lastTimeoutNowNs = nowNs;
         }
     }
 
@@ -57,14 +57,14 @@ final class LeadershipTransfer {
      * Sends TimeoutNow to a successor when the leader is no longer a voter, so that the group need not wait for an
      * election timeout.
      */
-    void resign(long nowNs, RaftOutput out) {
-        Progress peer = state.peers.find(mostCaughtUp(nowNs));
+    void transferBeforeStepDown(long nowNs, RaftOutput out) {
+        Progress peer = state.peers.find(selectTransferee(nowNs));
         if (peer != null && peer.match() == state.log.lastIndex()) {
-            ask(peer, out);
+            sendTimeoutNow(peer, out);
         }
     }
 
-    private void ask(@Nullable Progress peer, RaftOutput out) {
+    private void sendTimeoutNow(@Nullable Progress peer, RaftOutput out) {
         if (peer != null) {
             publisher.timeoutNow(out.sendNow(), peer.nodeId());
         }
@@ -74,7 +74,7 @@ final class LeadershipTransfer {
      * Selects the best voter to take over. Prefers recently active peers, then those without apply lag, then the
      * highest match index.
      */
-    private int mostCaughtUp(long nowNs) {
+    private int selectTransferee(long nowNs) {
         int best = RaftGroup.NO_NODE;
         long bestMatch = -1;
         int bestRank = 0;

@@ -29,13 +29,13 @@ final class MembershipChange {
      * Starts a change, and returns the index of its first entry or an error code of
      * {@link RaftGroup#changeMembership}.
      */
-    long begin(Membership target, long nowNs) {
+    long start(Membership target, long nowNs) {
         boolean committedInTerm = state.commitIndex >= state.termStartIndex;
         if (!state.rules.mayChangeMembership(state.isChangePending(), committedInTerm)) {
             return RaftGroup.NOT_READY;
         }
         for (int i = 0; i < target.incomingCount(); i++) {
-            if (!mayVote(target.incoming(i))) {
+            if (!isPromotable(target.incoming(i))) {
                 return RaftGroup.NOT_CAUGHT_UP;
             }
         }
@@ -47,17 +47,17 @@ final class MembershipChange {
      * so without that majority the change would stall a healthy group. A peer counts only after it has responded to
      * this leader.
      */
-    boolean hearsMajority(Membership target, long nowNs) {
-        int heard = 0;
+    boolean isQuorumActive(Membership target, long nowNs) {
+        int activeVoters = 0;
         for (int i = 0; i < target.incomingCount(); i++) {
             int nodeId = target.incoming(i);
             Progress peer = state.peers.find(nodeId);
-            boolean isHeard = peer != null
+            boolean isActive = peer != null
                     && peer.state() == ProgressState.REPLICATE
                     && nowNs - peer.lastContactNs() <= state.config.timing().electionTimeoutNs();
-            heard += isHeard || nodeId == state.config.nodeId() ? 1 : 0;
+            activeVoters += isActive || nodeId == state.config.nodeId() ? 1 : 0;
         }
-        return heard >= Quorum.majority(target.incomingCount());
+        return activeVoters >= Quorum.majority(target.incomingCount());
     }
 
     /**
@@ -65,22 +65,22 @@ final class MembershipChange {
      * log entry, so that later members receive them through normal replication. The entry precedes the first election
      * and uses term 1, the lowest valid entry term.
      */
-    boolean found(long nowNs) {
-        boolean isBlank = state.log.lastIndex() == RaftLog.NULL_INDEX
+    boolean bootstrap(long nowNs) {
+        boolean isEmpty = state.log.lastIndex() == RaftLog.NULL_INDEX
                 && state.snapshots.index() == RaftLog.NULL_INDEX
                 && state.membership().memberCount() == 0;
-        if (!isBlank) {
+        if (!isEmpty) {
             return false;
         }
-        int self = state.config.nodeId();
-        Membership alone = Membership.ofVoters(List.of(self));
-        Membership first = state.lives.isTracked() ? alone.withDisk(self, state.config.diskId()) : alone;
+        int localNodeId = state.config.nodeId();
+        Membership singleVoter = Membership.ofVoters(List.of(localNodeId));
+        Membership initial = state.incarnations.isTracked() ? singleVoter.withStorageId(localNodeId, state.config.storageId()) : singleVoter;
         long index = RaftLog.NULL_INDEX + 1;
-        DirectBuffer payload = ConfigurationCodec.encode(first);
+        DirectBuffer payload = ConfigurationCodec.encode(initial);
         state.term = Math.max(state.term, 1);
         state.stageHardState();
         state.append(index, state.term, EntryType.CONFIGURATION.value(), payload, 0, payload.capacity());
-        state.configurationAppended(index, first, nowNs);
+        state.configurationAppended(index, initial, nowNs);
         state.resetElectionTimer(nowNs);
         return true;
     }
@@ -89,7 +89,7 @@ final class MembershipChange {
     void leaveJoint(long nowNs) {
         Membership current = state.membership();
         if (current.isJoint() && state.history.currentIndex() <= state.commitIndex) {
-            append(current.left(), nowNs);
+            append(current.leaveJoint(), nowNs);
         }
     }
 
@@ -97,8 +97,8 @@ final class MembershipChange {
      * Appends a configuration that binds members to their reported storage ids, so that all current and future
      * replicas can validate them. Deferred while another change is in progress.
      */
-    void bindDisks(long nowNs) {
-        if (!state.lives.isTracked()
+    void bindStorageIds(long nowNs) {
+        if (!state.incarnations.isTracked()
                 || state.membership().isBound()
                 || state.isChangePending()
                 || state.transferTarget != RaftGroup.NO_NODE
@@ -107,16 +107,16 @@ final class MembershipChange {
         }
         Membership current = state.membership();
         Membership bound = current;
-        boolean learnt = false;
+        boolean changed = false;
         for (int i = 0; i < current.memberCount(); i++) {
             int nodeId = current.member(i);
-            long diskId = current.diskId(nodeId) == 0 ? state.lives.diskToBind(nodeId) : 0;
-            if (diskId != 0) {
-                bound = bound.withDisk(nodeId, diskId);
-                learnt = true;
+            long storageId = current.storageId(nodeId) == 0 ? state.incarnations.storageIdToBind(nodeId) : 0;
+            if (storageId != 0) {
+                bound = bound.withStorageId(nodeId, storageId);
+                changed = true;
             }
         }
-        if (learnt) {
+        if (changed) {
             append(bound, nowNs);
         }
     }
@@ -131,15 +131,15 @@ final class MembershipChange {
      * Returns whether the node is already a voter, or a learner that has caught up. Promoting a lagging learner could
      * block commits for a long time.
      */
-    boolean mayVote(int nodeId) {
+    boolean isPromotable(int nodeId) {
         if (state.membership().isVoter(nodeId)) {
             return true;
         }
         Progress peer = state.peers.find(nodeId);
         return peer != null
-                && (!state.lives.isTracked() || holdsItsBinding(peer))
+                && (!state.incarnations.isTracked() || hasReplicatedBinding(peer))
                 && peer.state() == ProgressState.REPLICATE
-                && !peer.slowStart().isUnderWay()
+                && !peer.slowStart().isActive()
                 && state.log.lastIndex() - peer.match() <= state.config.limits().maxEntriesPerAppend();
     }
 
@@ -147,8 +147,8 @@ final class MembershipChange {
      * Returns whether the peer has replicated its own storage id binding. Until then it would count as a voter but be
      * unable to vote.
      */
-    private boolean holdsItsBinding(Progress peer) {
-        return state.membership().diskId(peer.nodeId()) != 0 && peer.match() >= state.history.currentIndex();
+    private boolean hasReplicatedBinding(Progress peer) {
+        return state.membership().storageId(peer.nodeId()) != 0 && peer.match() >= state.history.currentIndex();
     }
 
     private long append(Membership membership, long nowNs) {

@@ -20,7 +20,7 @@ public final class MessageList {
     private int[] offsets;
     private int[] lengths;
     private int count;
-    private int end;
+    private int limit;
 
     MessageList(int initialBytes) {
         buffer = new UnsafeBuffer(new byte[BitUtil.align(initialBytes, ALIGNMENT)]);
@@ -56,43 +56,43 @@ public final class MessageList {
 
     /** Returns the total size of all messages in bytes. */
     public int bytes() {
-        return end;
+        return limit;
     }
 
     /** Removes all messages. */
     public void clear() {
         count = 0;
-        end = 0;
+        limit = 0;
     }
 
     /** Reserves space for a message of up to {@code maxLength} bytes and returns its offset. */
     @HotPath
-    int begin(int maxLength) {
-        if (end + maxLength > buffer.capacity() || count == offsets.length) {
+    int claim(int maxLength) {
+        if (limit + maxLength > buffer.capacity() || count == offsets.length) {
             grow(maxLength);
         }
-        return end;
+        return limit;
     }
 
-    /** Returns the buffer to encode into, at the offset returned by {@link #begin}. */
-    MutableDirectBuffer target() {
+    /** Returns the buffer to encode into, at the offset returned by {@link #claim}. */
+    MutableDirectBuffer writeBuffer() {
         return buffer;
     }
 
-    /** Adds the message that was encoded after {@link #begin}. */
+    /** Adds the message that was encoded after {@link #claim}. */
     @HotPath
     void commit(int destinationNodeId, int length) {
         destinations[count] = destinationNodeId;
-        offsets[count] = end;
+        offsets[count] = limit;
         lengths[count] = length;
         count++;
-        end += BitUtil.align(length, ALIGNMENT);
+        limit += BitUtil.align(length, ALIGNMENT);
     }
 
     private void grow(int maxLength) {
-        if (end + maxLength > buffer.capacity()) {
-            long wanted = Math.max((long) buffer.capacity() * 2, (long) end + maxLength);
-            int capacity = BitUtil.align((int) Math.min(wanted, Integer.MAX_VALUE - 64), ALIGNMENT);
+        if (limit + maxLength > buffer.capacity()) {
+            long desiredCapacity = Math.max((long) buffer.capacity() * 2, (long) limit + maxLength);
+            int capacity = BitUtil.align((int) Math.min(desiredCapacity, Integer.MAX_VALUE - 64), ALIGNMENT);
             buffer.wrap(Arrays.copyOf(buffer.byteArray(), capacity));
         }
         if (count == offsets.length) {

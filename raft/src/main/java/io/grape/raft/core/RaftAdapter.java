@@ -5,7 +5,7 @@ import io.grape.codecs.sbe.AppendReplyDecoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.InstallSnapshotReplyDecoder;
-import io.grape.codecs.sbe.IntroductionDecoder;
+import io.grape.codecs.sbe.IdentityExchangeDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.TimeoutNowDecoder;
 import io.grape.codecs.sbe.VoteReplyDecoder;
@@ -24,10 +24,10 @@ final class RaftAdapter {
     /** Returned by {@link #wrap} for an invalid message. */
     static final int MALFORMED = -1;
 
-    private static final int HEADER = MessageHeaderDecoder.ENCODED_LENGTH;
-    private static final int GROUP_HEADER = AppendEntriesDecoder.EntriesDecoder.sbeHeaderSize();
-    private static final int ENTRY_BLOCK = AppendEntriesDecoder.EntriesDecoder.sbeBlockLength();
-    private static final int LENGTH_FIELD = AppendEntriesDecoder.payloadsHeaderLength();
+    private static final int HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
+    private static final int GROUP_HEADER_LENGTH = AppendEntriesDecoder.EntriesDecoder.sbeHeaderSize();
+    private static final int ENTRY_BLOCK_LENGTH = AppendEntriesDecoder.EntriesDecoder.sbeBlockLength();
+    private static final int LENGTH_FIELD_BYTES = AppendEntriesDecoder.payloadsHeaderLength();
 
     final VoteRequestDecoder voteRequest = new VoteRequestDecoder();
     final VoteReplyDecoder voteReply = new VoteReplyDecoder();
@@ -37,7 +37,7 @@ final class RaftAdapter {
     final InstallSnapshotDecoder installSnapshot = new InstallSnapshotDecoder();
     final InstallSnapshotReplyDecoder installReply = new InstallSnapshotReplyDecoder();
 
-    final IntroductionDecoder introduction = new IntroductionDecoder();
+    final IdentityExchangeDecoder identityExchange = new IdentityExchangeDecoder();
 
     /** Offset of the {@link #appendEntries} payloads in the message buffer. */
     int payloadsOffset;
@@ -63,61 +63,61 @@ final class RaftAdapter {
     /** Validates a message and wraps the matching decoder. Returns the template id or {@link #MALFORMED}. */
     @HotPath
     int wrap(DirectBuffer buffer, int offset, int length) {
-        if (offset < 0 || length < HEADER || length > buffer.capacity() - offset) {
+        if (offset < 0 || length < HEADER_LENGTH || length > buffer.capacity() - offset) {
             return MALFORMED;
         }
         header.wrap(buffer, offset);
         if (header.schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
             return MALFORMED;
         }
-        int block = header.blockLength();
+        int blockLength = header.blockLength();
         int version = header.version();
-        int body = offset + HEADER;
-        if (length - HEADER < block) {
+        int bodyOffset = offset + HEADER_LENGTH;
+        if (length - HEADER_LENGTH < blockLength) {
             return MALFORMED;
         }
         int template = header.templateId();
-        boolean good = switch (template) {
+        boolean valid = switch (template) {
             case VoteRequestDecoder.TEMPLATE_ID -> {
-                voteRequest.wrap(buffer, body, block, readAs(version, block, VoteRequestDecoder.BLOCK_LENGTH));
-                yield block >= VoteRequestDecoder.diskIdEncodingOffset() && isSane(voteRequest);
+                voteRequest.wrap(buffer, bodyOffset, blockLength, actingVersion(version, blockLength, VoteRequestDecoder.BLOCK_LENGTH));
+                yield blockLength >= VoteRequestDecoder.storageIdEncodingOffset() && isValid(voteRequest);
             }
             case VoteReplyDecoder.TEMPLATE_ID -> {
-                voteReply.wrap(buffer, body, block, readAs(version, block, VoteReplyDecoder.BLOCK_LENGTH));
-                yield block >= VoteReplyDecoder.diskIdEncodingOffset() && voteReply.term() >= 0;
+                voteReply.wrap(buffer, bodyOffset, blockLength, actingVersion(version, blockLength, VoteReplyDecoder.BLOCK_LENGTH));
+                yield blockLength >= VoteReplyDecoder.storageIdEncodingOffset() && voteReply.term() >= 0;
             }
             case AppendEntriesDecoder.TEMPLATE_ID -> {
-                appendEntries.wrap(buffer, body, block, readAs(version, block, AppendEntriesDecoder.BLOCK_LENGTH));
-                yield block >= AppendEntriesDecoder.diskIdEncodingOffset()
-                        && isSane(buffer, body + block, offset + length);
+                appendEntries.wrap(buffer, bodyOffset, blockLength, actingVersion(version, blockLength, AppendEntriesDecoder.BLOCK_LENGTH));
+                yield blockLength >= AppendEntriesDecoder.storageIdEncodingOffset()
+                        && isValid(buffer, bodyOffset + blockLength, offset + length);
             }
             case AppendReplyDecoder.TEMPLATE_ID -> {
-                appendReply.wrap(buffer, body, block, Math.min(version, versionOfReply(block)));
-                yield block >= AppendReplyDecoder.diskIdEncodingOffset() && isSane(appendReply);
+                appendReply.wrap(buffer, bodyOffset, blockLength, Math.min(version, appendReplyVersion(blockLength)));
+                yield blockLength >= AppendReplyDecoder.storageIdEncodingOffset() && isValid(appendReply);
             }
             case TimeoutNowDecoder.TEMPLATE_ID -> {
-                timeoutNow.wrap(buffer, body, block, readAs(version, block, TimeoutNowDecoder.BLOCK_LENGTH));
-                yield block >= TimeoutNowDecoder.diskIdEncodingOffset() && timeoutNow.term() > 0;
+                timeoutNow.wrap(buffer, bodyOffset, blockLength, actingVersion(version, blockLength, TimeoutNowDecoder.BLOCK_LENGTH));
+                yield blockLength >= TimeoutNowDecoder.storageIdEncodingOffset() && timeoutNow.term() > 0;
             }
             case InstallSnapshotDecoder.TEMPLATE_ID -> {
-                installSnapshot.wrap(buffer, body, block, readAs(version, block, InstallSnapshotDecoder.BLOCK_LENGTH));
-                yield block >= InstallSnapshotDecoder.diskIdEncodingOffset()
-                        && isSaneSnapshot(buffer, body + block, offset + length);
+                installSnapshot.wrap(buffer, bodyOffset, blockLength, actingVersion(version, blockLength, InstallSnapshotDecoder.BLOCK_LENGTH));
+                yield blockLength >= InstallSnapshotDecoder.storageIdEncodingOffset()
+                        && isValidSnapshot(buffer, bodyOffset + blockLength, offset + length);
             }
             case InstallSnapshotReplyDecoder.TEMPLATE_ID -> {
                 installReply.wrap(
-                        buffer, body, block, readAs(version, block, InstallSnapshotReplyDecoder.BLOCK_LENGTH));
-                yield block >= InstallSnapshotReplyDecoder.diskIdEncodingOffset()
+                        buffer, bodyOffset, blockLength, actingVersion(version, blockLength, InstallSnapshotReplyDecoder.BLOCK_LENGTH));
+                yield blockLength >= InstallSnapshotReplyDecoder.storageIdEncodingOffset()
                         && installReply.term() >= 0
                         && installReply.nextOffset() >= 0;
             }
-            case IntroductionDecoder.TEMPLATE_ID -> {
-                introduction.wrap(buffer, body, block, version);
-                yield block >= IntroductionDecoder.BLOCK_LENGTH;
+            case IdentityExchangeDecoder.TEMPLATE_ID -> {
+                identityExchange.wrap(buffer, bodyOffset, blockLength, version);
+                yield blockLength >= IdentityExchangeDecoder.BLOCK_LENGTH;
             }
             default -> false;
         };
-        return good ? template : MALFORMED;
+        return valid ? template : MALFORMED;
     }
 
     /**
@@ -125,30 +125,30 @@ final class RaftAdapter {
      * of its header.
      */
     @HotPath
-    private static int readAs(int version, int block, int fullBlock) {
-        return block < fullBlock ? 1 : version;
+    private static int actingVersion(int version, int blockLength, int fullBlockLength) {
+        return blockLength < fullBlockLength ? 1 : version;
     }
 
     /** Returns the highest schema version whose AppendReply fields fit in the block. */
     @HotPath
-    private static int versionOfReply(int block) {
-        if (block >= AppendReplyDecoder.BLOCK_LENGTH) {
+    private static int appendReplyVersion(int blockLength) {
+        if (blockLength >= AppendReplyDecoder.BLOCK_LENGTH) {
             return AppendReplyDecoder.SCHEMA_VERSION;
         }
-        if (block >= AppendReplyDecoder.promiseNsEncodingOffset()) {
+        if (blockLength >= AppendReplyDecoder.promiseNsEncodingOffset()) {
             return AppendReplyDecoder.isBehindSinceVersion();
         }
-        return readAs(AppendReplyDecoder.diskIdSinceVersion(), block, AppendReplyDecoder.isBehindEncodingOffset());
+        return actingVersion(AppendReplyDecoder.storageIdSinceVersion(), blockLength, AppendReplyDecoder.isBehindEncodingOffset());
     }
 
     @HotPath
-    private static boolean isSane(VoteRequestDecoder r) {
-        return r.term() > 0 && r.lastLogIndex() >= 0 && r.lastLogTerm() >= 0 && r.lastLogTerm() <= r.term();
+    private static boolean isValid(VoteRequestDecoder message) {
+        return message.term() > 0 && message.lastLogIndex() >= 0 && message.lastLogTerm() >= 0 && message.lastLogTerm() <= message.term();
     }
 
     @HotPath
-    private static boolean isSane(AppendReplyDecoder r) {
-        return r.term() >= 0 && r.matchIndex() >= 0 && r.hintIndex() >= 0;
+    private static boolean isValid(AppendReplyDecoder message) {
+        return message.term() >= 0 && message.matchIndex() >= 0 && message.hintIndex() >= 0;
     }
 
     /**
@@ -156,7 +156,7 @@ final class RaftAdapter {
      * the leader's term, and that their lengths sum to the payload length.
      */
     @HotPath
-    private boolean isSane(DirectBuffer buffer, int groupOffset, int end) {
+    private boolean isValid(DirectBuffer buffer, int groupOffset, int end) {
         long term = appendEntries.term();
         long lastTerm = appendEntries.prevLogTerm();
         if (term <= 0
@@ -164,22 +164,22 @@ final class RaftAdapter {
                 || appendEntries.leaderCommit() < 0
                 || lastTerm < 0
                 || lastTerm > term
-                || end - groupOffset < GROUP_HEADER + LENGTH_FIELD) {
+                || end - groupOffset < GROUP_HEADER_LENGTH + LENGTH_FIELD_BYTES) {
             return false;
         }
-        int block = buffer.getShort(groupOffset, ByteOrder.LITTLE_ENDIAN) & 0xFFFF;
+        int blockLength = buffer.getShort(groupOffset, ByteOrder.LITTLE_ENDIAN) & 0xFFFF;
         int count = buffer.getShort(groupOffset + 2, ByteOrder.LITTLE_ENDIAN) & 0xFFFF;
-        int first = groupOffset + GROUP_HEADER;
-        long payloads = first + (long) block * count;
-        if (block < ENTRY_BLOCK || payloads + LENGTH_FIELD > end) {
+        int firstEntryOffset = groupOffset + GROUP_HEADER_LENGTH;
+        long lengthFieldOffset = firstEntryOffset + (long) blockLength * count;
+        if (blockLength < ENTRY_BLOCK_LENGTH || lengthFieldOffset + LENGTH_FIELD_BYTES > end) {
             return false;
         }
-        long sum = 0;
+        long totalEntryBytes = 0;
         for (int i = 0; i < count; i++) {
-            int entry = first + i * block;
-            long entryTerm = buffer.getLong(entry, ByteOrder.LITTLE_ENDIAN);
-            int entryType = buffer.getByte(entry + 8) & 0xFF;
-            int entryLength = buffer.getInt(entry + 9, ByteOrder.LITTLE_ENDIAN);
+            int entryOffset = firstEntryOffset + i * blockLength;
+            long entryTerm = buffer.getLong(entryOffset, ByteOrder.LITTLE_ENDIAN);
+            int entryType = buffer.getByte(entryOffset + 8) & 0xFF;
+            int entryLength = buffer.getInt(entryOffset + 9, ByteOrder.LITTLE_ENDIAN);
             if (entryTerm < lastTerm
                     || entryTerm > term
                     || entryTerm == 0
@@ -188,30 +188,30 @@ final class RaftAdapter {
                 return false;
             }
             lastTerm = entryTerm;
-            sum += entryLength;
+            totalEntryBytes += entryLength;
         }
-        long payloadBytes = buffer.getInt((int) payloads, ByteOrder.LITTLE_ENDIAN) & 0xFFFF_FFFFL;
-        payloadsOffset = (int) payloads + LENGTH_FIELD;
+        long payloadBytes = buffer.getInt((int) lengthFieldOffset, ByteOrder.LITTLE_ENDIAN) & 0xFFFF_FFFFL;
+        payloadsOffset = (int) lengthFieldOffset + LENGTH_FIELD_BYTES;
         entryCount = count;
-        return payloadBytes == sum && payloadsOffset + payloadBytes <= end;
+        return payloadBytes == totalEntryBytes && payloadsOffset + payloadBytes <= end;
     }
 
     /**
      * Checks that both variable-length fields fit in the message and that the chunk is within the snapshot's bounds.
      */
-    private boolean isSaneSnapshot(DirectBuffer buffer, int offset, int end) {
-        if (end - offset < 2 * LENGTH_FIELD) {
+    private boolean isValidSnapshot(DirectBuffer buffer, int offset, int end) {
+        if (end - offset < 2 * LENGTH_FIELD_BYTES) {
             return false;
         }
         long configurationBytes = buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN) & 0xFFFF_FFFFL;
-        long chunkField = offset + LENGTH_FIELD + configurationBytes;
-        if (chunkField + LENGTH_FIELD > end) {
+        long chunkField = offset + LENGTH_FIELD_BYTES + configurationBytes;
+        if (chunkField + LENGTH_FIELD_BYTES > end) {
             return false;
         }
         long chunkBytes = buffer.getInt((int) chunkField, ByteOrder.LITTLE_ENDIAN) & 0xFFFF_FFFFL;
-        configurationOffset = offset + LENGTH_FIELD;
+        configurationOffset = offset + LENGTH_FIELD_BYTES;
         configurationLength = (int) configurationBytes;
-        chunkOffset = (int) chunkField + LENGTH_FIELD;
+        chunkOffset = (int) chunkField + LENGTH_FIELD_BYTES;
         chunkLength = (int) chunkBytes;
         return chunkOffset + chunkBytes <= end
                 && installSnapshot.term() > 0

@@ -13,7 +13,7 @@ import java.util.List;
  * @param timing timeouts and intervals
  * @param limits size and flow control limits
  * @param seed seed for randomized timeouts, which makes runs reproducible
- * @param life local storage id and incarnation, sent in every message
+ * @param identity local storage id and incarnation, sent in every message
  */
 public record RaftConfig(
         int groupId,
@@ -22,7 +22,7 @@ public record RaftConfig(
         RaftTiming timing,
         RaftLimits limits,
         long seed,
-        NodeLife life) {
+        NodeIncarnation identity) {
     /** Rejects negative or duplicate ids. */
     public RaftConfig {
         members = List.copyOf(members);
@@ -48,19 +48,19 @@ public record RaftConfig(
             RaftLimits limits,
             long seed,
             long incarnation) {
-        this(groupId, nodeId, members, timing, limits, seed, NodeLife.ofIncarnation(incarnation));
+        this(groupId, nodeId, members, timing, limits, seed, NodeIncarnation.ofIncarnation(incarnation));
     }
 
     /** Returns the local incarnation, which is sent in every message. */
     @HotPath
     public long incarnation() {
-        return life.incarnation();
+        return identity.incarnation();
     }
 
     /** Returns the local storage id, or 0 if identity tracking is disabled. */
     @HotPath
-    public long diskId() {
-        return life.diskId();
+    public long storageId() {
+        return identity.storageId();
     }
 
     /** Returns a configuration with default timing and limits, seeded by the node id. */

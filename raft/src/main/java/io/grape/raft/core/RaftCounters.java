@@ -8,13 +8,13 @@ public final class RaftCounters {
     long malformed;
     long foreign;
     long stale;
-    long sticky;
+    long ignoredVoteRequests;
     long commitConflicts;
     long retransmits;
     long staleDurableAcks;
     long elections;
-    long oldIncarnations;
-    long otherDisks;
+    long staleIncarnations;
+    long storageMismatches;
     long votesWithheld;
     long snapshotsInstalled;
 
@@ -36,8 +36,8 @@ public final class RaftCounters {
     }
 
     /** Returns the number of vote requests ignored because the leader was alive (Raft thesis, section 4.2.3). */
-    public long sticky() {
-        return sticky;
+    public long ignoredVoteRequests() {
+        return ignoredVoteRequests;
     }
 
     /**
@@ -67,13 +67,13 @@ public final class RaftCounters {
      * Returns the number of messages from an earlier incarnation of a peer, or from a peer that lost acknowledged
      * entries.
      */
-    public long oldIncarnations() {
-        return oldIncarnations;
+    public long staleIncarnations() {
+        return staleIncarnations;
     }
 
     /** Returns the number of messages whose storage id differed from the one recorded for the sender. */
-    public long otherDisks() {
-        return otherDisks;
+    public long storageMismatches() {
+        return storageMismatches;
     }
 
     /** Returns the number of vote requests ignored because the local storage is new or has lost data. */

@@ -2,7 +2,7 @@ package io.grape.raft.core;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.platform.HotPath;
-import io.grape.raft.core.liveness.BeatAdapter;
+import io.grape.raft.core.liveness.HeartbeatAdapter;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.core.progress.Progress;
 import io.grape.raft.core.read.ReadQueue;
@@ -50,7 +50,7 @@ public final class RaftGroup {
     public static final long CONFIGURATION_CHANGED = -7;
 
     private final RaftState state;
-    private final TermGate gate;
+    private final MessageDispatcher dispatcher;
 
     /**
      * Creates a replica whose log is never compacted.
@@ -98,7 +98,7 @@ public final class RaftGroup {
             RaftTrace trace,
             RaftRules rules) {
         state = new RaftState(config, log, snapshots, rules, recovered, nowNs, trace);
-        gate = new TermGate(state, nowNs);
+        dispatcher = new MessageDispatcher(state, nowNs);
         state.resetElectionTimer(nowNs);
         trace.started(state.term, state.votedFor, state.commitIndex, log.lastIndex(), state.lastTerm());
     }
@@ -110,18 +110,18 @@ public final class RaftGroup {
      */
     @HotPath
     public void step(DirectBuffer message, int offset, int length, long nowNs, RaftOutput out) {
-        gate.step(message, offset, length, nowNs, out);
+        dispatcher.step(message, offset, length, nowNs, out);
     }
 
     /**
      * Processes this group's part of a coalesced heartbeat or response. Misaddressed and stale heartbeats are counted
      * and dropped.
      *
-     * @param beat adapter positioned at this group's element; not retained after this call
+     * @param heartbeat adapter positioned at this group's element; not retained after this call
      */
     @HotPath
-    public void step(BeatAdapter beat, long nowNs, RaftOutput out) {
-        gate.stepFrame(beat, nowNs, out);
+    public void step(HeartbeatAdapter heartbeat, long nowNs, RaftOutput out) {
+        dispatcher.stepHeartbeat(heartbeat, nowNs, out);
     }
 
     /**
@@ -130,7 +130,7 @@ public final class RaftGroup {
      */
     @HotPath
     public void tick(long nowNs, RaftOutput out) {
-        gate.tick(nowNs, out);
+        dispatcher.tick(nowNs, out);
     }
 
     /**
@@ -145,7 +145,7 @@ public final class RaftGroup {
         if (state.role != Role.LEADER) {
             return NOT_LEADER;
         }
-        if (state.waitsForOwnVote() || state.transferTarget != NO_NODE) {
+        if (state.isAwaitingVoteSync() || state.transferTarget != NO_NODE) {
             return NOT_READY;
         }
         assert entryType != EntryType.CONFIGURATION.value() : "configuration entries must be proposed through changeMembership";
@@ -157,7 +157,7 @@ public final class RaftGroup {
         if (state.rules.exceedsUncommitted(state.uncommittedBytes, cost, limits.maxUncommittedBytes())) {
             return BACK_PRESSURE;
         }
-        gate.stir(nowNs);
+        dispatcher.recordActivity(nowNs);
         long index = state.log.lastIndex() + 1;
         state.append(index, state.term, entryType, payload, offset, length);
         state.uncommittedBytes += cost;
@@ -171,7 +171,7 @@ public final class RaftGroup {
      */
     @HotPath
     public void onDurable(long term, long index, long nowNs, RaftOutput out) {
-        gate.onDurable(term, index, nowNs, out);
+        dispatcher.onDurable(term, index, nowNs, out);
     }
 
     /**
@@ -186,9 +186,9 @@ public final class RaftGroup {
         if (state.role != Role.LEADER) {
             return false;
         }
-        gate.stir(nowNs);
+        dispatcher.recordActivity(nowNs);
         boolean mayRead = state.rules.mayRead(state.commitIndex, state.termStartIndex);
-        return state.reads.add(token, mayRead ? state.commitIndex : ReadQueue.HELD);
+        return state.reads.add(token, mayRead ? state.commitIndex : ReadQueue.UNASSIGNED_INDEX);
     }
 
     /**
@@ -222,8 +222,8 @@ public final class RaftGroup {
         if (state.role != Role.LEADER) {
             return false;
         }
-        gate.stir(nowNs);
-        return gate.beginTransfer(target, nowNs);
+        dispatcher.recordActivity(nowNs);
+        return dispatcher.startTransfer(target, nowNs);
     }
 
     /**
@@ -232,7 +232,7 @@ public final class RaftGroup {
      */
     @HotPath
     public void onApplied(long index, boolean isWarm, long nowNs) {
-        state.pace.look(index, state.commitIndex, isWarm && state.leaderNodeId != NO_NODE, nowNs);
+        state.applyLag.update(index, state.commitIndex, isWarm && state.leaderNodeId != NO_NODE, nowNs);
     }
 
     /**
@@ -240,18 +240,18 @@ public final class RaftGroup {
      * timeouts.
      */
     public void onPaused(long pausedNs) {
-        state.paused(pausedNs);
+        state.onPaused(pausedNs);
     }
 
     /**
      * Returns whether this replica is the leader and could transfer leadership to the node without delay. The node
      * must be an active voter with the entire log and no apply lag.
      */
-    public boolean mayTakeOver(int nodeId, long nowNs) {
+    public boolean isReadyForTransfer(int nodeId, long nowNs) {
         Progress peer = state.role == Role.LEADER ? state.peers.find(nodeId) : null;
         return peer != null
                 && state.membership().isIncoming(nodeId)
-                && hasHeard(nodeId, state.config.timing().electionTimeoutNs(), nowNs)
+                && isRecentlyActive(nodeId, state.config.timing().electionTimeoutNs(), nowNs)
                 && peer.match() == state.log.lastIndex()
                 && !peer.isBehind();
     }
@@ -260,9 +260,9 @@ public final class RaftGroup {
      * Returns whether this replica is the leader and the member responded within the given time. All peers of a
      * hibernating leader count as active, because a node failure would have woken it.
      */
-    public boolean hasHeard(int nodeId, long withinNs, long nowNs) {
+    public boolean isRecentlyActive(int nodeId, long withinNs, long nowNs) {
         Progress peer = state.role == Role.LEADER ? state.peers.find(nodeId) : null;
-        return peer != null && (state.isResting || nowNs - peer.lastContactNs() <= withinNs);
+        return peer != null && (state.isHibernating || nowNs - peer.lastContactNs() <= withinNs);
     }
 
     /** Returns whether this replica is the leader and a leadership transfer is in progress. */
@@ -288,11 +288,11 @@ public final class RaftGroup {
         if (state.role != Role.LEADER) {
             return NOT_LEADER;
         }
-        if (state.waitsForOwnVote() || state.transferTarget != NO_NODE) {
+        if (state.isAwaitingVoteSync() || state.transferTarget != NO_NODE) {
             return NOT_READY;
         }
-        gate.stir(nowNs);
-        return gate.beginMembershipChange(target, nowNs);
+        dispatcher.recordActivity(nowNs);
+        return dispatcher.startMembershipChange(target, nowNs);
     }
 
     /**
@@ -305,19 +305,19 @@ public final class RaftGroup {
      * @throws IllegalArgumentException if the target has no voters or is joint
      */
     public long changeMembership(Membership target, long expectedConfigurationIndex, long nowNs) {
-        boolean leads = state.role == Role.LEADER;
-        if (leads && configurationIndex() != expectedConfigurationIndex) {
+        boolean isLeader = state.role == Role.LEADER;
+        if (isLeader && configurationIndex() != expectedConfigurationIndex) {
             return CONFIGURATION_CHANGED;
         }
-        return leads && !gate.hearsMajority(target, nowNs) ? NOT_READY : changeMembership(target, nowNs);
+        return isLeader && !dispatcher.isQuorumActive(target, nowNs) ? NOT_READY : changeMembership(target, nowNs);
     }
 
     /**
      * Makes this replica the only voter of a new group. Must be called on only one node. Returns false if the replica
      * already has entries, a snapshot or members.
      */
-    public boolean found(long nowNs) {
-        return gate.found(nowNs);
+    public boolean bootstrap(long nowNs) {
+        return dispatcher.bootstrap(nowNs);
     }
 
     /** Returns the log index of the current configuration, which serves as its version. */
@@ -331,8 +331,8 @@ public final class RaftGroup {
     }
 
     /** Returns whether this replica is the leader and the node is a voter or a learner that is ready for promotion. */
-    public boolean mayVote(int nodeId) {
-        return state.role == Role.LEADER && gate.mayVote(nodeId);
+    public boolean isPromotable(int nodeId) {
+        return state.role == Role.LEADER && dispatcher.isPromotable(nodeId);
     }
 
     /**
@@ -367,7 +367,7 @@ public final class RaftGroup {
     /** Ends a batch. A leader queues appends to its peers without waiting for its own log to be synced. */
     @HotPath
     public void endOfBatch(long nowNs, RaftOutput out) {
-        gate.endOfBatch(nowNs, out);
+        dispatcher.endOfBatch(nowNs, out);
     }
 
     /**
@@ -377,7 +377,7 @@ public final class RaftGroup {
      */
     @HotPath
     public long nextDueNs() {
-        return gate.nextDueNs();
+        return dispatcher.nextDueNs();
     }
 
     /**
@@ -387,8 +387,8 @@ public final class RaftGroup {
      *
      * @return whether the replica woke from hibernation, which changes {@link #nextDueNs()}
      */
-    public boolean onNodeGone(int nodeId, long nowNs) {
-        return gate.onNodeGone(nodeId, nowNs);
+    public boolean onNodeLost(int nodeId, long nowNs) {
+        return dispatcher.onNodeLost(nodeId, nowNs);
     }
 
     /**
@@ -398,7 +398,7 @@ public final class RaftGroup {
      * @return whether the node was the leader and a fast election was scheduled, which changes {@link #nextDueNs()}
      */
     public boolean onNodeStopped(int nodeId, long nowNs, RaftOutput out) {
-        return gate.onNodeStopped(nodeId, nowNs, out);
+        return dispatcher.onNodeStopped(nodeId, nowNs, out);
     }
 
     /**
@@ -407,7 +407,7 @@ public final class RaftGroup {
      */
     @HotPath
     public boolean isHibernating() {
-        return state.isResting;
+        return state.isHibernating;
     }
 
     /** Returns the current role. */

@@ -28,8 +28,8 @@ public final class RaftInvariants {
         require(after.commitIndex() <= after.lastIndex(), "commit index exceeds last index", before, after);
         require(after.durableIndex() <= after.lastIndex(), "durable index exceeds last index", before, after);
         require(after.lastIndex() >= before.commitIndex(), "committed entries removed", before, after);
-        boolean led = sameTerm && before.role() == Role.LEADER && after.role() == Role.LEADER;
-        require(!led || after.lastIndex() >= before.lastIndex(), "leader removed entries", before, after);
+        boolean remainedLeader = sameTerm && before.role() == Role.LEADER && after.role() == Role.LEADER;
+        require(!remainedLeader || after.lastIndex() >= before.lastIndex(), "leader removed entries", before, after);
         require(
                 after.role() != Role.LEADER || after.leaderNodeId() == after.nodeId(),
                 "leader's leaderNodeId is not its own node id",
@@ -54,8 +54,8 @@ public final class RaftInvariants {
                 after);
     }
 
-    private static void require(boolean holds, String rule, ReplicaView before, ReplicaView after) {
-        if (!holds) {
+    private static void require(boolean condition, String rule, ReplicaView before, ReplicaView after) {
+        if (!condition) {
             throw new IllegalStateException(rule + ": before " + before + ", after " + after);
         }
     }

@@ -44,9 +44,9 @@ public record RaftLimits(
                 maxEntriesPerAppend, maxBytesPerAppend, maxInflightAppends, maxInflightBytes, bytes, maxPendingReads);
     }
 
-    private static void require(boolean holds, String rule) {
-        if (!holds) {
-            throw new IllegalArgumentException(rule);
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
         }
     }
 }

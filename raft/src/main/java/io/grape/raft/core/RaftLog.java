@@ -1,6 +1,6 @@
 package io.grape.raft.core;
 
-import io.grape.raft.core.identity.LifeTable;
+import io.grape.raft.core.identity.IncarnationTable;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -62,17 +62,17 @@ public interface RaftLog {
     void compactTo(long index, long term);
 
     /**
-     * Stages a node's identity record and updates {@link #lives}. Called about once per node restart.
+     * Stages a node's identity record and updates {@link #incarnations}. Called about once per node restart.
      *
-     * @param state a state constant of {@link LifeTable}
+     * @param state a state constant of {@link IncarnationTable}
      */
-    void life(int nodeId, long diskId, long incarnation, int state);
+    void recordIncarnation(int nodeId, long storageId, long incarnation, int state);
 
     /** Returns the identity records, including staged changes. The caller must not modify the table. */
-    LifeTable lives();
+    IncarnationTable incarnations();
 
     /** Returns whether all staged identity records are durable. */
-    boolean livesAreDurable();
+    boolean areIncarnationsDurable();
 
     /** Returns whether possibly acknowledged entries were lost to corruption and have not all been replicated again. */
     boolean isUnderRepair();
@@ -81,7 +81,7 @@ public interface RaftLog {
     long repairThrough();
 
     /** Stages the completion of the repair. The last staged commit index must be at least {@link #repairThrough}. */
-    void repaired();
+    void markRepaired();
 
     /** Stages the hard state: current term, vote ({@code -1} for none) and commit index. */
     void hardState(long term, int votedFor, long commitIndex);

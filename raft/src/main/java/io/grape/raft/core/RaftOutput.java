@@ -1,7 +1,7 @@
 package io.grape.raft.core;
 
 import io.grape.platform.HotPath;
-import io.grape.raft.core.liveness.BeatList;
+import io.grape.raft.core.liveness.HeartbeatBatch;
 import java.util.function.IntToLongFunction;
 
 /**
@@ -19,16 +19,16 @@ public final class RaftOutput {
     private final MessageList sendNow = new MessageList(SEND_NOW_BYTES);
     private final MessageList sendOnceDurable = new MessageList(SEND_ONCE_DURABLE_BYTES);
     private final ReadResults reads = new ReadResults();
-    private final BeatList heartbeats = new BeatList();
-    private final BeatList answers = new BeatList();
-    private final PeerBacklogs backlogs;
-    private final boolean takesHeartbeats;
+    private final HeartbeatBatch heartbeats = new HeartbeatBatch();
+    private final HeartbeatBatch heartbeatResponses = new HeartbeatBatch();
+    private final PeerFlowControl flowControl;
+    private final boolean coalescesHeartbeats;
     private boolean leaderChanged;
     private boolean roleChanged;
     private boolean snapshotInstalled;
-    private LifeNotice lifeNotice = LifeNotice.NONE;
-    private int lifeNoticeGroupId;
-    private int lifeNoticeNodeId = RaftGroup.NO_NODE;
+    private IdentityEvent identityEvent = IdentityEvent.NONE;
+    private int identityEventGroupId;
+    private int identityEventNodeId = RaftGroup.NO_NODE;
 
     /** Creates an empty output without heartbeat coalescing. */
     public RaftOutput() {
@@ -38,13 +38,13 @@ public final class RaftOutput {
     /**
      * Creates an empty output.
      *
-     * @param takesHeartbeats whether the caller coalesces {@link #heartbeats()}; if false, heartbeats are sent as
+     * @param coalescesHeartbeats whether the caller coalesces {@link #heartbeats()}; if false, heartbeats are sent as
      *     empty appends
      * @param backlogBytes maps a node id to the number of unsent bytes queued for that node
      */
-    public RaftOutput(boolean takesHeartbeats, IntToLongFunction backlogBytes) {
-        this.backlogs = new PeerBacklogs(backlogBytes);
-        this.takesHeartbeats = takesHeartbeats;
+    public RaftOutput(boolean coalescesHeartbeats, IntToLongFunction backlogBytes) {
+        this.flowControl = new PeerFlowControl(backlogBytes);
+        this.coalescesHeartbeats = coalescesHeartbeats;
     }
 
     /** Returns the messages that can be sent without waiting for fsync. */
@@ -58,13 +58,13 @@ public final class RaftOutput {
     }
 
     /** Returns the heartbeats to coalesce. They can be sent without waiting for fsync. */
-    public BeatList heartbeats() {
+    public HeartbeatBatch heartbeats() {
         return heartbeats;
     }
 
     /** Returns the responses to coalesced heartbeats. They can be sent without waiting for fsync. */
-    public BeatList answers() {
-        return answers;
+    public HeartbeatBatch heartbeatResponses() {
+        return heartbeatResponses;
     }
 
     /** Returns reads that are confirmed or have failed. */
@@ -88,18 +88,18 @@ public final class RaftOutput {
     }
 
     /** Returns the first identity event of the batch, for logging. */
-    public LifeNotice lifeNotice() {
-        return lifeNotice;
+    public IdentityEvent identityEvent() {
+        return identityEvent;
     }
 
-    /** Returns the group id of the {@link #lifeNotice}. */
-    public int lifeNoticeGroupId() {
-        return lifeNoticeGroupId;
+    /** Returns the group id of the {@link #identityEvent}. */
+    public int identityEventGroupId() {
+        return identityEventGroupId;
     }
 
-    /** Returns the node id of the {@link #lifeNotice}. */
-    public int lifeNoticeNodeId() {
-        return lifeNoticeNodeId;
+    /** Returns the node id of the {@link #identityEvent}. */
+    public int identityEventNodeId() {
+        return identityEventNodeId;
     }
 
     /** Resets the output. Called after each batch has been processed. */
@@ -108,34 +108,34 @@ public final class RaftOutput {
         sendOnceDurable.clear();
         reads.clear();
         heartbeats.clear();
-        answers.clear();
-        backlogs.clear();
+        heartbeatResponses.clear();
+        flowControl.clear();
         leaderChanged = false;
         roleChanged = false;
         snapshotInstalled = false;
-        lifeNotice = LifeNotice.NONE;
+        identityEvent = IdentityEvent.NONE;
     }
 
     /** Returns whether an append with this payload size fits in the current batch. */
-    boolean hasRoomFor(int bytes) {
+    boolean hasCapacityFor(int bytes) {
         return sendNow.count() == 0 || sendNow.bytes() + bytes <= MAX_SEND_NOW_BYTES;
     }
 
     @HotPath
-    PeerBacklogs backlogs() {
-        return backlogs;
+    PeerFlowControl flowControl() {
+        return flowControl;
     }
 
     @HotPath
-    boolean takesHeartbeats() {
-        return takesHeartbeats;
+    boolean coalescesHeartbeats() {
+        return coalescesHeartbeats;
     }
 
-    void leaderHasChanged() {
+    void markLeaderChanged() {
         leaderChanged = true;
     }
 
-    void snapshotHasBeenInstalled() {
+    void markSnapshotInstalled() {
         snapshotInstalled = true;
     }
 
@@ -143,17 +143,17 @@ public final class RaftOutput {
      * Records an identity event. Returns false if the batch already has one, in which case the caller must offer it
      * again later.
      */
-    boolean notice(LifeNotice notice, int groupId, int nodeId) {
-        if (lifeNotice != LifeNotice.NONE) {
+    boolean offerIdentityEvent(IdentityEvent event, int groupId, int nodeId) {
+        if (identityEvent != IdentityEvent.NONE) {
             return false;
         }
-        lifeNotice = notice;
-        lifeNoticeGroupId = groupId;
-        lifeNoticeNodeId = nodeId;
+        identityEvent = event;
+        identityEventGroupId = groupId;
+        identityEventNodeId = nodeId;
         return true;
     }
 
-    void roleHasChanged() {
+    void markRoleChanged() {
         roleChanged = true;
     }
 }

@@ -8,8 +8,8 @@ import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.InstallSnapshotEncoder;
 import io.grape.codecs.sbe.InstallSnapshotReplyEncoder;
-import io.grape.codecs.sbe.IntroductionEncoder;
-import io.grape.codecs.sbe.LifeVerdict;
+import io.grape.codecs.sbe.IdentityExchangeEncoder;
+import io.grape.codecs.sbe.IdentityVerdict;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.TimeoutNowEncoder;
 import io.grape.codecs.sbe.VoteReplyEncoder;
@@ -24,8 +24,8 @@ import org.agrona.DirectBuffer;
  * thread-safe.
  */
 final class RaftPublisher {
-    private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
-    private static final int APPEND_FIXED = HEADER
+    private static final int HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH;
+    private static final int APPEND_FIXED_LENGTH = HEADER_LENGTH
             + AppendEntriesEncoder.BLOCK_LENGTH
             + AppendEntriesEncoder.EntriesEncoder.sbeHeaderSize()
             + AppendEntriesEncoder.payloadsHeaderLength();
@@ -38,7 +38,7 @@ final class RaftPublisher {
     private final TimeoutNowEncoder timeoutNow = new TimeoutNowEncoder();
     private final InstallSnapshotEncoder installSnapshot = new InstallSnapshotEncoder();
     private final InstallSnapshotReplyEncoder installReply = new InstallSnapshotReplyEncoder();
-    private final IntroductionEncoder introduction = new IntroductionEncoder();
+    private final IdentityExchangeEncoder identityExchange = new IdentityExchangeEncoder();
     private final RaftState state;
 
     RaftPublisher(RaftState state) {
@@ -46,33 +46,33 @@ final class RaftPublisher {
     }
 
     void voteRequest(MessageList list, int nodeId, long electionTerm, boolean preVote, boolean transfer) {
-        int offset = list.begin(HEADER + VoteRequestEncoder.BLOCK_LENGTH);
+        int offset = list.claim(HEADER_LENGTH + VoteRequestEncoder.BLOCK_LENGTH);
         voteRequest
-                .wrapAndApplyHeader(list.target(), offset, header)
+                .wrapAndApplyHeader(list.writeBuffer(), offset, header)
                 .groupId(state.config.groupId())
                 .sourceNodeId(state.config.nodeId())
                 .incarnation(state.config.incarnation())
-                .diskId(state.config.diskId())
+                .storageId(state.config.storageId())
                 .term(electionTerm)
                 .lastLogIndex(state.log.lastIndex())
                 .lastLogTerm(state.lastTerm())
                 .preVote(preVote ? BooleanType.TRUE : BooleanType.FALSE)
                 .leadershipTransfer(transfer ? BooleanType.TRUE : BooleanType.FALSE);
-        commit(list, offset, nodeId, HEADER + VoteRequestEncoder.BLOCK_LENGTH);
+        commit(list, offset, nodeId, HEADER_LENGTH + VoteRequestEncoder.BLOCK_LENGTH);
     }
 
     void voteReply(MessageList list, int nodeId, long replyTerm, boolean granted, boolean preVote) {
-        int offset = list.begin(HEADER + VoteReplyEncoder.BLOCK_LENGTH);
+        int offset = list.claim(HEADER_LENGTH + VoteReplyEncoder.BLOCK_LENGTH);
         voteReply
-                .wrapAndApplyHeader(list.target(), offset, header)
+                .wrapAndApplyHeader(list.writeBuffer(), offset, header)
                 .groupId(state.config.groupId())
                 .sourceNodeId(state.config.nodeId())
                 .incarnation(state.config.incarnation())
-                .diskId(state.config.diskId())
+                .storageId(state.config.storageId())
                 .term(replyTerm)
                 .granted(granted ? BooleanType.TRUE : BooleanType.FALSE)
                 .preVote(preVote ? BooleanType.TRUE : BooleanType.FALSE);
-        commit(list, offset, nodeId, HEADER + VoteReplyEncoder.BLOCK_LENGTH);
+        commit(list, offset, nodeId, HEADER_LENGTH + VoteReplyEncoder.BLOCK_LENGTH);
     }
 
     /**
@@ -83,14 +83,14 @@ final class RaftPublisher {
     @HotPath
     void append(MessageList list, int nodeId, long prevLogIndex, int count, int payloadBytes, long requestId) {
         RaftLog log = state.log;
-        int block = AppendEntriesEncoder.EntriesEncoder.sbeBlockLength();
-        int length = APPEND_FIXED + block * count + payloadBytes;
-        int offset = list.begin(length);
-        AppendEntriesEncoder.EntriesEncoder entries = append.wrapAndApplyHeader(list.target(), offset, header)
+        int entryBlockLength = AppendEntriesEncoder.EntriesEncoder.sbeBlockLength();
+        int length = APPEND_FIXED_LENGTH + entryBlockLength * count + payloadBytes;
+        int offset = list.claim(length);
+        AppendEntriesEncoder.EntriesEncoder entries = append.wrapAndApplyHeader(list.writeBuffer(), offset, header)
                 .groupId(state.config.groupId())
                 .sourceNodeId(state.config.nodeId())
                 .incarnation(state.config.incarnation())
-                .diskId(state.config.diskId())
+                .storageId(state.config.storageId())
                 .term(state.term)
                 .prevLogIndex(prevLogIndex)
                 .prevLogTerm(log.termAt(prevLogIndex))
@@ -106,21 +106,21 @@ final class RaftPublisher {
                     .length(log.payloadLengthAt(index));
         }
         int position = append.limit();
-        list.target().putInt(position, payloadBytes, ByteOrder.LITTLE_ENDIAN);
+        list.writeBuffer().putInt(position, payloadBytes, ByteOrder.LITTLE_ENDIAN);
         position += AppendEntriesEncoder.payloadsHeaderLength();
         for (int i = 1; i <= count; i++) {
-            position += log.copyPayload(prevLogIndex + i, list.target(), position);
+            position += log.copyPayload(prevLogIndex + i, list.writeBuffer(), position);
         }
         commit(list, offset, nodeId, length);
     }
 
     @HotPath
-    void accepted(MessageList list, int nodeId, long matchIndex, long requestId, long readId) {
+    void appendAccepted(MessageList list, int nodeId, long matchIndex, long requestId, long readId) {
         reply(list, nodeId, AppendOutcome.ACCEPTED, matchIndex, requestId, readId, RaftLog.NULL_TERM, 0);
     }
 
     @HotPath
-    void conflict(MessageList list, int nodeId, long requestId, long readId, long hintTerm, long hintIndex) {
+    void appendConflict(MessageList list, int nodeId, long requestId, long readId, long hintTerm, long hintIndex) {
         reply(list, nodeId, AppendOutcome.CONFLICT, 0, requestId, readId, hintTerm, hintIndex);
     }
 
@@ -138,13 +138,13 @@ final class RaftPublisher {
             long readId,
             long hintTerm,
             long hintIndex) {
-        int offset = list.begin(HEADER + AppendReplyEncoder.BLOCK_LENGTH);
+        int offset = list.claim(HEADER_LENGTH + AppendReplyEncoder.BLOCK_LENGTH);
         appendReply
-                .wrapAndApplyHeader(list.target(), offset, header)
+                .wrapAndApplyHeader(list.writeBuffer(), offset, header)
                 .groupId(state.config.groupId())
                 .sourceNodeId(state.config.nodeId())
                 .incarnation(state.config.incarnation())
-                .diskId(state.config.diskId())
+                .storageId(state.config.storageId())
                 .term(state.term)
                 .outcome(outcome)
                 .matchIndex(matchIndex)
@@ -152,51 +152,51 @@ final class RaftPublisher {
                 .readId(readId)
                 .hintTerm(hintTerm)
                 .hintIndex(hintIndex)
-                .lossKnown(state.knowsOfLoss() ? 1 : 0)
-                .isBehind(state.pace.isBehind() ? 1 : 0)
+                .mayHaveLostEntries(state.mayHaveLostEntries() ? 1 : 0)
+                .isBehind(state.applyLag.isBehind() ? 1 : 0)
                 .promiseNs(state.config.timing().promiseNs());
-        commit(list, offset, nodeId, HEADER + AppendReplyEncoder.BLOCK_LENGTH);
+        commit(list, offset, nodeId, HEADER_LENGTH + AppendReplyEncoder.BLOCK_LENGTH);
     }
 
-    void introduction(MessageList list, int nodeId, LifeVerdict verdict, long subjectDiskId, long subjectIncarnation) {
-        int offset = list.begin(HEADER + IntroductionEncoder.BLOCK_LENGTH);
-        introduction
-                .wrapAndApplyHeader(list.target(), offset, header)
+    void identityExchange(MessageList list, int nodeId, IdentityVerdict verdict, long subjectStorageId, long subjectIncarnation) {
+        int offset = list.claim(HEADER_LENGTH + IdentityExchangeEncoder.BLOCK_LENGTH);
+        identityExchange
+                .wrapAndApplyHeader(list.writeBuffer(), offset, header)
                 .groupId(state.config.groupId())
                 .sourceNodeId(state.config.nodeId())
                 .incarnation(state.config.incarnation())
-                .diskId(state.config.diskId())
+                .storageId(state.config.storageId())
                 .verdict(verdict)
-                .subjectDiskId(subjectDiskId)
+                .subjectStorageId(subjectStorageId)
                 .subjectIncarnation(subjectIncarnation);
-        commit(list, offset, nodeId, HEADER + IntroductionEncoder.BLOCK_LENGTH);
+        commit(list, offset, nodeId, HEADER_LENGTH + IdentityExchangeEncoder.BLOCK_LENGTH);
     }
 
     void timeoutNow(MessageList list, int nodeId) {
-        int offset = list.begin(HEADER + TimeoutNowEncoder.BLOCK_LENGTH);
+        int offset = list.claim(HEADER_LENGTH + TimeoutNowEncoder.BLOCK_LENGTH);
         timeoutNow
-                .wrapAndApplyHeader(list.target(), offset, header)
+                .wrapAndApplyHeader(list.writeBuffer(), offset, header)
                 .groupId(state.config.groupId())
                 .sourceNodeId(state.config.nodeId())
                 .incarnation(state.config.incarnation())
-                .diskId(state.config.diskId())
+                .storageId(state.config.storageId())
                 .term(state.term);
-        commit(list, offset, nodeId, HEADER + TimeoutNowEncoder.BLOCK_LENGTH);
+        commit(list, offset, nodeId, HEADER_LENGTH + TimeoutNowEncoder.BLOCK_LENGTH);
     }
 
     /** Encodes the peer's next chunk of the latest snapshot, copying it directly from the snapshot store. */
-    void chunk(MessageList list, Progress peer, DirectBuffer configuration, int maxChunk, long nowNs) {
-        int offset = list.begin(HEADER
+    void snapshotChunk(MessageList list, Progress peer, DirectBuffer configuration, int maxChunkBytes, long nowNs) {
+        int offset = list.claim(HEADER_LENGTH
                 + InstallSnapshotEncoder.BLOCK_LENGTH
                 + 2 * InstallSnapshotEncoder.chunkHeaderLength()
                 + configuration.capacity()
-                + maxChunk);
+                + maxChunkBytes);
         installSnapshot
-                .wrapAndApplyHeader(list.target(), offset, header)
+                .wrapAndApplyHeader(list.writeBuffer(), offset, header)
                 .groupId(state.config.groupId())
                 .sourceNodeId(state.config.nodeId())
                 .incarnation(state.config.incarnation())
-                .diskId(state.config.diskId())
+                .storageId(state.config.storageId())
                 .term(state.term)
                 .readId(state.reads.currentRound())
                 .snapshotIndex(peer.snapshotIndex())
@@ -208,34 +208,34 @@ final class RaftPublisher {
         int bytes = state.snapshots.read(
                 peer.snapshotIndex(),
                 peer.snapshotOffset(),
-                list.target(),
+                list.writeBuffer(),
                 position + InstallSnapshotEncoder.chunkHeaderLength(),
-                maxChunk);
+                maxChunkBytes);
         installSnapshot.requestId(peer.sentChunk(bytes, nowNs));
-        list.target().putInt(position, bytes, ByteOrder.LITTLE_ENDIAN);
+        list.writeBuffer().putInt(position, bytes, ByteOrder.LITTLE_ENDIAN);
         commit(list, offset, peer.nodeId(), position + InstallSnapshotEncoder.chunkHeaderLength() + bytes - offset);
     }
 
-    void chunkStored(MessageList list, InstallSnapshotDecoder chunk, long nextOffset, boolean installed) {
-        int offset = list.begin(HEADER + InstallSnapshotReplyEncoder.BLOCK_LENGTH);
+    void snapshotReply(MessageList list, InstallSnapshotDecoder chunk, long nextOffset, boolean installed) {
+        int offset = list.claim(HEADER_LENGTH + InstallSnapshotReplyEncoder.BLOCK_LENGTH);
         installReply
-                .wrapAndApplyHeader(list.target(), offset, header)
+                .wrapAndApplyHeader(list.writeBuffer(), offset, header)
                 .groupId(state.config.groupId())
                 .sourceNodeId(state.config.nodeId())
                 .incarnation(state.config.incarnation())
-                .diskId(state.config.diskId())
+                .storageId(state.config.storageId())
                 .term(state.term)
                 .requestId(chunk.requestId())
                 .readId(chunk.readId())
                 .snapshotIndex(chunk.snapshotIndex())
                 .nextOffset(nextOffset)
                 .installed(installed ? BooleanType.TRUE : BooleanType.FALSE);
-        commit(list, offset, chunk.sourceNodeId(), HEADER + InstallSnapshotReplyEncoder.BLOCK_LENGTH);
+        commit(list, offset, chunk.sourceNodeId(), HEADER_LENGTH + InstallSnapshotReplyEncoder.BLOCK_LENGTH);
     }
 
     @HotPath
     private void commit(MessageList list, int offset, int nodeId, int length) {
         list.commit(nodeId, length);
-        state.trace.sent(nodeId, list.target(), offset, length);
+        state.trace.sent(nodeId, list.writeBuffer(), offset, length);
     }
 }

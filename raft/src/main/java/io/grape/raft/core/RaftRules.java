@@ -73,18 +73,18 @@ class RaftRules {
 
     /** A heartbeat commits an entry only if its term matches the leader's entry (Log Matching). Paper, section 5.3. */
     @HotPath
-    boolean heartbeatCommits(long heldTerm, long leaderEntryTerm) {
-        return heldTerm == leaderEntryTerm;
+    boolean heartbeatCommits(long localTerm, long leaderEntryTerm) {
+        return localTerm == leaderEntryTerm;
     }
 
     /** A heartbeat response is valid only in its own term, because request ids restart in each term. */
     @HotPath
-    boolean heartbeatAnswerCounts(long replyTerm, long currentTerm) {
+    boolean acceptsHeartbeatResponse(long replyTerm, long currentTerm) {
         return replyTerm == currentTerm;
     }
 
     /** A hibernating replica wakes when a node that it depends on is lost. */
-    boolean heedsLostNode() {
+    boolean wakesOnNodeLoss() {
         return true;
     }
 
@@ -92,14 +92,14 @@ class RaftRules {
      * Leases disable fast elections. A closed port does not prove that the leader stopped (a firewall can cause it),
      * and a lease requires followers to withhold votes for the full timeout.
      */
-    boolean heedsStoppedLeader(boolean leasesAreUsed) {
-        return !leasesAreUsed;
+    boolean allowsFastElection(boolean leasesEnabled) {
+        return !leasesEnabled;
     }
 
     /** An existing entry is deleted only if it conflicts with a new one. Paper, figure 2, AppendEntries rule 3. */
     @HotPath
-    boolean conflicts(long heldTerm, long entryTerm) {
-        return heldTerm != entryTerm;
+    boolean conflicts(long localTerm, long entryTerm) {
+        return localTerm != entryTerm;
     }
 
     /** A vote request is ignored while a leader is alive. Thesis, section 4.2.3. */
@@ -108,7 +108,7 @@ class RaftRules {
     }
 
     /** A leader appends a no-op entry at the start of its term. Paper, section 8. */
-    boolean beginsTermWithNoOp() {
+    boolean startsTermWithNoOp() {
         return true;
     }
 
@@ -118,18 +118,18 @@ class RaftRules {
     }
 
     /** A durability notification for an overwritten entry does not apply to its replacement. */
-    boolean durableAckStands(long heldTerm, long ackTerm) {
-        return heldTerm == ackTerm;
+    boolean acceptsDurableAck(long localTerm, long ackTerm) {
+        return localTerm == ackTerm;
     }
 
     /** A response is valid only in the term in which it was sent. Paper, section 5.1. */
     @HotPath
-    boolean answerCounts(long replyTerm, long currentTerm) {
+    boolean acceptsResponse(long replyTerm, long currentTerm) {
         return replyTerm == currentTerm;
     }
 
     /** A replica campaigns only if it is a voter in the current or the committed configuration. Thesis, section 4.2. */
-    boolean maySeekElection(boolean isVoter) {
+    boolean mayCampaign(boolean isVoter) {
         return isVoter;
     }
 
@@ -143,7 +143,7 @@ class RaftRules {
 
     /** A change of voters passes through a joint configuration. Paper, section 6. */
     Membership nextConfiguration(Membership current, Membership target) {
-        return current.towards(target);
+        return current.transitionTo(target);
     }
 
     /** A leader steps down if it is not a voter in the committed configuration. Paper, section 6. */
@@ -152,7 +152,7 @@ class RaftRules {
     }
 
     /** A lease starts when the acknowledged request was sent, not when its response arrived. Thesis, section 6.4.1. */
-    boolean leaseHolds(long nowNs, long quorumSentNs, long leaseNs) {
+    boolean isLeaseValid(long nowNs, long quorumSentNs, long leaseNs) {
         // quorumSentNs is Long.MIN_VALUE until a quorum responds, so nowNs - quorumSentNs would overflow.
         return quorumSentNs > nowNs - leaseNs;
     }
@@ -161,7 +161,7 @@ class RaftRules {
      * A follower counts towards a lease only if it withholds votes for at least the leader's election timeout.
      * Thesis, section 6.4.1.
      */
-    boolean backsLease(long promiseNs, long electionTimeoutNs) {
+    boolean supportsLease(long promiseNs, long electionTimeoutNs) {
         return promiseNs >= electionTimeoutNs;
     }
 
@@ -176,13 +176,13 @@ class RaftRules {
     }
 
     /** Messages from an earlier incarnation of a peer are rejected. */
-    boolean isOfEarlierLife(boolean admitted) {
-        return !admitted;
+    boolean isStaleIncarnation(boolean isCurrentOrLater) {
+        return !isCurrentOrLater;
     }
 
     /** A member has exactly one storage id. A different one means that the node was wiped or replaced. */
     @HotPath
-    boolean isOtherDisk(boolean differs) {
+    boolean isStorageMismatch(boolean differs) {
         return differs;
     }
 
@@ -190,15 +190,15 @@ class RaftRules {
      * An incarnation is accepted only after it is recorded durably. Otherwise an older copy could be accepted after a
      * local crash.
      */
-    boolean mayHear(boolean rememberedDurably) {
-        return rememberedDurably;
+    boolean acceptsIncarnation(boolean recordedDurably) {
+        return recordedDurably;
     }
 
     /**
      * A replica whose storage has not joined the group neither votes nor campaigns, because it may have lost an
      * earlier vote.
      */
-    boolean mayTakePart(boolean joined) {
+    boolean mayParticipate(boolean joined) {
         return joined;
     }
 
@@ -206,7 +206,7 @@ class RaftRules {
      * A replica under repair neither votes nor campaigns, because it may have lost a vote or acknowledged entries.
      * See protocol-aware recovery (FAST '18).
      */
-    boolean mayTakePartUnderRepair(boolean underRepair) {
+    boolean mayParticipateUnderRepair(boolean underRepair) {
         return !underRepair;
     }
 
@@ -215,9 +215,9 @@ class RaftRules {
         return commitIndex >= repairThrough;
     }
 
-    /** Bootstrap requires confirmation from every initial member; see {@link Formation}. */
-    boolean hasFormed(int confirmed, int others) {
-        return confirmed == others;
+    /** Bootstrap requires confirmation from every initial member; see {@link BootstrapPolicy}. */
+    boolean mayBootstrap(int confirmed, int peerCount) {
+        return confirmed == peerCount;
     }
 
     /** A restarted peer that lacks entries it acknowledged has been rolled back, or its disk does not honor fsync. */
@@ -229,7 +229,7 @@ class RaftRules {
      * A vote request resets the election timer only if it is granted. Otherwise a candidate that cannot win could
      * delay viable candidates indefinitely.
      */
-    boolean putsElectionOff(boolean granted) {
+    boolean resetsElectionTimer(boolean granted) {
         return granted;
     }
 
@@ -241,7 +241,7 @@ class RaftRules {
     /**
      * A configuration takes effect on every replica when it is appended, before it is committed. Thesis, section 4.1.
      */
-    boolean isInForceOnceAppended() {
+    boolean appliesConfigurationOnAppend() {
         return true;
     }
 
@@ -252,8 +252,8 @@ class RaftRules {
 
     /** A rejection lowers the next index only if the request was sent after the last time it was lowered. */
     @HotPath
-    boolean conflictCounts(boolean answersStandingRequest) {
-        return answersStandingRequest;
+    boolean acceptsConflict(boolean isCurrentRequest) {
+        return isCurrentRequest;
     }
 
     /** Installing a snapshot resets the log in the same step. Paper, figure 13, rule 7. */
@@ -268,8 +268,8 @@ class RaftRules {
 
     /** Groups share connections, so the group id of every message must be checked. */
     @HotPath
-    boolean isOurGroup(int groupId, int ourGroupId) {
-        return groupId == ourGroupId;
+    boolean isLocalGroup(int groupId, int localGroupId) {
+        return groupId == localGroupId;
     }
 
     /** The total size of the leader's uncommitted entries is bounded. */

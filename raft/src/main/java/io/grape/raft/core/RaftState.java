@@ -5,8 +5,8 @@ import io.grape.platform.HotPath;
 import io.grape.raft.core.membership.ConfigurationCodec;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.core.membership.MembershipHistory;
-import io.grape.raft.core.progress.Measure;
-import io.grape.raft.core.progress.PeerTable;
+import io.grape.raft.core.progress.ProgressField;
+import io.grape.raft.core.progress.ProgressTracker;
 import io.grape.raft.core.progress.Progress;
 import io.grape.raft.core.quorum.VoteTally;
 import io.grape.raft.core.read.ReadQueue;
@@ -18,25 +18,25 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The mutable state of one replica, shared by {@link RaftGroup} and the message handlers (Raft paper, figure 2,
  * "State").
  *
- * <p>Only {@link TermGate} performs role transitions. Handlers may grant a vote or advance the commit index. Confined
+ * <p>Only {@link MessageDispatcher} performs role transitions. Handlers may grant a vote or advance the commit index. Confined
  * to the group's pipeline thread.
  */
 final class RaftState {
-    private static final DirectBuffer NOTHING = new UnsafeBuffer(new byte[0]);
+    private static final DirectBuffer EMPTY_PAYLOAD = new UnsafeBuffer(new byte[0]);
 
     final RaftConfig config;
     final RaftLog log;
     final RaftRules rules;
     final RaftCounters counters = new RaftCounters();
-    final PeerTable peers;
+    final ProgressTracker peers;
     final VoteTally tally = new VoteTally();
     final ReadQueue reads;
     final SnapshotStore snapshots;
     final MembershipHistory history;
-    final Lives lives;
+    final IncarnationTracker incarnations;
     final RaftTrace trace;
-    final ApplyPace pace;
-    final Haste haste;
+    final ApplyLagTracker applyLag;
+    final FastElectionTimer fastElection;
 
     Role role = Role.FOLLOWER;
     RoleReason roleReason = RoleReason.START;
@@ -50,7 +50,7 @@ final class RaftState {
     long termStartIndex;
 
     /** Whether this leader was the only voter when it was elected. */
-    boolean electedAlone;
+    boolean electedAsSoleVoter;
 
     long electionDeadlineNs;
     long lastLeaderContactNs;
@@ -62,13 +62,13 @@ final class RaftState {
     long transferDeadlineNs;
 
     /** Whether the lease is revoked for the rest of the term, because a transfer target may campaign at any time. */
-    boolean leaseGivenUp;
+    boolean leaseRevoked;
 
     /** Whether heartbeats (on a leader) or the election timer (on a follower) are suspended. */
-    boolean isResting;
+    boolean isHibernating;
 
     /** Time until which a restarted voter withholds votes, to honor any lease that it granted before the restart. */
-    long promisedUntilNs = Long.MIN_VALUE;
+    long withholdVotesUntilNs = Long.MIN_VALUE;
 
     private long stagedCommitIndex;
     private long lastIndexAtBatchEnd;
@@ -89,8 +89,8 @@ final class RaftState {
         this.snapshots = snapshots;
         this.rules = rules;
         this.trace = trace;
-        this.pace = new ApplyPace(config.timing());
-        this.haste = new Haste(config.timing());
+        this.applyLag = new ApplyLagTracker(config.timing());
+        this.fastElection = new FastElectionTimer(config.timing());
         RaftLimits limits = config.limits();
         this.term = Math.max(recovered.term(), snapshots.term());
         this.votedFor = term == recovered.term() ? recovered.votedFor() : RaftGroup.NO_NODE;
@@ -99,7 +99,7 @@ final class RaftState {
             log.compactTo(snapshots.index(), snapshots.term());
         }
         this.history = recoverMembership();
-        this.peers = new PeerTable(
+        this.peers = new ProgressTracker(
                 config.nodeId(), history.current(), limits.maxInflightAppends(), limits.maxInflightBytes());
         this.reads = new ReadQueue(limits.maxPendingReads());
         this.commitIndex = Math.max(recovered.commitIndex(), snapshots.index());
@@ -107,17 +107,17 @@ final class RaftState {
         this.durableIndex = log.lastIndex();
         this.lastIndexAtBatchEnd = log.lastIndex();
         if (config.timing().leasePercent() > 0 && term > 0) {
-            this.promisedUntilNs = nowNs + config.timing().electionTimeoutNs();
+            this.withholdVotesUntilNs = nowNs + config.timing().electionTimeoutNs();
         }
-        this.lives = new Lives(this);
+        this.incarnations = new IncarnationTracker(this);
         this.randomState =
                 config.seed() * 0x9E3779B97F4A7C15L + config.nodeId() * 0xD1B54A32D192ED03L + config.groupId();
         require(recovered.commitIndex() <= log.lastIndex(), "commitIndex", recovered.commitIndex(), log);
         require(term >= log.termAt(log.lastIndex()), "term", recovered.term(), log);
     }
 
-    private static void require(boolean holds, String name, long value, RaftLog log) {
-        if (!holds) {
+    private static void require(boolean condition, String name, long value, RaftLog log) {
+        if (!condition) {
             throw new IllegalArgumentException(name + "=" + value + " is inconsistent with the log: firstIndex=" + log.firstIndex() + " lastIndex=" + log.lastIndex() + " lastTerm=" + log.termAt(log.lastIndex()));
         }
     }
@@ -131,7 +131,7 @@ final class RaftState {
      */
     private MembershipHistory recoverMembership() {
         boolean hasSnapshot = snapshots.index() > RaftLog.NULL_INDEX;
-        MembershipHistory found = new MembershipHistory(
+        MembershipHistory recoveredHistory = new MembershipHistory(
                 snapshots.index(), hasSnapshot ? snapshots.membership() : Membership.ofVoters(config.members()));
         for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
             if (log.entryTypeAt(index) == EntryType.CONFIGURATION.value()) {
@@ -141,17 +141,17 @@ final class RaftState {
                 if (membership == null) {
                     throw new IllegalArgumentException("cannot decode the configuration entry at index " + index);
                 }
-                found.appended(index, membership);
+                recoveredHistory.appended(index, membership);
             }
         }
-        return found;
+        return recoveredHistory;
     }
 
     /** Applies a configuration as soon as it is appended, on both leaders and followers (Raft thesis, section 4.1). */
     void configurationAppended(long index, Membership membership, long nowNs) {
         history.appended(index, membership);
-        if (rules.isInForceOnceAppended()) {
-            adoptMembership(nowNs);
+        if (rules.appliesConfigurationOnAppend()) {
+            applyMembership(nowNs);
         }
     }
 
@@ -168,16 +168,16 @@ final class RaftState {
         durableIndex = Math.min(durableIndex, index - 1);
         trace.truncatedFrom(index);
         if (history.truncatedFrom(index)) {
-            adoptMembership(nowNs);
+            applyMembership(nowNs);
         }
     }
 
-    void adoptMembership(long nowNs) {
-        Membership before = peers.membership();
-        peers.change(history.current());
+    void applyMembership(long nowNs) {
+        Membership previous = peers.membership();
+        peers.updateMembership(history.current());
         for (int i = 0; i < peers.count(); i++) {
             Progress peer = peers.peer(i);
-            if (!before.isMember(peer.nodeId())) {
+            if (!previous.isMember(peer.nodeId())) {
                 peer.reset(log.lastIndex(), config.timing().heartbeatIntervalNs(), nowNs);
             }
         }
@@ -193,11 +193,11 @@ final class RaftState {
      * without counting its own vote: it may have the only copy of that entry and so be the only electable replica
      * (Raft thesis, section 4.2.2).
      */
-    boolean maySeekElection() {
-        int self = config.nodeId();
-        return lives.mayTakePart()
-                && rules.maySeekElection(
-                        membership().isVoter(self) || history.at(commitIndex).isVoter(self));
+    boolean mayCampaign() {
+        int localNodeId = config.nodeId();
+        return incarnations.mayParticipate()
+                && rules.mayCampaign(
+                        membership().isVoter(localNodeId) || history.at(commitIndex).isVoter(localNodeId));
     }
 
     /**
@@ -205,15 +205,15 @@ final class RaftState {
      * corruption.
      */
     @HotPath
-    boolean knowsOfLoss() {
-        return config.life().mayForget() || log.isUnderRepair();
+    boolean mayHaveLostEntries() {
+        return config.identity().mayLoseWrites() || log.isUnderRepair();
     }
 
     /** Completes the repair if all possibly acknowledged entries have been restored. */
-    void endRepairIfDone() {
+    void maybeCompleteRepair() {
         if (log.isUnderRepair() && rules.isRepaired(commitIndex, log.repairThrough())) {
             stageHardState();
-            log.repaired();
+            log.markRepaired();
         }
     }
 
@@ -221,11 +221,11 @@ final class RaftState {
     boolean holdsLease(long nowNs) {
         return role == Role.LEADER
                 && config.timing().leasePercent() > 0
-                && (!leaseGivenUp || rules.leaseSurvivesTransfer())
+                && (!leaseRevoked || rules.leaseSurvivesTransfer())
                 && !isChangePending()
-                && rules.leaseHolds(
+                && rules.isLeaseValid(
                         nowNs,
-                        peers.reached(Measure.LEASE, nowNs),
+                        peers.quorumValue(ProgressField.LEASE, nowNs),
                         config.timing().leaseNs());
     }
 
@@ -234,8 +234,8 @@ final class RaftState {
      * could lead the same term with different entries, so it must not accept or replicate entries yet.
      */
     @HotPath
-    boolean waitsForOwnVote() {
-        return electedAlone && durableIndex < termStartIndex;
+    boolean isAwaitingVoteSync() {
+        return electedAsSoleVoter && durableIndex < termStartIndex;
     }
 
     long lastTerm() {
@@ -243,9 +243,9 @@ final class RaftState {
     }
 
     /** Returns whether this replica is the leader or has had contact with one within the minimum election timeout. */
-    boolean leaderIsAlive(long nowNs) {
+    boolean isLeaderAlive(long nowNs) {
         // A hibernating follower would have been woken if the leader's node had failed.
-        if (role == Role.LEADER || nowNs < promisedUntilNs || isResting) {
+        if (role == Role.LEADER || nowNs < withholdVotesUntilNs || isHibernating) {
             return true;
         }
         return leaderNodeId != RaftGroup.NO_NODE
@@ -257,24 +257,24 @@ final class RaftState {
      * longer, so that an up-to-date replica is likely to win.
      */
     void resetElectionTimer(long nowNs) {
-        if (haste.isOn()) {
-            electionDeadlineNs = nowNs + haste.pauseNs() + Long.remainderUnsigned(nextRandom(), haste.pauseNs());
+        if (fastElection.isActive()) {
+            electionDeadlineNs = nowNs + fastElection.backoffNs() + Long.remainderUnsigned(nextRandom(), fastElection.backoffNs());
             return;
         }
         long timeoutNs = config.timing().electionTimeoutNs();
-        long delayNs = config.timing().electionDelayNs() + (pace.isLate() ? timeoutNs : 0);
+        long delayNs = config.timing().electionDelayNs() + (applyLag.isApplyOverdue() ? timeoutNs : 0);
         electionDeadlineNs = nowNs + timeoutNs + delayNs + Long.remainderUnsigned(nextRandom(), timeoutNs);
     }
 
     /** Schedules an immediate election, with a short delay if this replica has low priority or apply lag. */
-    void beginHaste(long nowNs) {
-        electionDeadlineNs = nowNs + haste.begin(pace.isBehind());
+    void startFastElection(long nowNs) {
+        electionDeadlineNs = nowNs + fastElection.start(applyLag.isBehind());
     }
 
     /** Restores the normal election timeout once there is a leader or candidate. */
-    void endHaste(long nowNs) {
-        if (haste.isOn()) {
-            haste.end();
+    void stopFastElection(long nowNs) {
+        if (fastElection.isActive()) {
+            fastElection.stop();
             resetElectionTimer(nowNs);
         }
     }
@@ -283,18 +283,18 @@ final class RaftState {
      * Initializes a new leader: resets the progress of all peers (Raft paper, figure 2) and appends a no-op entry
      * (section 8).
      */
-    void takeOffice(long nowNs) {
-        electedAlone = membership().incomingCount() == 1 && !membership().isJoint();
+    void initLeaderState(long nowNs) {
+        electedAsSoleVoter = membership().incomingCount() == 1 && !membership().isJoint();
         for (int i = 0; i < peers.count(); i++) {
             peers.peer(i).reset(log.lastIndex(), config.timing().heartbeatIntervalNs(), nowNs);
         }
         reads.reset();
         uncommittedBytes = 0;
         transferTarget = RaftGroup.NO_NODE;
-        leaseGivenUp = false;
+        leaseRevoked = false;
         termStartIndex = log.lastIndex() + 1;
-        if (rules.beginsTermWithNoOp()) {
-            append(termStartIndex, term, EntryType.NO_OP.value(), NOTHING, 0, 0);
+        if (rules.startsTermWithNoOp()) {
+            append(termStartIndex, term, EntryType.NO_OP.value(), EMPTY_PAYLOAD, 0, 0);
         }
     }
 
@@ -302,11 +302,11 @@ final class RaftState {
      * Extends the failure detection timers by the length of a process pause, during which no messages were sent or
      * read. Leases are not extended.
      */
-    void paused(long pausedNs) {
+    void onPaused(long pausedNs) {
         electionDeadlineNs += pausedNs;
         lastLeaderContactNs += pausedNs;
         for (int i = 0; i < peers.count(); i++) {
-            peers.peer(i).contacted(peers.peer(i).lastContactNs() + pausedNs);
+            peers.peer(i).recordContact(peers.peer(i).lastContactNs() + pausedNs);
         }
     }
 
@@ -314,7 +314,7 @@ final class RaftState {
      * Schedules an election after the leader's node has failed. A fixed delay lets the other followers detect the
      * failure, and random jitter spreads out the elections of the many affected groups.
      */
-    void spreadElection(long nowNs) {
+    void scheduleJitteredElection(long nowNs) {
         RaftTiming timing = config.timing();
         electionDeadlineNs =
                 nowNs + timing.heartbeatIntervalNs() + Long.remainderUnsigned(nextRandom(), timing.electionTimeoutNs());
@@ -332,7 +332,7 @@ final class RaftState {
      * figure 2) and is persisted only as a recovery hint, so it never triggers a write by itself.
      */
     @HotPath
-    void stageCommitIfBatchIsWritten() {
+    void maybeStageCommitIndex() {
         long lastIndex = log.lastIndex();
         if (lastIndex != lastIndexAtBatchEnd && commitIndex > stagedCommitIndex) {
             stageHardState();
@@ -348,15 +348,15 @@ final class RaftState {
      */
     @HotPath
     boolean advanceCommit() {
-        long quorum = peers.reached(Measure.MATCH, rules.ownMatch(durableIndex, log.lastIndex()));
-        if (quorum <= commitIndex || !rules.mayCommitByCounting(log.termAt(quorum), term)) {
+        long quorumIndex = peers.quorumValue(ProgressField.MATCH, rules.ownMatch(durableIndex, log.lastIndex()));
+        if (quorumIndex <= commitIndex || !rules.mayCommitByCounting(log.termAt(quorumIndex), term)) {
             return false;
         }
-        for (long index = Math.max(commitIndex, termStartIndex) + 1; index <= quorum; index++) {
+        for (long index = Math.max(commitIndex, termStartIndex) + 1; index <= quorumIndex; index++) {
             uncommittedBytes -= RaftGroup.ENTRY_OVERHEAD_BYTES + log.payloadLengthAt(index);
         }
-        commitIndex = quorum;
-        trace.committedTo(quorum);
+        commitIndex = quorumIndex;
+        trace.committedTo(quorumIndex);
         return true;
     }
 
@@ -369,9 +369,9 @@ final class RaftState {
         if (reads.count() == 0) {
             return;
         }
-        long confirmed = peers.reached(Measure.READ, reads.currentRound());
-        while (reads.ready(confirmed)) {
-            out.reads().confirmed(reads.token(), reads.index());
+        long confirmedRound = peers.quorumValue(ProgressField.READ, reads.currentRound());
+        while (reads.ready(confirmedRound)) {
+            out.reads().addConfirmed(reads.token(), reads.index());
             reads.remove();
         }
     }
@@ -379,7 +379,7 @@ final class RaftState {
     /** Fails all pending reads when the leader steps down. */
     void failReads(RaftOutput out) {
         while (reads.count() > 0) {
-            out.reads().failed(reads.token());
+            out.reads().addFailed(reads.token());
             reads.remove();
         }
     }

@@ -30,10 +30,10 @@ public record RaftTiming(
     public static final int HIGHEST_PRIORITY = 100;
 
     /** The maximum lease duration. The rest of the election timeout is a margin for clock drift. */
-    public static final int LONGEST_LEASE_PERCENT = 90;
+    public static final int MAX_LEASE_PERCENT = 90;
 
-    private static final int KNOCKS_A_HEARTBEAT = 5;
-    private static final int SIGNS_OF_LIFE_A_TIMEOUT = 4;
+    private static final int PROBES_PER_HEARTBEAT = 5;
+    private static final int NODE_HEARTBEATS_PER_TIMEOUT = 4;
 
     /**
      * Defaults for a LAN with loaded hosts: 1 s election timeout, 100 ms heartbeats, retransmission after 20 ms or
@@ -48,7 +48,7 @@ public record RaftTiming(
         require(heartbeatIntervalNs <= electionTimeoutNs / 2, "heartbeatIntervalNs must be <= electionTimeoutNs / 2");
         require(minRetransmitTimeoutNs > 0, "minRetransmitTimeoutNs must be positive");
         require(retransmitRoundTrips >= 1, "retransmitRoundTrips must be at least 1");
-        require(leasePercent >= 0 && leasePercent <= LONGEST_LEASE_PERCENT, "leasePercent must be 0..90");
+        require(leasePercent >= 0 && leasePercent <= MAX_LEASE_PERCENT, "leasePercent must be 0..90");
         require(hibernateAfterNs >= 0, "hibernateAfterNs must not be negative");
         require(
                 commitDelayNs >= 0 && commitDelayNs <= heartbeatIntervalNs,
@@ -138,8 +138,8 @@ public record RaftTiming(
     }
 
     /** Scales a delay by the election priority, from the full delay at priority 0 to none at 100. */
-    long delayByPriorityNs(long longestNs) {
-        return longestNs / HIGHEST_PRIORITY * (HIGHEST_PRIORITY - electionPriority);
+    long delayByPriorityNs(long maxDelayNs) {
+        return maxDelayNs / HIGHEST_PRIORITY * (HIGHEST_PRIORITY - electionPriority);
     }
 
     /**
@@ -147,12 +147,12 @@ public record RaftTiming(
      * election timeout, clamped to between one and two heartbeat intervals.
      */
     public long livenessIntervalNs() {
-        return Math.clamp(electionTimeoutNs / SIGNS_OF_LIFE_A_TIMEOUT, heartbeatIntervalNs, 2 * heartbeatIntervalNs);
+        return Math.clamp(electionTimeoutNs / NODE_HEARTBEATS_PER_TIMEOUT, heartbeatIntervalNs, 2 * heartbeatIntervalNs);
     }
 
     /** Returns the interval between probes of a leader's node whose heartbeat is overdue, in nanoseconds. */
-    public long knockIntervalNs() {
-        return Math.ceilDiv(heartbeatIntervalNs, KNOCKS_A_HEARTBEAT);
+    public long leaderProbeIntervalNs() {
+        return Math.ceilDiv(heartbeatIntervalNs, PROBES_PER_HEARTBEAT);
     }
 
     /**
@@ -168,9 +168,9 @@ public record RaftTiming(
         return electionTimeoutNs / 100 * leasePercent;
     }
 
-    private static void require(boolean holds, String rule) {
-        if (!holds) {
-            throw new IllegalArgumentException(rule);
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
         }
     }
 }

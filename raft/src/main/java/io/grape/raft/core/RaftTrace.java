@@ -8,11 +8,11 @@ import org.agrona.DirectBuffer;
  *
  * <p>Each replica needs its own instance. Callbacks run on the group's pipeline thread and must not call back into
  * the replica. Buffers are valid only during the call. Each callback follows the change that it reports, except
- * {@link #roleTaken}, which is called before the new term is staged.
+ * {@link #roleChanged}, which is called before the new term is staged.
  */
 public interface RaftTrace {
     /** Ignores all events. The JIT eliminates the calls as long as no other implementation is loaded. */
-    RaftTrace NONE = new NoTrace();
+    RaftTrace NONE = new NoOpRaftTrace();
 
     /** Called when the replica has been constructed from its recovered state. */
     void started(long term, int votedFor, long commitIndex, long lastIndex, long lastTerm);
@@ -24,13 +24,13 @@ public interface RaftTrace {
     void sent(int toNodeId, DirectBuffer message, int offset, int length);
 
     /** Called when a coalesced heartbeat or response is received, before it is validated. */
-    void beatReceived(boolean isAnswer, int fromNodeId, long term, long index, long indexTerm);
+    void heartbeatReceived(boolean isResponse, int fromNodeId, long term, long index, long indexTerm);
 
     /** Called when a heartbeat or response is queued for coalescing. It does not wait for fsync. */
-    void beatSent(boolean isAnswer, int toNodeId, long term, long index, long indexTerm);
+    void heartbeatSent(boolean isResponse, int toNodeId, long term, long index, long indexTerm);
 
     /** Called on every role transition, even if the new role equals the old one. */
-    void roleTaken(Role role, long term, int leaderNodeId, RoleReason reason);
+    void roleChanged(Role role, long term, int leaderNodeId, RoleReason reason);
 
     /** Called when the hard state has been staged. Counts as one log operation. */
     void hardStateStaged(long term, int votedFor, long commitIndex);

@@ -48,7 +48,7 @@ public final class ReadResults {
         failedCount = 0;
     }
 
-    void confirmed(long token, long index) {
+    void addConfirmed(long token, long index) {
         if (confirmedCount == confirmedTokens.length) {
             confirmedTokens = Arrays.copyOf(confirmedTokens, confirmedCount * 2);
             confirmedIndices = Arrays.copyOf(confirmedIndices, confirmedCount * 2);
@@ -57,7 +57,7 @@ public final class ReadResults {
         confirmedIndices[confirmedCount++] = index;
     }
 
-    void failed(long token) {
+    void addFailed(long token) {
         if (failedCount == failedTokens.length) {
             failedTokens = Arrays.copyOf(failedTokens, failedCount * 2);
         }

@@ -16,59 +16,59 @@ import io.grape.raft.core.progress.SlowStart;
 final class Replicator {
     private final RaftState state;
     private final RaftPublisher publisher;
-    private final SnapshotSender snapshots;
+    private final SnapshotSender snapshotSender;
     private final Hibernation hibernation;
-    private boolean inFrames;
+    private boolean coalesceHeartbeats;
 
-    Replicator(RaftState state, RaftPublisher publisher, SnapshotSender snapshots, Hibernation hibernation) {
+    Replicator(RaftState state, RaftPublisher publisher, SnapshotSender snapshotSender, Hibernation hibernation) {
         this.hibernation = hibernation;
         this.state = state;
         this.publisher = publisher;
-        this.snapshots = snapshots;
+        this.snapshotSender = snapshotSender;
     }
 
     @HotPath
     void replicate(long nowNs, RaftOutput out) {
-        if (state.waitsForOwnVote() || state.isResting) {
+        if (state.isAwaitingVoteSync() || state.isHibernating) {
             return;
         }
-        inFrames = out.takesHeartbeats();
-        boolean readRound = state.reads.beginRound();
+        coalesceHeartbeats = out.coalescesHeartbeats();
+        boolean newReadRound = state.reads.maybeStartRound();
         for (int i = 0; i < state.peers.count(); i++) {
             Progress peer = state.peers.peer(i);
-            if (!peer.slowStart().isOver() && state.membership().isVoter(peer.nodeId())) {
-                peer.slowStart().end();
+            if (!peer.slowStart().isFinished() && state.membership().isVoter(peer.nodeId())) {
+                peer.slowStart().finish();
             }
             if (peer.state() == ProgressState.REPLICATE) {
-                pipeline(peer, readRound, nowNs, out);
+                replicatePipelined(peer, newReadRound, nowNs, out);
             } else if (peer.state() == ProgressState.PROBE) {
-                probe(peer, readRound, nowNs, out);
+                probe(peer, newReadRound, nowNs, out);
             } else {
-                snapshots.stream(peer, readRound || isOverdue(peer, nowNs) || isHeartbeatDue(peer, nowNs), nowNs, out);
+                snapshotSender.maybeSendChunk(peer, newReadRound || isOverdue(peer, nowNs) || isHeartbeatDue(peer, nowNs), nowNs, out);
             }
         }
     }
 
     /** Sends appends without waiting for responses, up to the in-flight limit. */
     @HotPath
-    private void pipeline(Progress peer, boolean readRound, long nowNs, RaftOutput out) {
+    private void replicatePipelined(Progress peer, boolean newReadRound, long nowNs, RaftOutput out) {
         if (state.log.termAt(peer.next() - 1) == RaftLog.NULL_TERM) {
-            snapshots.begin(peer, nowNs, out);
+            snapshotSender.start(peer, nowNs, out);
             return;
         }
-        if (nowNs >= silentNs(peer)) {
+        if (nowNs >= probeFallbackNs(peer)) {
             state.counters.retransmits++;
-            peer.probe(peer.match() + 1);
-            probe(peer, readRound, nowNs, out);
+            peer.becomeProbe(peer.match() + 1);
+            probe(peer, newReadRound, nowNs, out);
             return;
         }
         boolean sent = sendWindow(peer, nowNs, out);
-        if (!sent && nowNs >= askDueNs(peer)) {
+        if (!sent && nowNs >= retransmitDueNs(peer)) {
             state.counters.retransmits++;
-            peer.asked(nowNs);
+            peer.sentRetransmitProbe(nowNs);
             sendEmpty(peer, nowNs, out);
-        } else if (!sent && (readRound || isHeartbeatDue(peer, nowNs) || isCommitDue(peer, nowNs))) {
-            beat(peer, nowNs, out);
+        } else if (!sent && (newReadRound || isHeartbeatDue(peer, nowNs) || isCommitDue(peer, nowNs))) {
+            sendHeartbeat(peer, nowNs, out);
         }
     }
 
@@ -78,26 +78,26 @@ final class Replicator {
      */
     @HotPath
     private boolean sendWindow(Progress peer, long nowNs, RaftOutput out) {
-        SlowStart pace = peer.slowStart();
-        if (!pace.isOver()) {
+        SlowStart slowStart = peer.slowStart();
+        if (!slowStart.isFinished()) {
             // Count only unsent entries, which are guaranteed to be in the log.
-            long written = pace.isUnderWay() ? payloadBytesFrom(Math.max(pace.seenIndex() + 1, peer.next())) : 0;
-            pace.look(state.log.lastIndex(), written, state.reads.currentRound(), nowNs);
+            long writtenBytes = slowStart.isActive() ? payloadBytesFrom(Math.max(slowStart.lastSeenIndex() + 1, peer.next())) : 0;
+            slowStart.update(state.log.lastIndex(), writtenBytes, state.reads.currentRound(), nowNs);
         }
         boolean sent = false;
-        while (peer.next() <= state.log.lastIndex() && pace.admits() && sendEntries(peer, nowNs, out)) {
+        while (peer.next() <= state.log.lastIndex() && slowStart.canSend() && sendEntries(peer, nowNs, out)) {
             sent = true;
         }
         if (peer.next() > state.log.lastIndex()) {
-            pace.end();
+            slowStart.finish();
         }
         return sent;
     }
 
     @HotPath
-    private long payloadBytesFrom(long first) {
+    private long payloadBytesFrom(long firstIndex) {
         long bytes = 0;
-        for (long index = first; index <= state.log.lastIndex(); index++) {
+        for (long index = firstIndex; index <= state.log.lastIndex(); index++) {
             bytes += state.log.payloadLengthAt(index);
         }
         return bytes;
@@ -105,9 +105,9 @@ final class Replicator {
 
     /** Sends one append at a time. The first probe usually succeeds, so it carries entries; retries are empty. */
     @HotPath
-    private void probe(Progress peer, boolean readRound, long nowNs, RaftOutput out) {
+    private void probe(Progress peer, boolean newReadRound, long nowNs, RaftOutput out) {
         if (state.log.termAt(peer.next() - 1) == RaftLog.NULL_TERM) {
-            snapshots.begin(peer, nowNs, out);
+            snapshotSender.start(peer, nowNs, out);
             return;
         }
         if (!peer.probeOutstanding()) {
@@ -117,7 +117,7 @@ final class Replicator {
             return;
         }
         boolean overdue = isOverdue(peer, nowNs);
-        if (readRound || overdue || isHeartbeatDue(peer, nowNs)) {
+        if (newReadRound || overdue || isHeartbeatDue(peer, nowNs)) {
             if (overdue) {
                 state.counters.retransmits++;
             }
@@ -133,25 +133,25 @@ final class Replicator {
     private boolean sendEntries(Progress peer, long nowNs, RaftOutput out) {
         RaftLog log = state.log;
         RaftLimits limits = state.config.limits();
-        long first = peer.next();
-        long last = Math.min(log.lastIndex(), first + limits.maxEntriesPerAppend() - 1);
-        int bytes = log.payloadLengthAt(first);
+        long firstIndex = peer.next();
+        long lastIndex = Math.min(log.lastIndex(), firstIndex + limits.maxEntriesPerAppend() - 1);
+        int bytes = log.payloadLengthAt(firstIndex);
         int count = 1;
-        while (first + count <= last && peer.slowStart().admitsMore(count, bytes)) {
-            int length = log.payloadLengthAt(first + count);
+        while (firstIndex + count <= lastIndex && peer.slowStart().canAddEntry(count, bytes)) {
+            int length = log.payloadLengthAt(firstIndex + count);
             if (bytes + length > limits.maxBytesPerAppend()) {
                 break;
             }
             bytes += length;
             count++;
         }
-        if (!out.hasRoomFor(bytes)
-                || (peer.state() == ProgressState.REPLICATE && !peer.inflight().hasRoomFor(bytes))
-                || !out.backlogs().admit(peer.nodeId(), bytes, peer.inflight().count() == 0)) {
+        if (!out.hasCapacityFor(bytes)
+                || (peer.state() == ProgressState.REPLICATE && !peer.inflight().hasCapacityFor(bytes))
+                || !out.flowControl().tryAcquire(peer.nodeId(), bytes, peer.inflight().count() == 0)) {
             return false;
         }
-        long requestId = peer.sentEntries(first + count - 1, bytes, nowNs);
-        publisher.append(out.sendNow(), peer.nodeId(), first - 1, count, bytes, requestId);
+        long requestId = peer.sentEntries(firstIndex + count - 1, bytes, nowNs);
+        publisher.append(out.sendNow(), peer.nodeId(), firstIndex - 1, count, bytes, requestId);
         peer.commitSent(state.commitIndex);
         return true;
     }
@@ -161,14 +161,14 @@ final class Replicator {
      * the last entry sent, and the peer checks that entry's term before committing.
      */
     @HotPath
-    private void beat(Progress peer, long nowNs, RaftOutput out) {
-        if (!inFrames || !peer.takesFrames()) {
+    private void sendHeartbeat(Progress peer, long nowNs, RaftOutput out) {
+        if (!coalesceHeartbeats || !peer.supportsCoalescing()) {
             sendEmpty(peer, nowNs, out);
             return;
         }
         long index = Math.min(peer.next() - 1, state.commitIndex);
         long requestId = peer.sentEmpty(nowNs);
-        state.trace.beatSent(false, peer.nodeId(), state.term, index, state.log.termAt(index));
+        state.trace.heartbeatSent(false, peer.nodeId(), state.term, index, state.log.termAt(index));
         out.heartbeats()
                 .add(
                         peer.nodeId(),
@@ -178,7 +178,7 @@ final class Replicator {
                         state.log.termAt(index),
                         requestId,
                         state.reads.currentRound(),
-                        hibernation.stateFor(peer, requestId, nowNs));
+                        hibernation.heartbeatStateFor(peer, requestId, nowNs));
         peer.commitSent(state.commitIndex);
     }
 
@@ -192,32 +192,32 @@ final class Replicator {
     /** Returns the next time at which {@link #replicate} must run even without new input. */
     @HotPath
     long nextDueNs() {
-        if (state.waitsForOwnVote() || state.isResting) {
+        if (state.isAwaitingVoteSync() || state.isHibernating) {
             return Long.MAX_VALUE;
         }
-        long due = Long.MAX_VALUE;
+        long dueNs = Long.MAX_VALUE;
         for (int i = 0; i < state.peers.count(); i++) {
-            due = Math.min(due, nextDueNs(state.peers.peer(i)));
+            dueNs = Math.min(dueNs, nextDueNs(state.peers.peer(i)));
         }
-        return due;
+        return dueNs;
     }
 
     @HotPath
     private long nextDueNs(Progress peer) {
-        long due = heartbeatDueNs(peer);
+        long dueNs = heartbeatDueNs(peer);
         if (peer.state() != ProgressState.REPLICATE) {
             // An outstanding probe is retried after a timeout. If none is outstanding, the output was full, so retry on
             // the next tick.
             return peer.probeOutstanding()
-                    ? Math.min(due, peer.lastSentNs() + probeTimeoutNs(peer) + 1)
+                    ? Math.min(dueNs, peer.lastSentNs() + probeTimeoutNs(peer) + 1)
                     : Long.MIN_VALUE;
         }
-        due = Math.min(due, Math.min(askDueNs(peer), silentNs(peer)));
-        if (owesCommit(peer)) {
-            due = Math.min(due, commitDueNs(peer));
+        dueNs = Math.min(dueNs, Math.min(retransmitDueNs(peer), probeFallbackNs(peer)));
+        if (hasUnsentCommit(peer)) {
+            dueNs = Math.min(dueNs, commitDueNs(peer));
         }
         // Unsent entries are blocked by the window, the output or slow start. Retry on the next tick.
-        return peer.next() <= state.log.lastIndex() ? Long.MIN_VALUE : due;
+        return peer.next() <= state.log.lastIndex() ? Long.MIN_VALUE : dueNs;
     }
 
     /**
@@ -226,13 +226,13 @@ final class Replicator {
      * peer rejects the next one and reports where to resume.
      */
     @HotPath
-    private long askDueNs(Progress peer) {
+    private long retransmitDueNs(Progress peer) {
         return peer.inflight().count() == 0 ? Long.MAX_VALUE : peer.lastAppendNs() + retransmitTimeoutNs(peer) + 1;
     }
 
     /** Returns when an unresponsive peer falls back to the probe state. */
     @HotPath
-    private long silentNs(Progress peer) {
+    private long probeFallbackNs(Progress peer) {
         return peer.inflight().count() == 0
                 ? Long.MAX_VALUE
                 : Math.max(peer.lastContactNs(), peer.inflight().oldestSentNs())
@@ -246,7 +246,7 @@ final class Replicator {
 
     /** Returns the probe timeout, which doubles with each retry. */
     private long probeTimeoutNs(Progress peer) {
-        return retransmitTimeoutNs(peer) << Math.min(peer.probesUnanswered(), 10);
+        return retransmitTimeoutNs(peer) << Math.min(peer.probeRetries(), 10);
     }
 
     private boolean isHeartbeatDue(Progress peer, long nowNs) {
@@ -260,7 +260,7 @@ final class Replicator {
     @HotPath
     private long heartbeatDueNs(Progress peer) {
         long intervalNs = state.config.timing().heartbeatIntervalNs();
-        if (inFrames && peer.takesFrames()) {
+        if (coalesceHeartbeats && peer.supportsCoalescing()) {
             return (Math.floorDiv(peer.lastSentNs(), intervalNs) + 1) * intervalNs;
         }
         return peer.lastSentNs() + intervalNs;
@@ -272,10 +272,10 @@ final class Replicator {
      */
     @HotPath
     private boolean isCommitDue(Progress peer, long nowNs) {
-        return owesCommit(peer) && nowNs >= commitDueNs(peer);
+        return hasUnsentCommit(peer) && nowNs >= commitDueNs(peer);
     }
 
-    private boolean owesCommit(Progress peer) {
+    private boolean hasUnsentCommit(Progress peer) {
         return peer.commitSent() < state.commitIndex;
     }
 
@@ -285,7 +285,7 @@ final class Replicator {
 
     private long retransmitTimeoutNs(Progress peer) {
         RaftTiming timing = state.config.timing();
-        long measured = peer.roundTripNs() * timing.retransmitRoundTrips();
-        return Math.min(Math.max(measured, timing.minRetransmitTimeoutNs()), timing.electionTimeoutNs() / 2);
+        long measuredNs = peer.roundTripNs() * timing.retransmitRoundTrips();
+        return Math.min(Math.max(measuredNs, timing.minRetransmitTimeoutNs()), timing.electionTimeoutNs() / 2);
     }
 }

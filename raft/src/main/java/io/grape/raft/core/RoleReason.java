@@ -15,7 +15,7 @@ public enum RoleReason {
     /** A message carried a newer term. */
     NEWER_TERM,
     /** A message arrived from the leader of the current or a newer term. */
-    LEADER_HEARD,
+    LEADER_DISCOVERED,
     /** The leader had no response from a quorum for an election timeout. */
     QUORUM_LOST,
     /** The leader transferred leadership to this replica. */

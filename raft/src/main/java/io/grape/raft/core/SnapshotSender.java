@@ -28,43 +28,43 @@ final class SnapshotSender {
         this.publisher = publisher;
     }
 
-    void begin(Progress peer, long nowNs, RaftOutput out) {
-        peer.streamSnapshot(state.snapshots.index());
-        stream(peer, false, nowNs, out);
+    void start(Progress peer, long nowNs, RaftOutput out) {
+        peer.becomeSnapshot(state.snapshots.index());
+        maybeSendChunk(peer, false, nowNs, out);
     }
 
     /** Sends the next chunk if the previous one was acknowledged, or an empty chunk if a heartbeat is due. */
-    void stream(Progress peer, boolean due, long nowNs, RaftOutput out) {
+    void maybeSendChunk(Progress peer, boolean heartbeatDue, long nowNs, RaftOutput out) {
         if (state.snapshots.index() != peer.snapshotIndex()) {
-            peer.streamSnapshot(state.snapshots.index());
+            peer.becomeSnapshot(state.snapshots.index());
         }
-        boolean wanted = !peer.probeOutstanding() || due;
-        if (!wanted || !out.hasRoomFor(state.config.limits().maxBytesPerAppend())) {
+        boolean shouldSend = !peer.probeOutstanding() || heartbeatDue;
+        if (!shouldSend || !out.hasCapacityFor(state.config.limits().maxBytesPerAppend())) {
             return;
         }
-        boolean may = !peer.probeOutstanding() && state.snapshots.maySend(peer.nodeId(), peer.snapshotOffset(), nowNs);
-        if (!due && !may) {
+        boolean canSendData = !peer.probeOutstanding() && state.snapshots.maySend(peer.nodeId(), peer.snapshotOffset(), nowNs);
+        if (!heartbeatDue && !canSendData) {
             return;
         }
-        publisher.chunk(
+        publisher.snapshotChunk(
                 out.sendNow(),
                 peer,
                 ConfigurationCodec.encode(state.snapshots.membership()),
-                may ? state.config.limits().maxBytesPerAppend() : 0,
+                canSendData ? state.config.limits().maxBytesPerAppend() : 0,
                 nowNs);
     }
 
     /** Updates the peer's progress and returns whether the commit index advanced. */
     boolean onReply(InstallSnapshotReplyDecoder reply, Progress peer, long nowNs) {
-        peer.answered(reply.requestId(), reply.readId(), nowNs);
+        peer.onResponse(reply.requestId(), reply.readId(), nowNs);
         if (reply.installedRaw() == BooleanType.TRUE.value()) {
             if (reply.snapshotIndex() > state.commitIndex) {
                 state.counters.malformed++;
                 return false;
             }
-            return peer.snapshotInstalled(reply.snapshotIndex()) && state.advanceCommit();
+            return peer.onSnapshotInstalled(reply.snapshotIndex()) && state.advanceCommit();
         }
-        peer.chunkStored(reply.requestId(), reply.snapshotIndex(), reply.nextOffset());
+        peer.onChunkStored(reply.requestId(), reply.snapshotIndex(), reply.nextOffset());
         return false;
     }
 }

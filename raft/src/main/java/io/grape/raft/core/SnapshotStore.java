@@ -12,13 +12,13 @@ import org.agrona.MutableDirectBuffer;
  */
 public interface SnapshotStore {
     /** A store without snapshots. The log is never compacted, and incoming snapshots are rejected. */
-    SnapshotStore NONE = new NoSnapshots();
+    SnapshotStore NONE = new NoOpSnapshotStore();
 
     /**
-     * Returned by {@link #begin} if the snapshot cannot be received yet. No response is sent, and the leader retries
+     * Returned by {@link #startReceive} if the snapshot cannot be received yet. No response is sent, and the leader retries
      * after a timeout.
      */
-    long NOT_NOW = -2;
+    long RETRY_LATER = -2;
 
     /** Returns the last index included in the latest durable snapshot, or 0 if there is none. */
     long index();
@@ -52,15 +52,15 @@ public interface SnapshotStore {
      * Starts receiving a snapshot, or resumes after an interruption or restart.
      *
      * @return the offset of the next expected chunk, with all earlier bytes of this snapshot stored;
-     *     {@link #NOT_NOW}; or another negative value if the snapshot cannot be received
+     *     {@link #RETRY_LATER}; or another negative value if the snapshot cannot be received
      */
-    long begin(long index, long term, long totalLength);
+    long startReceive(long index, long term, long totalLength);
 
     /**
      * Stores the next chunk of the incoming snapshot. {@code offset} equals the number of bytes stored so far.
      *
      * @return false if the chunk is not stored yet, for example while the completed snapshot is synced in the
-     *     background; no response is sent, and the leader's retry resumes at the offset returned by {@link #begin}
+     *     background; no response is sent, and the leader's retry resumes at the offset returned by {@link #startReceive}
      */
     boolean write(long offset, DirectBuffer chunk, int chunkOffset, int length);
 

@@ -9,7 +9,7 @@ import io.grape.codecs.sbe.VoteRequestDecoder;
  * sections 4.2.3 (leader stickiness) and 9.6 (pre-vote).
  *
  * <p>A granted vote goes through {@code sendOnceDurable}; rejections and pre-votes are sent immediately. For a real
- * vote, {@link TermGate} has already adopted any higher term.
+ * vote, {@link MessageDispatcher} has already adopted any higher term.
  *
  * <p>Confined to the group's pipeline thread.
  */
@@ -26,37 +26,37 @@ final class VoteRequestHandler {
      * Grants or rejects a pre-vote. The term and vote do not change, so a pre-vote cannot disrupt a leader and needs
      * no fsync.
      *
-     * @return whether this replica yields to the candidate in a fast election (see {@link Haste}) and must abandon
+     * @return whether this replica yields to the candidate in a fast election (see {@link FastElectionTimer}) and must abandon
      *     its own pre-vote
      */
     boolean onPreVote(VoteRequestDecoder request, long nowNs, RaftOutput out) {
         int candidate = request.sourceNodeId();
-        if (state.leaderIsAlive(nowNs) && request.term() > state.term) {
-            state.counters.sticky++;
+        if (state.isLeaderAlive(nowNs) && request.term() > state.term) {
+            state.counters.ignoredVoteRequests++;
             return false;
         }
         boolean granted = request.term() > state.term && isUpToDate(request);
-        boolean isRival = state.haste.isOn() && request.term() == state.term + 1;
+        boolean isRival = state.fastElection.isActive() && request.term() == state.term + 1;
         // An eligible rival that loses the tie-break is ignored rather than rejected, as if the leader were alive.
-        boolean isPassedOver = isRival && granted && goesBefore(request);
-        if (!isPassedOver) {
+        boolean rivalLosesTieBreak = isRival && granted && winsTieBreak(request);
+        if (!rivalLosesTieBreak) {
             publisher.voteReply(out.sendNow(), candidate, granted ? request.term() : state.term, granted, true);
         }
-        boolean givesWay = isRival && granted && !isPassedOver;
-        if (givesWay) {
+        boolean yieldsToRival = isRival && granted && !rivalLosesTieBreak;
+        if (yieldsToRival) {
             state.resetElectionTimer(nowNs);
         } else if (isRival) {
             // The rival has now detected the leader failure too, so retry immediately in case it ignored the previous
             // request.
             state.electionDeadlineNs = nowNs;
         }
-        return givesWay;
+        return yieldsToRival;
     }
 
-    private boolean goesBefore(VoteRequestDecoder rival) {
+    private boolean winsTieBreak(VoteRequestDecoder rival) {
         return state.role == Role.PRE_CANDIDATE
-                && !isNewer(rival)
-                && Haste.goesBefore(state.config.nodeId(), rival.sourceNodeId(), state.config.groupId());
+                && !hasNewerLog(rival)
+                && FastElectionTimer.winsTieBreak(state.config.nodeId(), rival.sourceNodeId(), state.config.groupId());
     }
 
     /** Grants or rejects the vote for the current term. */
@@ -64,10 +64,10 @@ final class VoteRequestHandler {
         int candidate = request.sourceNodeId();
         boolean granted = request.term() == state.term
                 && state.rules.mayVote(state.votedFor, candidate)
-                && state.lives.mayVoteAgainFor(state.votedFor, state.term, request.diskId())
+                && state.incarnations.mayVoteAgainFor(state.votedFor, state.term, request.storageId())
                 && (state.leaderNodeId == RaftGroup.NO_NODE || state.leaderNodeId == candidate)
                 && isUpToDate(request);
-        if (state.rules.putsElectionOff(granted)) {
+        if (state.rules.resetsElectionTimer(granted)) {
             state.resetElectionTimer(nowNs);
         }
         if (!granted) {
@@ -78,18 +78,18 @@ final class VoteRequestHandler {
             state.votedFor = candidate;
             state.stageHardState();
         }
-        state.lives.votedFor(state.term, request.diskId());
+        state.incarnations.recordVote(state.term, request.storageId());
         publisher.voteReply(state.rules.voteReplies(out), candidate, state.term, true, false);
     }
 
     /** Returns whether the request must be ignored because a leader is alive. */
     boolean isSticky(VoteRequestDecoder request, long nowNs) {
         return state.rules.isSticky(
-                state.leaderIsAlive(nowNs), request.leadershipTransferRaw() == BooleanType.TRUE.value());
+                state.isLeaderAlive(nowNs), request.leadershipTransferRaw() == BooleanType.TRUE.value());
     }
 
     /** Returns whether the candidate's log is strictly more up-to-date than the local log. */
-    boolean isNewer(VoteRequestDecoder request) {
+    boolean hasNewerLog(VoteRequestDecoder request) {
         boolean same = request.lastLogTerm() == state.lastTerm() && request.lastLogIndex() == state.log.lastIndex();
         return !same && isUpToDate(request);
     }

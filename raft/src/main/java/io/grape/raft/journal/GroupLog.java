@@ -6,7 +6,7 @@ import static io.grape.raft.journal.record.RecordDescriptor.HARD_STATE;
 import static io.grape.raft.journal.record.RecordDescriptor.HARD_STATE_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.HEADER_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.INDEX_OFFSET;
-import static io.grape.raft.journal.record.RecordDescriptor.LIFE_LENGTH;
+import static io.grape.raft.journal.record.RecordDescriptor.INCARNATION_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.MARK_LAST_INDEX_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.REPAIRED;
 import static io.grape.raft.journal.record.RecordDescriptor.SNAPSHOT_MARK;
@@ -19,7 +19,7 @@ import static io.grape.raft.journal.record.RecordDescriptor.align;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.HardState;
 import io.grape.raft.core.RaftLog;
-import io.grape.raft.core.identity.LifeTable;
+import io.grape.raft.core.identity.IncarnationTable;
 import io.grape.raft.journal.record.RecordDescriptor;
 import io.grape.raft.journal.segment.Segment;
 import org.agrona.DirectBuffer;
@@ -42,7 +42,7 @@ public final class GroupLog implements RaftLog {
     private final LogIndex index = new LogIndex();
     private final GroupState current = new GroupState();
     private final GroupState written = new GroupState();
-    private final GroupLives lives;
+    private final IncarnationRecords incarnationRecords;
     private long firstStaged = Long.MAX_VALUE;
     private int stagedHardState = NOT_STAGED;
     private long appliedIndex;
@@ -51,7 +51,7 @@ public final class GroupLog implements RaftLog {
     GroupLog(int groupId, JournalWriter writer) {
         this.groupId = groupId;
         this.writer = writer;
-        this.lives = new GroupLives(groupId);
+        this.incarnationRecords = new IncarnationRecords(groupId);
     }
 
     /** Returns the group id. */
@@ -73,31 +73,31 @@ public final class GroupLog implements RaftLog {
 
     @Override
     @HotPath
-    public long termAt(long at) {
-        if (at == current.markIndex) {
+    public long termAt(long entryIndex) {
+        if (entryIndex == current.markIndex) {
             return current.markTerm;
         }
-        return isHeld(at) ? index.term(at) : NULL_TERM;
+        return contains(entryIndex) ? index.term(entryIndex) : NULL_TERM;
     }
 
     @Override
     @HotPath
-    public short entryTypeAt(long at) {
-        long position = heldPosition(at);
+    public short entryTypeAt(long entryIndex) {
+        long position = checkedPosition(entryIndex);
         return RecordDescriptor.entryType(bufferOf(position), offsetOf(position));
     }
 
     @Override
     @HotPath
-    public int payloadLengthAt(long at) {
-        long position = heldPosition(at);
+    public int payloadLengthAt(long entryIndex) {
+        long position = checkedPosition(entryIndex);
         return RecordDescriptor.length(bufferOf(position), offsetOf(position)) - HEADER_LENGTH;
     }
 
     @Override
     @HotPath
-    public int copyPayload(long at, MutableDirectBuffer target, int targetOffset) {
-        long position = heldPosition(at);
+    public int copyPayload(long entryIndex, MutableDirectBuffer target, int targetOffset) {
+        long position = checkedPosition(entryIndex);
         DirectBuffer source = bufferOf(position);
         int record = offsetOf(position);
         int length = RecordDescriptor.length(source, record) - HEADER_LENGTH;
@@ -111,15 +111,15 @@ public final class GroupLog implements RaftLog {
      * @throws IllegalStateException if the entry is not at its indexed position
      */
     @HotPath
-    public void read(long at, LogEntry entry) {
-        long position = index.position(at);
+    public void read(long entryIndex, LogEntry entry) {
+        long position = index.position(entryIndex);
         if (position == LogIndex.NULL_POSITION) {
-            throw notThere(at, position);
+            throw positionMismatch(entryIndex, position);
         }
         DirectBuffer source = bufferOf(position);
         int record = offsetOf(position);
-        if (RecordDescriptor.index(source, record) != at || RecordDescriptor.groupId(source, record) != groupId) {
-            throw notThere(at, position);
+        if (RecordDescriptor.index(source, record) != entryIndex || RecordDescriptor.groupId(source, record) != groupId) {
+            throw positionMismatch(entryIndex, position);
         }
         entry.wrap(source, record);
     }
@@ -132,35 +132,35 @@ public final class GroupLog implements RaftLog {
      */
     @Override
     @HotPath
-    public void append(long at, long term, short entryType, DirectBuffer payload, int offset, int length) {
-        if (at != current.lastIndex + 1 || term < current.lastTerm) {
-            throw outOfOrder(at, term);
+    public void append(long entryIndex, long term, short entryType, DirectBuffer payload, int offset, int length) {
+        if (entryIndex != current.lastIndex + 1 || term < current.lastTerm) {
+            throw outOfOrder(entryIndex, term);
         }
-        writer.checkRoomForEntry(length);
+        writer.checkCapacityForEntry(length);
         int staged = writer.frame()
-                .stage(RecordDescriptor.types(ENTRY, entryType), groupId, term, at, payload, offset, length);
-        index.put(at, ~(long) staged, term);
-        index.length(at, align(HEADER_LENGTH + length));
-        current.lastIndex = at;
+                .stage(RecordDescriptor.types(ENTRY, entryType), groupId, term, entryIndex, payload, offset, length);
+        index.put(entryIndex, ~(long) staged, term);
+        index.length(entryIndex, align(HEADER_LENGTH + length));
+        current.lastIndex = entryIndex;
         current.lastTerm = term;
-        firstStaged = Math.min(firstStaged, at);
+        firstStaged = Math.min(firstStaged, entryIndex);
         markDirty();
     }
 
     @Override
     @HotPath
-    public void truncateFrom(long at) {
-        if (at <= current.commitIndex || at <= current.markIndex) {
-            throw belowCommit(at);
+    public void truncateFrom(long entryIndex) {
+        if (entryIndex <= current.commitIndex || entryIndex <= current.markIndex) {
+            throw belowCommit(entryIndex);
         }
-        if (at > current.lastIndex) {
+        if (entryIndex > current.lastIndex) {
             return;
         }
-        writer.checkRoom(HEADER_LENGTH);
-        long lastTerm = termAt(at - 1);
-        writer.frame().stage(TRUNCATION, groupId, lastTerm, at, HEADER_LENGTH);
-        releaseLive(at, current.lastIndex);
-        current.lastIndex = at - 1;
+        writer.checkCapacity(HEADER_LENGTH);
+        long lastTerm = termAt(entryIndex - 1);
+        writer.frame().stage(TRUNCATION, groupId, lastTerm, entryIndex, HEADER_LENGTH);
+        releaseLive(entryIndex, current.lastIndex);
+        current.lastIndex = entryIndex - 1;
         current.lastTerm = lastTerm;
         markDirty();
     }
@@ -169,13 +169,13 @@ public final class GroupLog implements RaftLog {
     @HotPath
     public void hardState(long term, int votedFor, long commitIndex) {
         if (term < current.term || commitIndex < current.commitIndex) {
-            throw backwards(term, commitIndex);
+            throw hardStateRegression(term, commitIndex);
         }
         if (term == current.term && votedFor == current.votedFor && commitIndex == current.commitIndex) {
             return;
         }
         if (stagedHardState == NOT_STAGED) {
-            writer.checkRoom(HARD_STATE_LENGTH);
+            writer.checkCapacity(HARD_STATE_LENGTH);
             stagedHardState = writer.frame().stage(HARD_STATE, groupId, 0, 0, HARD_STATE_LENGTH);
         }
         // Batches are recovered atomically, so one record per batch is enough and is overwritten with the latest state.
@@ -196,26 +196,26 @@ public final class GroupLog implements RaftLog {
      *     in a segment
      */
     @Override
-    public void life(int nodeId, long diskId, long incarnation, int state) {
-        writer.checkRoom(LIFE_LENGTH);
-        writer.checkRoomForStates(align(LIFE_LENGTH));
-        lives.stage(writer.frame(), nodeId, diskId, incarnation, state);
+    public void recordIncarnation(int nodeId, long storageId, long incarnation, int state) {
+        writer.checkCapacity(INCARNATION_LENGTH);
+        writer.checkCapacityForStates(align(INCARNATION_LENGTH));
+        incarnationRecords.stage(writer.frame(), nodeId, storageId, incarnation, state);
         markDirty();
     }
 
     @Override
-    public LifeTable lives() {
-        return lives.current();
+    public IncarnationTable incarnations() {
+        return incarnationRecords.current();
     }
 
     @Override
-    public boolean livesAreDurable() {
-        return lives.areDurable(writer.durablePosition());
+    public boolean areIncarnationsDurable() {
+        return incarnationRecords.areDurable(writer.durablePosition());
     }
 
     /** Returns the persistent form of the incarnation table, for segment rolls and replay. */
-    GroupLives groupLives() {
-        return lives;
+    IncarnationRecords incarnationRecords() {
+        return incarnationRecords;
     }
 
     /**
@@ -226,16 +226,16 @@ public final class GroupLog implements RaftLog {
      * <p>The caller guarantees that the snapshot is durable and that no thread still reads the discarded entries.
      */
     @Override
-    public void compactTo(long at, long term) {
-        if (at <= current.markIndex) {
+    public void compactTo(long entryIndex, long term) {
+        if (entryIndex <= current.markIndex) {
             return;
         }
-        writer.checkRoom(SNAPSHOT_MARK_LENGTH);
-        boolean keeps = termAt(at) == term;
-        int mark = writer.frame().stage(SNAPSHOT_MARK, groupId, term, at, SNAPSHOT_MARK_LENGTH);
-        writer.frame().putLong(mark, MARK_LAST_INDEX_OFFSET, keeps ? current.lastIndex : at);
-        releaseLive(firstIndex(), keeps ? at : current.lastIndex);
-        applyMark(at, term, keeps ? current.lastIndex : at);
+        writer.checkCapacity(SNAPSHOT_MARK_LENGTH);
+        boolean retainsSuffix = termAt(entryIndex) == term;
+        int mark = writer.frame().stage(SNAPSHOT_MARK, groupId, term, entryIndex, SNAPSHOT_MARK_LENGTH);
+        writer.frame().putLong(mark, MARK_LAST_INDEX_OFFSET, retainsSuffix ? current.lastIndex : entryIndex);
+        releaseLive(firstIndex(), retainsSuffix ? entryIndex : current.lastIndex);
+        applyMark(entryIndex, term, retainsSuffix ? current.lastIndex : entryIndex);
         markDirty();
     }
 
@@ -245,12 +245,12 @@ public final class GroupLog implements RaftLog {
      * contain its log.
      */
     @HotPath
-    public void appliedThrough(long at) {
-        appliedIndex = Math.max(appliedIndex, at);
+    public void appliedThrough(long entryIndex) {
+        appliedIndex = Math.max(appliedIndex, entryIndex);
     }
 
     /**
-     * Returns whether the group lost records to corruption. Until {@link #repaired} is called it must not vote,
+     * Returns whether the group lost records to corruption. Until {@link #markRepaired} is called it must not vote,
      * campaign or lead, because it may have lost a vote or acknowledged entries. It still accepts entries from a
      * leader.
      */
@@ -270,22 +270,22 @@ public final class GroupLog implements RaftLog {
      * before other threads use the journal.
      */
     public void beginRepair(long through) {
-        writer.checkRoom(GROUP_STATE_LENGTH);
+        writer.checkCapacity(GROUP_STATE_LENGTH);
         releaseLive(firstIndex(), current.lastIndex);
-        current.forgetLog(through);
-        index.restart();
-        stageState(current.repairMark());
+        current.discardLog(through);
+        index.reset();
+        stageState(current.repairStatus());
     }
 
     /**
      * Stages the end of the repair. The commit index received from a leader must have reached {@link #repairThrough}.
      */
     @Override
-    public void repaired() {
+    public void markRepaired() {
         if (!current.underRepair || current.commitIndex < current.repairThrough) {
             throw new IllegalStateException("cannot complete repair of group " + groupId + ": commit index " + current.commitIndex + ", required " + current.repairThrough);
         }
-        writer.checkRoom(GROUP_STATE_LENGTH);
+        writer.checkCapacity(GROUP_STATE_LENGTH);
         current.underRepair = false;
         current.repairThrough = 0;
         stageState(REPAIRED);
@@ -330,17 +330,17 @@ public final class GroupLog implements RaftLog {
     void onFlushed(long framePosition, Segment segment) {
         int entries = 0;
         long bytes = 0;
-        for (long at = Math.max(firstStaged, current.markIndex + 1); at <= current.lastIndex; at++) {
-            long position = index.position(at);
+        for (long entryIndex = Math.max(firstStaged, current.markIndex + 1); entryIndex <= current.lastIndex; entryIndex++) {
+            long position = index.position(entryIndex);
             if (position < 0) {
-                index.put(at, framePosition + ~position, index.term(at));
+                index.put(entryIndex, framePosition + ~position, index.term(entryIndex));
                 entries++;
-                bytes += index.length(at);
+                bytes += index.length(entryIndex);
             }
         }
         writer.addLive(segment, entries, bytes);
         written.set(current);
-        lives.onFlushed(framePosition);
+        incarnationRecords.onFlushed(framePosition);
         firstStaged = Long.MAX_VALUE;
         stagedHardState = NOT_STAGED;
         dirty = false;
@@ -349,51 +349,51 @@ public final class GroupLog implements RaftLog {
     /** Completes recovery: marks the replayed state as written and counts the live entries of each segment. */
     void onRecovered() {
         written.set(current);
-        for (long at = firstIndex(); at <= current.lastIndex; at++) {
-            long position = index.position(at);
+        for (long entryIndex = firstIndex(); entryIndex <= current.lastIndex; entryIndex++) {
+            long position = index.position(entryIndex);
             Segment segment = writer.segments().at(position);
             int length =
                     RecordDescriptor.length(segment.buffer(), writer.segments().offsetOf(position));
-            index.length(at, align(length));
+            index.length(entryIndex, align(length));
             writer.addLive(segment, 1, align(length));
         }
     }
 
     /** Updates the position of an entry that was copied forward, unless it has since been truncated or replaced. */
     @HotPath
-    void move(long at, long from, long position) {
-        if (!isHeld(at) || index.position(at) != from) {
+    void move(long entryIndex, long from, long position) {
+        if (!contains(entryIndex) || index.position(entryIndex) != from) {
             return;
         }
-        releaseLive(at, at);
-        index.put(at, position, index.term(at));
-        writer.addLive(writer.segments().at(position), 1, index.length(at));
+        releaseLive(entryIndex, entryIndex);
+        index.put(entryIndex, position, index.term(entryIndex));
+        writer.addLive(writer.segments().at(position), 1, index.length(entryIndex));
     }
 
     /** Returns whether the entry may be relocated, which requires that no other thread can be reading it. */
     @HotPath
-    boolean mayMove(long at) {
-        return at <= appliedIndex || at > current.commitIndex;
+    boolean mayMove(long entryIndex) {
+        return entryIndex <= appliedIndex || entryIndex > current.commitIndex;
     }
 
     @HotPath
     private void releaseLive(long from, long to) {
-        for (long at = from; at <= to; at++) {
-            long position = index.position(at);
+        for (long entryIndex = from; entryIndex <= to; entryIndex++) {
+            long position = index.position(entryIndex);
             if (position > 0) {
-                writer.addLive(writer.segments().at(position), -1, -index.length(at));
+                writer.addLive(writer.segments().at(position), -1, -index.length(entryIndex));
             }
         }
     }
 
-    void applyMark(long at, long term, long lastIndex) {
-        if (lastIndex == at) {
-            current.lastIndex = at;
+    void applyMark(long entryIndex, long term, long lastIndex) {
+        if (lastIndex == entryIndex) {
+            current.lastIndex = entryIndex;
             current.lastTerm = term;
         }
-        current.markIndex = at;
+        current.markIndex = entryIndex;
         current.markTerm = term;
-        index.discardBelow(at + 1);
+        index.discardBelow(entryIndex + 1);
     }
 
     @HotPath
@@ -405,16 +405,16 @@ public final class GroupLog implements RaftLog {
     }
 
     @HotPath
-    boolean isHeld(long at) {
-        return at > current.markIndex && at <= current.lastIndex;
+    boolean contains(long entryIndex) {
+        return entryIndex > current.markIndex && entryIndex <= current.lastIndex;
     }
 
     @HotPath
-    private long heldPosition(long at) {
-        if (!isHeld(at)) {
-            throw notHeld(at);
+    private long checkedPosition(long entryIndex) {
+        if (!contains(entryIndex)) {
+            throw outOfRange(entryIndex);
         }
-        return index.position(at);
+        return index.position(entryIndex);
     }
 
     @HotPath
@@ -429,26 +429,26 @@ public final class GroupLog implements RaftLog {
         return position < 0 ? (int) ~position : writer.segments().offsetOf(position);
     }
 
-    private IllegalStateException outOfOrder(long at, long term) {
-        return new IllegalStateException("group " + groupId + ": entry " + at + " of term " + term
+    private IllegalStateException outOfOrder(long entryIndex, long term) {
+        return new IllegalStateException("group " + groupId + ": entry " + entryIndex + " of term " + term
                 + " cannot follow entry " + current.lastIndex + " of term " + current.lastTerm);
     }
 
-    private IllegalStateException belowCommit(long at) {
-        return new IllegalStateException("group " + groupId + ": cannot truncate committed entries from index " + at + " (commit index " + current.commitIndex + ", snapshot index " + current.markIndex + ")");
+    private IllegalStateException belowCommit(long entryIndex) {
+        return new IllegalStateException("group " + groupId + ": cannot truncate committed entries from index " + entryIndex + " (commit index " + current.commitIndex + ", snapshot index " + current.markIndex + ")");
     }
 
-    private IllegalStateException backwards(long term, long commitIndex) {
+    private IllegalStateException hardStateRegression(long term, long commitIndex) {
         return new IllegalStateException("group " + groupId + ": hard state cannot go from term " + current.term
                 + ", commit " + current.commitIndex + " back to " + term + ", " + commitIndex);
     }
 
-    private IllegalStateException notHeld(long at) {
-        return new IllegalStateException("group " + groupId + ": entry " + at + " is outside the log range " + firstIndex() + " to " + current.lastIndex);
+    private IllegalStateException outOfRange(long entryIndex) {
+        return new IllegalStateException("group " + groupId + ": entry " + entryIndex + " is outside the log range " + firstIndex() + " to " + current.lastIndex);
     }
 
-    private IllegalStateException notThere(long at, long position) {
+    private IllegalStateException positionMismatch(long entryIndex, long position) {
         return new IllegalStateException(
-                "group " + groupId + ": entry " + at + " not found at journal position " + position);
+                "group " + groupId + ": entry " + entryIndex + " not found at journal position " + position);
     }
 }

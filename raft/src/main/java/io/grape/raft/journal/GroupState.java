@@ -10,7 +10,7 @@ import static io.grape.raft.journal.record.RecordDescriptor.REPAIR_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.REPAIR_THROUGH_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.UNDER_REPAIR;
 import static io.grape.raft.journal.record.RecordDescriptor.VOTED_FOR_OFFSET;
-import static io.grape.raft.journal.record.RecordDescriptor.WHOLE;
+import static io.grape.raft.journal.record.RecordDescriptor.INTACT;
 
 import io.grape.platform.HotPath;
 import io.grape.raft.journal.record.BatchFrame;
@@ -55,7 +55,7 @@ final class GroupState {
     }
 
     /** Discards the whole log, keeping the term, the vote and the highest index that may have been acknowledged. */
-    void forgetLog(long through) {
+    void discardLog(long through) {
         repairThrough = Math.max(Math.max(repairThrough, through), Math.max(lastIndex, commitIndex));
         underRepair = true;
         commitIndex = 0;
@@ -93,7 +93,7 @@ final class GroupState {
     }
 
     /** Returns the value of the record's repair field for this state. */
-    int repairMark() {
-        return underRepair ? UNDER_REPAIR : WHOLE;
+    int repairStatus() {
+        return underRepair ? UNDER_REPAIR : INTACT;
     }
 }

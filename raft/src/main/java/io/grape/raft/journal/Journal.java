@@ -20,19 +20,19 @@ import java.util.List;
 /**
  * The write-ahead log of one pipeline, shared by all of its Raft groups.
  *
- * <p>Methods must be called on the pipeline thread unless noted otherwise. {@link #force} is called by one other
- * thread; {@link #writtenPosition} and {@link #forcedPosition} are thread-safe. Staging, flushing and reading do not
+ * <p>Methods must be called on the pipeline thread unless noted otherwise. {@link #sync} is called by one other
+ * thread; {@link #writtenPosition} and {@link #syncedPosition} are thread-safe. Staging, flushing and reading do not
  * allocate in steady state.
  *
  * <p>Staged records are lost in a process crash. Flushed records survive a process crash. Records flushed before a
- * call to {@link #force} also survive power loss once that call returns. Batches are recovered atomically.
+ * call to {@link #sync} also survive power loss once that call returns. Batches are recovered atomically.
  */
 public final class Journal implements AutoCloseable {
     /**
      * How long surplus free segments are kept. Exceeds the checkpoint interval under any load that fills more than
      * four segments per interval.
      */
-    private static final Duration IDLE_SEGMENTS_STAY = Duration.ofSeconds(30);
+    private static final Duration IDLE_SEGMENT_RETENTION = Duration.ofSeconds(30);
 
     private final JournalConfig config;
     private final JournalWriter writer;
@@ -70,7 +70,7 @@ public final class Journal implements AutoCloseable {
      *     INVALID_CONFIGURATION
      */
     public static Journal open(JournalConfig config, FileOps files) {
-        return open(config, files, new Manner(false, false));
+        return open(config, files, new OpenMode(false, false));
     }
 
     /**
@@ -85,7 +85,7 @@ public final class Journal implements AutoCloseable {
      *     region follows the last batch, so that the extent of acknowledged data is unknown
      */
     public static Journal openForRepair(JournalConfig config, FileOps files) {
-        return open(config, files, new Manner(true, false));
+        return open(config, files, new OpenMode(true, false));
     }
 
     /**
@@ -93,12 +93,12 @@ public final class Journal implements AutoCloseable {
      * background thread. For single-threaded callers such as the simulator.
      */
     public static Journal openThreadless(JournalConfig config, FileOps files) {
-        return open(config, files, new Manner(false, true));
+        return open(config, files, new OpenMode(false, true));
     }
 
-    private record Manner(boolean goesOnBehindDamage, boolean isThreadless) {}
+    private record OpenMode(boolean tolerateCorruption, boolean isThreadless) {}
 
-    private static Journal open(JournalConfig config, FileOps files, Manner manner) {
+    private static Journal open(JournalConfig config, FileOps files, OpenMode mode) {
         SegmentPool.Settings settings = new SegmentPool.Settings(
                 config.directory(),
                 config.segmentBytes(),
@@ -108,17 +108,17 @@ public final class Journal implements AutoCloseable {
                 config.backEnd().newAppender().mapsWritable());
         SegmentDirectory directory = new SegmentDirectory(settings, files);
         try {
-            directory.load(new FramesBySalt(), manner.goesOnBehindDamage());
-            return open(config, files, settings, directory, manner);
+            directory.load(new SaltedFrameFinder(), mode.tolerateCorruption());
+            return open(config, files, settings, directory, mode);
         } catch (IOException e) {
-            closeAfter(directory, e);
+            closeOnFailure(directory, e);
             throw new FaultException(
                     Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
                     "cannot open the journal in " + config.directory() + ": " + e.getMessage(),
                     e);
         } catch (RuntimeException e) {
-            closeAfter(directory, e);
+            closeOnFailure(directory, e);
             throw e;
         }
     }
@@ -128,27 +128,27 @@ public final class Journal implements AutoCloseable {
             FileOps files,
             SegmentPool.Settings settings,
             SegmentDirectory directory,
-            Manner manner)
+            OpenMode mode)
             throws IOException {
         SegmentTable segments = new SegmentTable(config.segmentBytes());
-        JournalWriter writer = new JournalWriter(config, segments, new Poison());
+        JournalWriter writer = new JournalWriter(config, segments, new IoFailureLatch());
         RecordReplay replay = new RecordReplay(writer);
         JournalRecovery.Tail tail =
-                new JournalRecovery(config, directory, replay, manner.goesOnBehindDamage()).recover();
+                new JournalRecovery(config, directory, replay, mode.tolerateCorruption()).recover();
         SegmentPool pool = new SegmentPool(
                 settings, files, directory.nextFileNumber(), () -> segments.offsetOf(writer.writtenPosition()));
-        directory.free().forEach(pool::addUsed);
-        for (SegmentDirectory.Live found : directory.live()) {
-            Segment segment = found.segment();
+        directory.free().forEach(pool::addLeftover);
+        for (SegmentDirectory.LiveSegment liveSegment : directory.live()) {
+            Segment segment = liveSegment.segment();
             Segment last = tail.segment();
             if (last != null && segment.sequence() <= last.sequence()) {
                 segments.add(segment);
             } else {
-                pool.addCut(segment);
+                pool.addTruncated(segment);
             }
         }
-        replay.account();
-        if (manner.isThreadless()) {
+        replay.countLiveEntries();
+        if (mode.isThreadless()) {
             pool.startThreadless();
         } else {
             pool.start(
@@ -156,9 +156,9 @@ public final class Journal implements AutoCloseable {
                             .daemon()
                             .name("grape-journal-pool-" + config.pipelineId())
                             .factory(),
-                    IDLE_SEGMENTS_STAY);
+                    IDLE_SEGMENT_RETENTION);
         }
-        Journal journal = new Journal(config, writer, pool, segments, tail, manner.goesOnBehindDamage());
+        Journal journal = new Journal(config, writer, pool, segments, tail, mode.tolerateCorruption());
         journal.start();
         return journal;
     }
@@ -166,7 +166,7 @@ public final class Journal implements AutoCloseable {
     private void start() throws IOException {
         try {
             writer.start(pool, recovered);
-            writer.force();
+            writer.sync();
         } catch (FaultException e) {
             pool.close();
             if (e.code() == ErrorCode.STORAGE_FULL) {
@@ -201,20 +201,20 @@ public final class Journal implements AutoCloseable {
      * earlier ones were durable, so corruption in them is never mistaken for a torn write.
      */
     @HotPath
-    public boolean beginsSegment() {
-        return writer.beginsSegment();
+    public boolean willRollSegment() {
+        return writer.willRollSegment();
     }
 
     /** Returns the bytes still available for entries in this batch, including record headers. */
     @HotPath
     public int remainingBatchBytes() {
-        return writer.entryRoom();
+        return writer.remainingEntryBytes();
     }
 
     /**
      * Writes the staged records of all groups as one batch, in a single write.
      *
-     * @return the journal position after the batch; the batch is durable once {@link #forcedPosition} reaches it
+     * @return the journal position after the batch; the batch is durable once {@link #syncedPosition} reaches it
      * @throws FaultException RETRY with STORAGE_FULL if the next segment cannot be created, in which case the records
      *     remain staged for a later flush; FAIL_NODE if this or an earlier I/O operation failed
      */
@@ -232,7 +232,7 @@ public final class Journal implements AutoCloseable {
      */
     @HotPath
     public int maintain() {
-        pool.tryAgainIfThreadless();
+        pool.retryIfThreadless();
         return writer.maintain();
     }
 
@@ -251,15 +251,15 @@ public final class Journal implements AutoCloseable {
      * The condition clears automatically when space is freed.
      */
     @HotPath
-    public ErrorCode admission() {
-        return pool.supply() == SegmentPool.Supply.DISK_FULL && writer.segmentRoom() < config.segmentBytes() / 2
+    public ErrorCode checkAdmission() {
+        return pool.availability() == SegmentPool.Availability.DISK_FULL && writer.remainingSegmentBytes() < config.segmentBytes() / 2
                 ? ErrorCode.STORAGE_FULL
                 : ErrorCode.OK;
     }
 
     /** Returns whether a segment is available for the next roll. Thread-safe. */
-    public SegmentPool.Supply supply() {
-        return pool.supply();
+    public SegmentPool.Availability segmentAvailability() {
+        return pool.availability();
     }
 
     /** Returns the journal's counters. Thread-safe. */
@@ -273,13 +273,13 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Returns the position before which every byte has been synced. Thread-safe. */
-    public long forcedPosition() {
-        return writer.forcedPosition();
+    public long syncedPosition() {
+        return writer.syncedPosition();
     }
 
     /** Returns whether the journal has moved to a new segment since the last sync. Thread-safe. */
-    boolean hasUnforcedSegment() {
-        return segments.sequenceOf(writer.forcedPosition()) < segments.sequenceOf(writer.writtenPosition() - 1);
+    boolean hasUnsyncedSegment() {
+        return segments.sequenceOf(writer.syncedPosition()) < segments.sequenceOf(writer.writtenPosition() - 1);
     }
 
     /**
@@ -287,8 +287,8 @@ public final class Journal implements AutoCloseable {
      *
      * @throws FaultException FAIL_NODE if the sync fails, after which the journal is permanently unusable
      */
-    public void force() {
-        writer.force();
+    public void sync() {
+        writer.sync();
     }
 
     /** Returns the configuration. */
@@ -318,8 +318,8 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Returns the corruption found when the journal was opened for repair. */
-    public List<FaultException> damages() {
-        return List.copyOf(recovered.damages());
+    public List<FaultException> corruptions() {
+        return List.copyOf(recovered.corruptions());
     }
 
     /**
@@ -340,7 +340,7 @@ public final class Journal implements AutoCloseable {
     }
 
     /** Searches a segment file for frames whose checksums match a candidate salt. */
-    private static final class FramesBySalt implements SegmentDirectory.FrameFinder {
+    private static final class SaltedFrameFinder implements SegmentDirectory.FrameFinder {
         @Override
         public int find(Segment segment, int salt) {
             return new FrameReader(segment.mapping(), segment.length(), salt)
@@ -353,7 +353,7 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    private static void closeAfter(SegmentDirectory directory, Exception cause) {
+    private static void closeOnFailure(SegmentDirectory directory, Exception cause) {
         try {
             directory.close();
         } catch (IOException e) {

@@ -17,7 +17,7 @@ import java.nio.file.Path;
  * @param maxEntryBytes maximum size of an entry payload; must fit in a batch
  * @param backEnd how batches are written
  * @param syncPolicy when writes may be acknowledged
- * @param asyncForceNs interval between syncs under {@link SyncPolicy#ASYNC}
+ * @param asyncSyncIntervalNs interval between syncs under {@link SyncPolicy#ASYNC}
  * @param minFreeBytes free space that must remain on the volume when a segment is created
  * @param salt random number that differs on every open; salts the checksums of a new journal and identifies the
  *     batches written since this open
@@ -32,7 +32,7 @@ public record JournalConfig(
         int maxEntryBytes,
         JournalBackEnd backEnd,
         SyncPolicy syncPolicy,
-        long asyncForceNs,
+        long asyncSyncIntervalNs,
         long minFreeBytes,
         int salt,
         int maxAmplification) {
@@ -55,7 +55,7 @@ public record JournalConfig(
         require(
                 maxEntryBytes >= 0 && maxEntryBytes <= maxBatchBytes - entryOverhead(),
                 "journal.maxEntryBytes " + maxEntryBytes + " does not fit into a batch of " + maxBatchBytes);
-        require(asyncForceNs > 0, "journal.asyncSyncIntervalNs must be positive, not " + asyncForceNs);
+        require(asyncSyncIntervalNs > 0, "journal.asyncSyncIntervalNs must be positive, not " + asyncSyncIntervalNs);
         require(maxAmplification >= 2, "journal.maxAmplification must be at least 2, not " + maxAmplification);
         require(minFreeBytes >= 0, "journal.minFreeBytes must not be negative: " + minFreeBytes);
     }
@@ -91,7 +91,7 @@ public record JournalConfig(
                 newMaxEntryBytes,
                 backEnd,
                 syncPolicy,
-                asyncForceNs,
+                asyncSyncIntervalNs,
                 minFreeBytes,
                 salt,
                 maxAmplification);
@@ -108,14 +108,14 @@ public record JournalConfig(
                 maxEntryBytes,
                 newBackEnd,
                 syncPolicy,
-                asyncForceNs,
+                asyncSyncIntervalNs,
                 minFreeBytes,
                 salt,
                 maxAmplification);
     }
 
     /** Returns a copy with the given sync policy. */
-    public JournalConfig withSyncPolicy(SyncPolicy newSyncPolicy, long newAsyncForceNs) {
+    public JournalConfig withSyncPolicy(SyncPolicy newSyncPolicy, long newAsyncSyncIntervalNs) {
         return new JournalConfig(
                 directory,
                 nodeId,
@@ -125,7 +125,7 @@ public record JournalConfig(
                 maxEntryBytes,
                 backEnd,
                 newSyncPolicy,
-                newAsyncForceNs,
+                newAsyncSyncIntervalNs,
                 minFreeBytes,
                 salt,
                 maxAmplification);
@@ -142,7 +142,7 @@ public record JournalConfig(
                 maxEntryBytes,
                 backEnd,
                 syncPolicy,
-                asyncForceNs,
+                asyncSyncIntervalNs,
                 newMinFreeBytes,
                 newSalt,
                 maxAmplification);
@@ -159,7 +159,7 @@ public record JournalConfig(
                 maxEntryBytes,
                 backEnd,
                 syncPolicy,
-                asyncForceNs,
+                asyncSyncIntervalNs,
                 minFreeBytes,
                 salt,
                 newMaxAmplification);

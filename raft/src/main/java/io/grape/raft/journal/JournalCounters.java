@@ -76,9 +76,9 @@ public final class JournalCounters {
         recycledSegments++;
     }
 
-    void space(long live, long keptSegments, int segmentBytes) {
+    void updateSpaceUsage(long live, long segmentCount, int segmentBytes) {
         liveBytes = live;
-        segments = keptSegments;
-        journalBytes = keptSegments * segmentBytes;
+        segments = segmentCount;
+        journalBytes = segmentCount * segmentBytes;
     }
 }

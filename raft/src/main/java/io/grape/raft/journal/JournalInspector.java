@@ -11,7 +11,7 @@ import io.grape.raft.journal.record.FrameReader;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import io.grape.raft.journal.segment.SegmentDescriptor.Header;
-import io.grape.raft.journal.segment.SegmentDirectory.Live;
+import io.grape.raft.journal.segment.SegmentDirectory.LiveSegment;
 import io.grape.raft.journal.segment.SegmentTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,8 +33,8 @@ public final class JournalInspector {
     private final FileOps files;
     private final List<SegmentFile> reports = new ArrayList<>();
     private final List<Problem> problems = new ArrayList<>();
-    private final List<Live> live = new ArrayList<>();
-    private final List<Segment> opened = new ArrayList<>();
+    private final List<LiveSegment> live = new ArrayList<>();
+    private final List<Segment> openSegments = new ArrayList<>();
 
     private JournalInspector(Path directory, FileOps files) {
         this.directory = directory;
@@ -56,7 +56,7 @@ public final class JournalInspector {
         try {
             return inspector.inspect();
         } finally {
-            for (Segment segment : inspector.opened) {
+            for (Segment segment : inspector.openSegments) {
                 segment.close();
             }
         }
@@ -66,7 +66,7 @@ public final class JournalInspector {
         for (Path path : files.list(directory, SegmentDescriptor.FILE_SUFFIX)) {
             open(path);
         }
-        live.sort(Comparator.comparingLong(found -> found.header().sequence()));
+        live.sort(Comparator.comparingLong(liveSegment -> liveSegment.header().sequence()));
         reports.sort(Comparator.comparingLong(
                 (SegmentFile file) -> file.state() == FileState.LIVE ? file.sequence() : Long.MAX_VALUE));
         return new JournalReport(directory, reports, replay(), problems);
@@ -87,35 +87,35 @@ public final class JournalInspector {
             file.unmap(mapping);
             file.close();
             reports.add(report(path, FileState.DAMAGED, null, length));
-            damage("journal segment " + path + ": " + unreadable.getMessage());
+            reportCorruption("journal segment " + path + ": " + unreadable.getMessage());
             return;
         }
         Segment segment = new Segment(path, file, mapping);
-        opened.add(segment);
+        openSegments.add(segment);
         Header header = SegmentDescriptor.decode(segment.mapping());
         if (header == null) {
             boolean blank = segment.buffer().getLong(SegmentDescriptor.MAGIC_OFFSET) == 0;
             reports.add(report(path, blank ? FileState.UNFINISHED : FileState.DAMAGED, null, length));
             if (!blank) {
-                damage("journal segment " + path + " has a corrupt header at offset 0");
+                reportCorruption("journal segment " + path + " has a corrupt header at offset 0");
             }
         } else if (header.formatVersion() > SegmentDescriptor.FORMAT_VERSION) {
             reports.add(report(path, FileState.DAMAGED, header, length));
-            damage("journal segment " + path + " has format version " + header.formatVersion() + ", which this version of Grape does not support");
+            reportCorruption("journal segment " + path + " has format version " + header.formatVersion() + ", which this version of Grape does not support");
         } else if (header.sequence() == SegmentDescriptor.FREE) {
             reports.add(report(path, FileState.FREE, header, length));
         } else if (header.segmentLength() != length) {
             reports.add(report(path, FileState.DAMAGED, header, length));
-            damage("journal segment " + path + " is " + length + " bytes long instead of " + header.segmentLength());
+            reportCorruption("journal segment " + path + " is " + length + " bytes long instead of " + header.segmentLength());
         } else {
             segment.assign(header.sequence(), header.salt());
-            live.add(new Live(segment, header));
-            reports.add(walk(segment, header));
+            live.add(new LiveSegment(segment, header));
+            reports.add(scanSegment(segment, header));
         }
     }
 
     /** Reads every frame of one segment independently of the others, skipping corrupt regions. */
-    private SegmentFile walk(Segment segment, Header header) {
+    private SegmentFile scanSegment(Segment segment, Header header) {
         FrameReader reader = new FrameReader(segment.mapping(), segment.length(), segment.salt());
         long batches = 0;
         long records = 0;
@@ -128,9 +128,9 @@ public final class JournalInspector {
                 records += reader.records(offset);
                 next = offset + reader.frameLength(offset);
                 end = next;
-                int damaged = reader.firstDamagedRecord(offset);
-                if (damaged != FrameReader.NULL_OFFSET) {
-                    damage("journal segment " + segment.path() + " has a record at offset " + damaged + " that fails its checksum although the batch checksum is valid");
+                int corruptOffset = reader.firstCorruptRecord(offset);
+                if (corruptOffset != FrameReader.NULL_OFFSET) {
+                    reportCorruption("journal segment " + segment.path() + " has a record at offset " + corruptOffset + " that fails its checksum although the batch checksum is valid");
                 }
             }
             offset = reader.nextBatchHeader(next);
@@ -156,12 +156,12 @@ public final class JournalInspector {
         Header first = live.getFirst().header();
         int segmentBytes = live.getFirst().segment().length();
         if (Integer.bitCount(segmentBytes) != 1 || segmentBytes < JournalConfig.MIN_SEGMENT_BYTES) {
-            damage("the segments in " + directory + " have invalid length " + segmentBytes);
+            reportCorruption("the segments in " + directory + " have invalid length " + segmentBytes);
             return groups;
         }
         JournalConfig config = JournalConfig.defaults(directory, first.nodeId(), first.pipelineId())
                 .withSizes(segmentBytes, REPLAY_BATCH_BYTES, 0);
-        JournalWriter writer = new JournalWriter(config, new SegmentTable(segmentBytes), new Poison());
+        JournalWriter writer = new JournalWriter(config, new SegmentTable(segmentBytes), new IoFailureLatch());
         try {
             JournalScan.End end = new JournalScan(live, new RecordReplay(writer), false).scan();
             if (end.tornBytes() > 0) {
@@ -171,7 +171,7 @@ public final class JournalInspector {
                         "journal segment " + last.path() + " (sequence " + last.sequence() + ") ends with a torn batch at offset " + end.offset() + "; it will be truncated when the journal is opened"));
             }
         } catch (GrapeException e) {
-            damage(String.valueOf(e.getMessage()));
+            reportCorruption(String.valueOf(e.getMessage()));
         }
         for (GroupLog log : writer.groups()) {
             groups.add(new JournalReport.Group(
@@ -187,7 +187,7 @@ public final class JournalInspector {
         return groups;
     }
 
-    private void damage(String text) {
+    private void reportCorruption(String text) {
         problems.add(new Problem(JournalReport.Severity.DAMAGE, text));
     }
 

@@ -5,7 +5,7 @@ import io.grape.raft.journal.segment.AppendBackEnd;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentDescriptor;
 import io.grape.raft.journal.segment.SegmentDirectory;
-import io.grape.raft.journal.segment.SegmentDirectory.Live;
+import io.grape.raft.journal.segment.SegmentDirectory.LiveSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,10 +22,10 @@ final class JournalRecovery {
 
     private final JournalConfig config;
     private final SegmentDirectory directory;
-    private final List<Live> live;
+    private final List<LiveSegment> live;
     private final RecordReplay replay;
     private final AppendBackEnd backEnd;
-    private final boolean goOnBehindDamage;
+    private final boolean tolerateCorruption;
 
     /**
      * The point at which writing resumes.
@@ -37,7 +37,7 @@ final class JournalRecovery {
      * @param journalSalt the journal's checksum salt
      * @param frames number of batches read
      * @param tornBytes bytes from the truncation point to the end of the segment; 0 if the tail was intact
-     * @param damages corruption found; if there is any, writing resumes in a new segment
+     * @param corruptions corruption found; if there is any, writing resumes in a new segment
      */
     record Tail(
             @Nullable Segment segment,
@@ -46,16 +46,16 @@ final class JournalRecovery {
             int journalSalt,
             long frames,
             long tornBytes,
-            List<FaultException> damages) {}
+            List<FaultException> corruptions) {}
 
     /**
      * @param config journal configuration
      * @param directory the loaded segments, including any with reconstructed headers
      * @param replay receives the records
-     * @param goOnBehindDamage whether corruption puts the groups under repair instead of failing recovery
+     * @param tolerateCorruption whether corruption puts the groups under repair instead of failing recovery
      */
-    JournalRecovery(JournalConfig config, SegmentDirectory directory, RecordReplay replay, boolean goOnBehindDamage) {
-        this.goOnBehindDamage = goOnBehindDamage;
+    JournalRecovery(JournalConfig config, SegmentDirectory directory, RecordReplay replay, boolean tolerateCorruption) {
+        this.tolerateCorruption = tolerateCorruption;
         this.config = config;
         this.directory = directory;
         this.live = directory.live();
@@ -68,26 +68,26 @@ final class JournalRecovery {
         if (live.isEmpty()) {
             return new Tail(null, 0, 0, config.salt(), 0, 0, List.of());
         }
-        JournalScan scan = new JournalScan(live, replay, goOnBehindDamage);
+        JournalScan scan = new JournalScan(live, replay, tolerateCorruption);
         JournalScan.End end = scan.scan();
         Segment last = live.get(end.last()).segment();
         if (end.tornBytes() > 0) {
-            cut(last, end.offset());
+            zeroTail(last, end.offset());
         }
-        for (Live kept : live.subList(0, end.last() + 1)) {
-            int length = kept.segment().length();
-            rewrite(kept, end.forced(), kept.segment() == last ? end.offset() : length);
+        for (LiveSegment retained : live.subList(0, end.last() + 1)) {
+            int length = retained.segment().length();
+            rewriteUnsynced(retained, end.syncedPosition(), retained.segment() == last ? end.offset() : length);
             // A killed process leaves its last writes in the page cache. They must be durable before they are used.
-            backEnd.force(kept.segment(), 0, length);
+            backEnd.sync(retained.segment(), 0, length);
         }
         int journalSalt = SegmentDescriptor.journalSaltOf(live.getFirst().header());
-        List<FaultException> damages = new ArrayList<>(directory.damages());
-        damages.addAll(scan.damages());
+        List<FaultException> corruptions = new ArrayList<>(directory.corruptions());
+        corruptions.addAll(scan.corruptions());
         // Do not append to a segment of an older format: an older release would treat the new frames as corruption.
-        int goesOn = live.get(end.last()).header().formatVersion() < SegmentDescriptor.FORMAT_VERSION
+        int appendOffset = live.get(end.last()).header().formatVersion() < SegmentDescriptor.FORMAT_VERSION
                 ? last.length()
                 : end.offset();
-        return new Tail(last, goesOn, end.nextOrdinal(), journalSalt, end.frames(), end.tornBytes(), damages);
+        return new Tail(last, appendOffset, end.nextOrdinal(), journalSalt, end.frames(), end.tornBytes(), corruptions);
     }
 
     /**
@@ -95,22 +95,22 @@ final class JournalRecovery {
      * clean, so they remain readable from the page cache but no later fsync writes them. A power failure would then
      * lose writes acknowledged since (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020).
      */
-    private void rewrite(Live kept, long forced, int end) throws IOException {
-        int from = (int) Math.max(0, forced - kept.header().basePosition());
+    private void rewriteUnsynced(LiveSegment retained, long syncedPosition, int end) throws IOException {
+        int from = (int) Math.max(0, syncedPosition - retained.header().basePosition());
         if (from < end) {
             backEnd.write(
-                    kept.segment(),
+                    retained.segment(),
                     from,
-                    kept.segment().mapping().duplicate().position(from).limit(end));
+                    retained.segment().mapping().duplicate().position(from).limit(end));
         }
     }
 
     /** Zeroes a torn tail so that its remains cannot be mistaken for a later batch. */
-    private void cut(Segment segment, int end) throws IOException {
+    private void zeroTail(Segment segment, int end) throws IOException {
         ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_BYTES);
-        for (int at = end; at < segment.length(); at += zeros.capacity()) {
-            zeros.clear().limit(Math.min(zeros.capacity(), segment.length() - at));
-            backEnd.write(segment, at, zeros);
+        for (int offset = end; offset < segment.length(); offset += zeros.capacity()) {
+            zeros.clear().limit(Math.min(zeros.capacity(), segment.length() - offset));
+            backEnd.write(segment, offset, zeros);
         }
     }
 }

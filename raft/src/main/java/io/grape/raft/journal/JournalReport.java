@@ -90,7 +90,7 @@ public record JournalReport(Path directory, List<SegmentFile> segments, List<Gro
     }
 
     /** Returns whether the journal opens without losing anything that may have been acknowledged. */
-    public boolean isSound() {
+    public boolean isHealthy() {
         return problems.stream().noneMatch(problem -> problem.severity() == Severity.DAMAGE);
     }
 
@@ -127,7 +127,7 @@ public record JournalReport(Path directory, List<SegmentFile> segments, List<Gro
             text.append(String.format(
                     Locale.ROOT, "  %s: %s%n", problem.severity().name().toLowerCase(Locale.ROOT), problem.text()));
         }
-        text.append(isSound() ? "sound" : "DAMAGED").append(System.lineSeparator());
+        text.append(isHealthy() ? "sound" : "DAMAGED").append(System.lineSeparator());
         return text.toString();
     }
 }

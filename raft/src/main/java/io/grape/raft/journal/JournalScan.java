@@ -7,7 +7,7 @@ import io.grape.raft.journal.record.FrameReader;
 import io.grape.raft.journal.record.RecordDescriptor;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentDescriptor;
-import io.grape.raft.journal.segment.SegmentDirectory.Live;
+import io.grape.raft.journal.segment.SegmentDirectory.LiveSegment;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,13 +22,13 @@ import java.util.List;
  * <p>Confined to the thread that opens or inspects the journal.
  */
 final class JournalScan {
-    private final List<Live> live;
+    private final List<LiveSegment> live;
     private final RecordReplay replay;
-    private final boolean goOnBehindDamage;
-    private final List<FaultException> damages = new ArrayList<>();
+    private final boolean tolerateCorruption;
+    private final List<FaultException> corruptions = new ArrayList<>();
     private long nextOrdinal;
     private long frames;
-    private long forced;
+    private long syncedPosition;
 
     /**
      * The end of the journal.
@@ -38,24 +38,24 @@ final class JournalScan {
      * @param nextOrdinal ordinal of the next batch
      * @param frames number of batches read
      * @param tornBytes bytes from the end of valid data to the end of the segment if the tail is torn, otherwise 0
-     * @param forced highest synced position recorded in a batch header
+     * @param syncedPosition highest synced position recorded in a batch header
      */
-    record End(int last, int offset, long nextOrdinal, long frames, long tornBytes, long forced) {}
+    record End(int last, int offset, long nextOrdinal, long frames, long tornBytes, long syncedPosition) {}
 
     /**
      * @param live segments in ascending sequence order; a gap is classified like any other break
      * @param replay receives the records
-     * @param goOnBehindDamage whether corruption puts the groups under repair instead of failing the scan
+     * @param tolerateCorruption whether corruption puts the groups under repair instead of failing the scan
      */
-    JournalScan(List<Live> live, RecordReplay replay, boolean goOnBehindDamage) {
+    JournalScan(List<LiveSegment> live, RecordReplay replay, boolean tolerateCorruption) {
         this.live = live;
         this.replay = replay;
-        this.goOnBehindDamage = goOnBehindDamage;
+        this.tolerateCorruption = tolerateCorruption;
     }
 
     /** Returns the corruption found by the scan. */
-    List<FaultException> damages() {
-        return damages;
+    List<FaultException> corruptions() {
+        return corruptions;
     }
 
     /**
@@ -71,19 +71,19 @@ final class JournalScan {
         while (true) {
             FrameReader reader = readerOf(last);
             end = readFrames(segmentOf(last), reader, end);
-            int resume = FrameReader.NULL_OFFSET;
+            int resumeOffset = FrameReader.NULL_OFFSET;
             if (!continuesAfter(last, end, reader)) {
-                int damagesBefore = damages.size();
-                tornBytes = judgeEnd(last, end, reader);
-                if (damages.size() == damagesBefore) {
+                int corruptionsBefore = corruptions.size();
+                tornBytes = classifyTail(last, end, reader);
+                if (corruptions.size() == corruptionsBefore) {
                     break;
                 }
                 tornBytes = 0;
-                resume = nextFrame(reader, end);
+                resumeOffset = nextFrame(reader, end);
             }
-            if (resume != FrameReader.NULL_OFFSET) {
-                nextOrdinal = reader.ordinal(resume);
-                end = resume;
+            if (resumeOffset != FrameReader.NULL_OFFSET) {
+                nextOrdinal = reader.ordinal(resumeOffset);
+                end = resumeOffset;
             } else if (last + 1 < live.size()) {
                 last++;
                 nextOrdinal = live.get(last).header().firstOrdinal();
@@ -96,7 +96,7 @@ final class JournalScan {
             throw unreadableTail(last, end);
         }
         replay.finish();
-        return new End(last, end, nextOrdinal, frames, tornBytes, forced);
+        return new End(last, end, nextOrdinal, frames, tornBytes, syncedPosition);
     }
 
     /**
@@ -123,8 +123,8 @@ final class JournalScan {
     private int readFrames(Segment segment, FrameReader reader, int from) {
         int offset = from;
         while (reader.isFrame(offset) && reader.ordinal(offset) == nextOrdinal) {
-            replay.frame(segment, reader, offset);
-            forced = Math.max(forced, reader.forcedPosition(offset));
+            replay.replayFrame(segment, reader, offset);
+            syncedPosition = Math.max(syncedPosition, reader.syncedPosition(offset));
             offset += reader.frameLength(offset);
             nextOrdinal++;
             frames++;
@@ -147,18 +147,18 @@ final class JournalScan {
      * Returns the length of the torn tail at offset {@code end} of segment {@code i}, or reports corruption if that
      * location had been synced.
      */
-    private long judgeEnd(int i, int end, FrameReader reader) {
-        long damaged = positionOf(i, end);
+    private long classifyTail(int i, int end, FrameReader reader) {
+        long breakPosition = positionOf(i, end);
         boolean torn = reader.isBatchHeader(end) || i + 1 < live.size();
         for (int later = i; later < live.size(); later++) {
             FrameReader candidate = later == i ? reader : readerOf(later);
             int from = later == i ? end + RecordDescriptor.ALIGNMENT : SegmentDescriptor.HEADER_LENGTH;
             int found = candidate.nextBatchHeader(from);
             while (found != FrameReader.NULL_OFFSET) {
-                boolean forced = candidate.forcedPosition(found) > damaged;
+                boolean wasSynced = candidate.syncedPosition(found) > breakPosition;
                 boolean acknowledged = candidate.isFrame(found) && !candidate.acknowledgedOnWrite(found);
-                if (forced || acknowledged) {
-                    onDamage(damage(i, end, reader, positionOf(later, found), forced));
+                if (wasSynced || acknowledged) {
+                    onCorruption(corruptionError(i, end, reader, positionOf(later, found), wasSynced));
                     return 0;
                 }
                 torn = true;
@@ -170,29 +170,29 @@ final class JournalScan {
         return torn ? segmentOf(i).length() - end : 0;
     }
 
-    private void onDamage(FaultException damage) {
-        if (!goOnBehindDamage) {
-            throw damage;
+    private void onCorruption(FaultException corruption) {
+        if (!tolerateCorruption) {
+            throw corruption;
         }
-        damages.add(damage);
-        replay.onDamage();
+        corruptions.add(corruption);
+        replay.onCorruption();
     }
 
-    private FaultException damage(int i, int end, FrameReader reader, long later, boolean forced) {
+    private FaultException corruptionError(int i, int end, FrameReader reader, long later, boolean wasSynced) {
         int record = end;
         if (reader.isBatchHeader(end)) {
-            int found = reader.firstDamagedRecord(end);
+            int found = reader.firstCorruptRecord(end);
             record = found == FrameReader.NULL_OFFSET ? end : found;
         }
-        String what = "too few bytes for a record";
+        String description = "too few bytes for a record";
         if (record <= segmentOf(i).length() - RecordDescriptor.HEADER_LENGTH) {
             int type = RecordDescriptor.recordType(reader.buffer(), record);
-            what = "a corrupt " + RecordDescriptor.nameOf(type) + (type == RecordDescriptor.BATCH_HEADER || type == RecordDescriptor.BATCH_TRAILER ? " affecting all groups in the batch" : " of group " + RecordDescriptor.groupId(reader.buffer(), record) + " (according to its unverified header)");
+            description = "a corrupt " + RecordDescriptor.nameOf(type) + (type == RecordDescriptor.BATCH_HEADER || type == RecordDescriptor.BATCH_TRAILER ? " affecting all groups in the batch" : " of group " + RecordDescriptor.groupId(reader.buffer(), record) + " (according to its unverified header)");
         }
         return new FaultException(
                 Severity.FAIL_NODE,
                 ErrorCode.DATA_CORRUPT,
-                "journal segment " + segmentOf(i).path() + " (sequence " + segmentOf(i).sequence() + ") is corrupt at offset " + record + ": expected batch " + nextOrdinal + " at offset " + end + ", found " + what + ", but position " + later + (forced ? " records that this offset was synced" : " contains an intact later batch") + (segmentOf(i).unreadableEnd() > end ? "; part of the file is unreadable" : "") + ". Acknowledged entries of any group may be affected, so nothing was truncated:" + " restore this node's data from its peers or from a backup",
+                "journal segment " + segmentOf(i).path() + " (sequence " + segmentOf(i).sequence() + ") is corrupt at offset " + record + ": expected batch " + nextOrdinal + " at offset " + end + ", found " + description + ", but position " + later + (wasSynced ? " records that this offset was synced" : " contains an intact later batch") + (segmentOf(i).unreadableEnd() > end ? "; part of the file is unreadable" : "") + ". Acknowledged entries of any group may be affected, so nothing was truncated:" + " restore this node's data from its peers or from a backup",
                 null);
     }
 

@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
  * Writes the staged records of all groups as one frame in a single write, rolling to a new segment when the current
  * one is full.
  *
- * <p>Confined to the pipeline thread unless noted; {@link #writtenPosition()} and {@link #forcedPosition()} are
+ * <p>Confined to the pipeline thread unless noted; {@link #writtenPosition()} and {@link #syncedPosition()} are
  * thread-safe.
  */
 final class JournalWriter {
     private final JournalConfig config;
     private final SegmentTable segments;
     private final AppendBackEnd backEnd;
-    private final Poison poison;
+    private final IoFailureLatch failureLatch;
     private final BatchFrame frame;
     private final JournalCounters counters = new JournalCounters();
     private final Int2ObjectHashMap<GroupLog> groups = new Int2ObjectHashMap<>();
@@ -53,13 +53,13 @@ final class JournalWriter {
     private long lastFrameEnd;
 
     private volatile long writtenPosition;
-    private volatile long forcedPosition;
+    private volatile long syncedPosition;
 
-    JournalWriter(JournalConfig config, SegmentTable segments, Poison poison) {
+    JournalWriter(JournalConfig config, SegmentTable segments, IoFailureLatch failureLatch) {
         this.config = config;
         this.segments = segments;
         this.backEnd = config.backEnd().newAppender();
-        this.poison = poison;
+        this.failureLatch = failureLatch;
         this.frame = new BatchFrame(config.maxBatchBytes(), config.salt());
         this.journalSalt = config.salt();
     }
@@ -69,9 +69,9 @@ final class JournalWriter {
         pool = segmentPool;
         recycler = new SegmentRecycler(config, this, segments, segmentPool, counters);
         nextOrdinal = tail.nextOrdinal();
-        forcedPosition =
+        syncedPosition =
                 segments.positionOf(tail.segment() == null ? 0 : tail.segment().sequence(), 0);
-        lastFrameEnd = forcedPosition;
+        lastFrameEnd = syncedPosition;
         if (tail.segment() == null) {
             segment = nextSegment();
             offset = SegmentDescriptor.HEADER_LENGTH;
@@ -83,13 +83,13 @@ final class JournalWriter {
                 // The roll to this segment was torn. Rewrite the group states that later recoveries depend on.
                 writeGroupStates(segment);
             }
-            if (!tail.damages().isEmpty()) {
+            if (!tail.corruptions().isEmpty()) {
                 // Roll so that the groups' repair state is recorded first and the corrupt segment is left untouched.
                 roll();
             }
         }
         writtenPosition = segments.positionOf(segment.sequence(), offset);
-        publishSpace();
+        publishSpaceUsage();
     }
 
     BatchFrame frame() {
@@ -110,7 +110,7 @@ final class JournalWriter {
     }
 
     private GroupLog addGroup(int groupId) {
-        checkRoomForStates(align(GROUP_STATE_LENGTH));
+        checkCapacityForStates(align(GROUP_STATE_LENGTH));
         GroupLog added = new GroupLog(groupId, this);
         groups.put(groupId, added);
         return added;
@@ -120,9 +120,9 @@ final class JournalWriter {
      * Rejects a new group or incarnation record if all state records and a full batch would no longer fit in one
      * segment.
      */
-    void checkRoomForStates(int moreBytes) {
-        int needed = SegmentDescriptor.HEADER_LENGTH + statesLength() + moreBytes + config.maxBatchBytes();
-        if (needed > config.segmentBytes()) {
+    void checkCapacityForStates(int additionalBytes) {
+        int requiredBytes = SegmentDescriptor.HEADER_LENGTH + statesLength() + additionalBytes + config.maxBatchBytes();
+        if (requiredBytes > config.segmentBytes()) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     "journal.segmentBytes " + config.segmentBytes() + " is too small for " + (groups.size() + 1) + " groups plus a batch of " + config.maxBatchBytes() + " bytes");
@@ -132,35 +132,35 @@ final class JournalWriter {
     private int statesLength() {
         int length = FRAME_OVERHEAD;
         for (GroupLog group : groups.values()) {
-            length += align(GROUP_STATE_LENGTH) + group.groupLives().writtenLength();
+            length += align(GROUP_STATE_LENGTH) + group.incarnationRecords().writtenLength();
         }
         return length;
     }
 
     /** Rejects an entry that is too large, or that would leave no space in the batch for every group's hard state. */
     @HotPath
-    void checkRoomForEntry(int length) {
-        poison.check();
+    void checkCapacityForEntry(int length) {
+        failureLatch.check();
         if (length > config.maxEntryBytes()) {
-            throw tooLong(length);
+            throw entryTooLarge(length);
         }
-        if (entryRoom() < align(HEADER_LENGTH + length)) {
-            throw full(length);
+        if (remainingEntryBytes() < align(HEADER_LENGTH + length)) {
+            throw batchFull(length);
         }
     }
 
     /** Returns the bytes still available for entries in this batch, including headers. */
     @HotPath
-    int entryRoom() {
+    int remainingEntryBytes() {
         return frame.remaining() - groups.size() * align(HARD_STATE_LENGTH);
     }
 
     /** Rejects a non-entry record that does not fit in the batch. */
     @HotPath
-    void checkRoom(int recordLength) {
-        poison.check();
+    void checkCapacity(int recordLength) {
+        failureLatch.check();
         if (frame.remaining() < align(recordLength)) {
-            throw full(recordLength);
+            throw batchFull(recordLength);
         }
     }
 
@@ -174,12 +174,12 @@ final class JournalWriter {
 
     @HotPath
     long flush() {
-        poison.check();
+        failureLatch.check();
         if (frame.records() == 0) {
             return writtenPosition;
         }
-        Segment target = current();
-        if (beginsSegment()) {
+        Segment target = currentSegment();
+        if (willRollSegment()) {
             target = roll();
         }
         long framePosition = segments.positionOf(target.sequence(), offset);
@@ -193,7 +193,7 @@ final class JournalWriter {
         }
         counters.countBatch(frame.frameLength());
         frame.clear();
-        publishSpace();
+        publishSpaceUsage();
         long position = segments.positionOf(target.sequence(), offset);
         writtenPosition = position;
         return position;
@@ -201,14 +201,14 @@ final class JournalWriter {
 
     /** Returns whether the staged batch does not fit in the current segment. */
     @HotPath
-    boolean beginsSegment() {
+    boolean willRollSegment() {
         return frame.frameLength() > config.segmentBytes() - offset;
     }
 
     /** Performs a bounded amount of segment recycling. */
     @HotPath
     int maintain() {
-        poison.check();
+        failureLatch.check();
         return recycler == null ? 0 : recycler.doWork();
     }
 
@@ -229,14 +229,14 @@ final class JournalWriter {
     }
 
     @HotPath
-    void publishSpace() {
-        long kept = segments.lastSequence() - segments.firstSequence() + 1;
-        counters.space(liveBytes, kept, config.segmentBytes());
+    void publishSpaceUsage() {
+        long segmentCount = segments.lastSequence() - segments.firstSequence() + 1;
+        counters.updateSpaceUsage(liveBytes, segmentCount, config.segmentBytes());
     }
 
     /** Returns the bytes between the last batch and the segment's end. */
     @HotPath
-    int segmentRoom() {
+    int remainingSegmentBytes() {
         return config.segmentBytes() - offset;
     }
 
@@ -246,35 +246,35 @@ final class JournalWriter {
     }
 
     /** Returns the position before which everything is on disk. */
-    long forcedPosition() {
-        return forcedPosition;
+    long syncedPosition() {
+        return syncedPosition;
     }
 
     /** Returns the position before which all data is as durable as the sync policy requires. */
     long durablePosition() {
-        return config.syncPolicy() == SyncPolicy.FORCE ? forcedPosition : writtenPosition;
+        return config.syncPolicy() == SyncPolicy.FORCE ? syncedPosition : writtenPosition;
     }
 
     /** Makes all preceding writes durable. Called on the sync thread. */
-    void force() {
-        poison.check();
+    void sync() {
+        failureLatch.check();
         long to = writtenPosition;
-        long from = forcedPosition;
+        long from = syncedPosition;
         if (from >= to) {
             return;
         }
         long last = segments.sequenceOf(to - 1);
         for (long sequence = segments.sequenceOf(from); sequence <= last; sequence++) {
-            int begin = sequence == segments.sequenceOf(from) ? segments.offsetOf(from) : 0;
+            int start = sequence == segments.sequenceOf(from) ? segments.offsetOf(from) : 0;
             int end = sequence == last ? segments.offsetOf(to - 1) + 1 : config.segmentBytes();
-            Segment forced = segments.bySequence(sequence);
+            Segment target = segments.bySequence(sequence);
             try {
-                backEnd.force(forced, begin, end);
+                backEnd.sync(target, start, end);
             } catch (IOException e) {
-                throw poison.strike("syncing journal segment " + forced.path() + " failed; the node must stop", e);
+                throw failureLatch.recordFailure("syncing journal segment " + target.path() + " failed; the node must stop", e);
             }
         }
-        forcedPosition = to;
+        syncedPosition = to;
     }
 
     private Segment roll() {
@@ -317,8 +317,8 @@ final class JournalWriter {
         }
         BatchFrame states = new BatchFrame(statesLength(), config.salt());
         for (GroupLog group : groups.values()) {
-            group.written().stage(states, group.groupId(), group.written().repairMark());
-            group.groupLives().stageWritten(states);
+            group.written().stage(states, group.groupId(), group.written().repairStatus());
+            group.incarnationRecords().stageWritten(states);
         }
         writeFrame(target, states);
     }
@@ -330,13 +330,13 @@ final class JournalWriter {
      */
     @HotPath
     private void writeFrame(Segment target, BatchFrame source) {
-        long forced = forcedPosition;
-        int acknowledged = forced >= lastFrameEnd && config.syncPolicy() == SyncPolicy.FORCE
-                ? RecordDescriptor.ACKNOWLEDGED_ON_FORCE
+        long synced = syncedPosition;
+        int ackMode = synced >= lastFrameEnd && config.syncPolicy() == SyncPolicy.FORCE
+                ? RecordDescriptor.ACKNOWLEDGED_ON_SYNC
                 : RecordDescriptor.ACKNOWLEDGED_ON_WRITE;
         int length = source.frameLength();
-        ByteBuffer sealed = source.seal(nextOrdinal, target.salt(), acknowledged, forced);
-        source.pad(restOfNewPage(offset + length));
+        ByteBuffer sealed = source.seal(nextOrdinal, target.salt(), ackMode, synced);
+        source.pad(pagePadding(offset + length));
         write(target, offset, sealed);
         nextOrdinal++;
         offset += length;
@@ -349,44 +349,44 @@ final class JournalWriter {
      * cache.
      */
     @HotPath
-    private int restOfNewPage(int end) {
+    private int pagePadding(int end) {
         int pageEnd = BitUtil.align(end, JournalFile.PAGE_BYTES);
         return offset > pageEnd - JournalFile.PAGE_BYTES ? 0 : pageEnd - end;
     }
 
     @HotPath
-    private void write(Segment target, int at, ByteBuffer bytes) {
+    private void write(Segment target, int writeOffset, ByteBuffer bytes) {
         try {
-            backEnd.write(target, at, bytes);
+            backEnd.write(target, writeOffset, bytes);
         } catch (IOException e) {
-            throw writeFailed(target, at, e);
+            throw writeFailed(target, writeOffset, e);
         }
     }
 
-    private FaultException writeFailed(Segment target, int at, IOException cause) {
-        return poison.strike("writing journal segment " + target.path() + " at " + at + " failed", cause);
+    private FaultException writeFailed(Segment target, int writeOffset, IOException cause) {
+        return failureLatch.recordFailure("writing journal segment " + target.path() + " at " + writeOffset + " failed", cause);
     }
 
     @HotPath
-    private Segment current() {
-        Segment known = segment;
-        if (known == null) {
+    private Segment currentSegment() {
+        Segment active = segment;
+        if (active == null) {
             throw notStarted();
         }
-        return known;
+        return active;
     }
 
     private static IllegalStateException notStarted() {
         return new IllegalStateException("the journal was not started");
     }
 
-    private GrapeException tooLong(int length) {
+    private GrapeException entryTooLarge(int length) {
         return new GrapeException(
                 ErrorCode.MESSAGE_TOO_LARGE,
                 "entry of " + length + " bytes exceeds journal.maxEntryBytes " + config.maxEntryBytes());
     }
 
-    private GrapeException full(int length) {
+    private GrapeException batchFull(int length) {
         return new GrapeException(
                 ErrorCode.BACK_PRESSURE,
                 "journal batch has no space for " + length + " more bytes (" + frame.frameLength() + " staged, journal.maxBatchBytes is " + config.maxBatchBytes() + "); flush first");

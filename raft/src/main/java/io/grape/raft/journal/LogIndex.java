@@ -27,7 +27,7 @@ final class LogIndex {
     private static final int INITIAL_CHUNKS = 8;
     private static final int MAX_SPARE_CHUNKS = 16;
 
-    private final long[][] spare = new long[MAX_SPARE_CHUNKS][];
+    private final long[][] spareChunks = new long[MAX_SPARE_CHUNKS][];
     private volatile long[] @Nullable [] directory = new long[INITIAL_CHUNKS][];
     private int spareCount;
     private long firstChunk;
@@ -88,11 +88,11 @@ final class LogIndex {
         long[] @Nullable [] current = directory;
         long end = Math.min(newFirst, firstChunk + current.length);
         for (long chunk = firstChunk; chunk < end; chunk++) {
-            int place = (int) chunk & (current.length - 1);
-            long[] freed = current[place];
-            current[place] = null;
+            int directorySlot = (int) chunk & (current.length - 1);
+            long[] freed = current[directorySlot];
+            current[directorySlot] = null;
             if (freed != null && spareCount < MAX_SPARE_CHUNKS) {
-                spare[spareCount++] = freed;
+                spareChunks[spareCount++] = freed;
             }
         }
         firstChunk = Math.max(firstChunk, newFirst);
@@ -100,7 +100,7 @@ final class LogIndex {
     }
 
     /** Discards all entries and restarts from the lowest index. Must be called before any other thread reads. */
-    void restart() {
+    void reset() {
         directory = new long[INITIAL_CHUNKS][];
         firstChunk = 0;
     }
@@ -111,20 +111,20 @@ final class LogIndex {
         if (chunk - firstChunk >= current.length) {
             current = grow(current, chunk);
         }
-        int place = (int) chunk & (current.length - 1);
-        long[] found = current[place];
-        return found != null ? found : addChunk(current, place);
+        int directorySlot = (int) chunk & (current.length - 1);
+        long[] existing = current[directorySlot];
+        return existing != null ? existing : addChunk(current, directorySlot);
     }
 
-    private long[] addChunk(long[] @Nullable [] current, int place) {
+    private long[] addChunk(long[] @Nullable [] current, int directorySlot) {
         long[] chunk;
         if (spareCount > 0) {
-            chunk = spare[--spareCount];
+            chunk = spareChunks[--spareCount];
             Arrays.fill(chunk, NULL_POSITION);
         } else {
             chunk = new long[ENTRY_LONGS * CHUNK_ENTRIES];
         }
-        current[place] = chunk;
+        current[directorySlot] = chunk;
         directory = current;
         return chunk;
     }
@@ -147,7 +147,7 @@ final class LogIndex {
         long[] @Nullable [] current = directory;
         long[] chunk = current[(int) (index >>> CHUNK_BITS) & (current.length - 1)];
         if (chunk == null) {
-            throw absent(index);
+            throw missingEntry(index);
         }
         return chunk;
     }
@@ -157,7 +157,7 @@ final class LogIndex {
         return ((int) index & (CHUNK_ENTRIES - 1)) * ENTRY_LONGS;
     }
 
-    private static IllegalStateException absent(long index) {
+    private static IllegalStateException missingEntry(long index) {
         return new IllegalStateException("the log has no entry " + index);
     }
 }

@@ -4,7 +4,7 @@ import static io.grape.raft.journal.record.RecordDescriptor.BATCH_HEADER_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.BATCH_TRAILER_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.GROUP_STATE_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.HARD_STATE_LENGTH;
-import static io.grape.raft.journal.record.RecordDescriptor.LIFE_LENGTH;
+import static io.grape.raft.journal.record.RecordDescriptor.INCARNATION_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.MARK_LAST_INDEX_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.SNAPSHOT_MARK_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.VOTED_FOR_OFFSET;
@@ -27,15 +27,15 @@ import org.agrona.collections.IntHashSet;
  */
 final class RecordReplay {
     private final JournalWriter writer;
-    private final IntHashSet known = new IntHashSet();
-    private final DamagedGroups damaged = new DamagedGroups();
+    private final IntHashSet seenGroups = new IntHashSet();
+    private final CorruptionRecovery corruptionRecovery = new CorruptionRecovery();
 
     RecordReplay(JournalWriter writer) {
         this.writer = writer;
     }
 
     /** Replays the records of an intact frame. */
-    void frame(Segment segment, FrameReader reader, int frame) {
+    void replayFrame(Segment segment, FrameReader reader, int frame) {
         int trailer = frame + reader.frameLength(frame) - BATCH_TRAILER_LENGTH;
         int record = frame + BATCH_HEADER_LENGTH;
         while (record < trailer) {
@@ -45,18 +45,18 @@ final class RecordReplay {
     }
 
     /** Called at a corrupt region, where records of any group may have been lost. */
-    void onDamage() {
-        damaged.onDamage(writer.groups());
+    void onCorruption() {
+        corruptionRecovery.onCorruption(writer.groups());
     }
 
     /** Ends the replay and verifies that every group is either complete or under repair. */
     void finish() {
-        damaged.finish(writer.groups());
+        corruptionRecovery.finish(writer.groups());
         for (GroupLog group : writer.groups()) {
             GroupState state = group.current();
             long missing = firstMissing(group);
-            if (missing <= state.lastIndex && !damaged.lacksEntries(group)) {
-                throw contradiction("group " + group.groupId() + " is missing entry " + missing + " in log range " + group.firstIndex() + " to " + state.lastIndex);
+            if (missing <= state.lastIndex && !corruptionRecovery.tryRepairMissingEntries(group)) {
+                throw inconsistency("group " + group.groupId() + " is missing entry " + missing + " in log range " + group.firstIndex() + " to " + state.lastIndex);
             }
             if (missing <= state.lastIndex) {
                 state.lastTerm = group.termAt(missing - 1);
@@ -64,22 +64,22 @@ final class RecordReplay {
                 state.commitIndex = Math.min(state.commitIndex, state.lastIndex);
             }
             if (state.commitIndex > state.lastIndex) {
-                throw contradiction("group " + group.groupId() + " had committed entry " + state.commitIndex
+                throw inconsistency("group " + group.groupId() + " had committed entry " + state.commitIndex
                         + ", but its log ends at " + state.lastIndex);
             }
         }
     }
 
     private static long firstMissing(GroupLog group) {
-        long at = group.firstIndex();
-        while (at <= group.lastIndex() && group.index().position(at) != LogIndex.NULL_POSITION) {
-            at++;
+        long entryIndex = group.firstIndex();
+        while (entryIndex <= group.lastIndex() && group.index().position(entryIndex) != LogIndex.NULL_POSITION) {
+            entryIndex++;
         }
-        return at;
+        return entryIndex;
     }
 
     /** Counts the live entries of each segment. Call after the segment table has been populated. */
-    void account() {
+    void countLiveEntries() {
         for (GroupLog group : writer.groups()) {
             group.onRecovered();
         }
@@ -92,50 +92,50 @@ final class RecordReplay {
         }
         int groupId = RecordDescriptor.groupId(buffer, record);
         GroupLog group = writer.group(groupId);
-        if (!hasRightLength(type, RecordDescriptor.length(buffer, record))) {
-            throw contradiction(place(segment, record, group, type) + "its length is wrong");
+        if (!hasValidLength(type, RecordDescriptor.length(buffer, record))) {
+            throw inconsistency(describeRecord(segment, record, group, type) + "its length is wrong");
         }
-        if (type == RecordDescriptor.LIFE) {
+        if (type == RecordDescriptor.INCARNATION) {
             // Incarnation records are independent of the log, so they do not affect whether the group is suspect.
-            group.groupLives().replay(buffer, record);
+            group.incarnationRecords().replay(buffer, record);
             return;
         }
-        boolean knownBefore = !known.add(groupId);
+        boolean seenBefore = !seenGroups.add(groupId);
         long position = segment.sequence() * segment.length() + record;
-        if (damaged.replay(group, knownBefore, buffer, record, position)) {
+        if (corruptionRecovery.replay(group, seenBefore, buffer, record, position)) {
             return;
         }
         long term = RecordDescriptor.term(buffer, record);
         long index = RecordDescriptor.index(buffer, record);
         String problem = switch (type) {
-            case RecordDescriptor.ENTRY -> entry(group, index, term, position);
-            case RecordDescriptor.HARD_STATE -> hardState(group, term, index, buffer, record);
-            case RecordDescriptor.TRUNCATION -> truncation(group, index, term);
-            case RecordDescriptor.SNAPSHOT_MARK -> mark(group, index, term, buffer, record);
-            case RecordDescriptor.GROUP_STATE -> groupState(group, knownBefore, buffer, record);
+            case RecordDescriptor.ENTRY -> replayEntry(group, index, term, position);
+            case RecordDescriptor.HARD_STATE -> replayHardState(group, term, index, buffer, record);
+            case RecordDescriptor.TRUNCATION -> replayTruncation(group, index, term);
+            case RecordDescriptor.SNAPSHOT_MARK -> replaySnapshotMark(group, index, term, buffer, record);
+            case RecordDescriptor.GROUP_STATE -> replayGroupState(group, seenBefore, buffer, record);
             default -> "its type is unknown";
         };
         if (!problem.isEmpty()) {
-            throw contradiction(place(segment, record, group, type) + problem);
+            throw inconsistency(describeRecord(segment, record, group, type) + problem);
         }
     }
 
-    private static String place(Segment segment, int record, GroupLog group, int type) {
+    private static String describeRecord(Segment segment, int record, GroupLog group, int type) {
         return "journal segment " + segment.path() + " (sequence " + segment.sequence() + "), offset " + record
                 + ", group " + group.groupId() + ": the " + RecordDescriptor.nameOf(type) + " record is intact, but ";
     }
 
-    private static boolean hasRightLength(int type, int length) {
+    private static boolean hasValidLength(int type, int length) {
         return switch (type) {
             case RecordDescriptor.HARD_STATE -> length == HARD_STATE_LENGTH;
             case RecordDescriptor.SNAPSHOT_MARK -> length == SNAPSHOT_MARK_LENGTH;
             case RecordDescriptor.GROUP_STATE -> length == GROUP_STATE_LENGTH;
-            case RecordDescriptor.LIFE -> length == LIFE_LENGTH;
+            case RecordDescriptor.INCARNATION -> length == INCARNATION_LENGTH;
             default -> length >= RecordDescriptor.HEADER_LENGTH;
         };
     }
 
-    private static String entry(GroupLog group, long index, long term, long position) {
+    private static String replayEntry(GroupLog group, long index, long term, long position) {
         GroupState state = group.current();
         if (index == state.lastIndex + 1) {
             if (term < state.lastTerm) {
@@ -154,7 +154,7 @@ final class RecordReplay {
         return "";
     }
 
-    private static String hardState(GroupLog group, long term, long commit, DirectBuffer buffer, int record) {
+    private static String replayHardState(GroupLog group, long term, long commit, DirectBuffer buffer, int record) {
         GroupState state = group.current();
         if (term < state.term || commit < state.commitIndex) {
             return "term " + term + " or commit index " + commit + " is lower than the previous value";
@@ -165,7 +165,7 @@ final class RecordReplay {
         return "";
     }
 
-    private static String truncation(GroupLog group, long from, long lastTerm) {
+    private static String replayTruncation(GroupLog group, long from, long lastTerm) {
         GroupState state = group.current();
         // Not checked against the commit index: a batch's hard state is updated in place, so it is not ordered with
         // this record.
@@ -177,7 +177,7 @@ final class RecordReplay {
         return "";
     }
 
-    private static String mark(GroupLog group, long index, long term, DirectBuffer buffer, int record) {
+    private static String replaySnapshotMark(GroupLog group, long index, long term, DirectBuffer buffer, int record) {
         GroupState state = group.current();
         long lastIndex = RecordDescriptor.longField(buffer, record, MARK_LAST_INDEX_OFFSET);
         if (index < state.markIndex || (lastIndex != index && lastIndex != state.lastIndex)) {
@@ -187,9 +187,9 @@ final class RecordReplay {
         return "";
     }
 
-    private static String groupState(GroupLog group, boolean knownBefore, DirectBuffer buffer, int record) {
+    private static String replayGroupState(GroupLog group, boolean seenBefore, DirectBuffer buffer, int record) {
         GroupState state = GroupState.of(buffer, record);
-        if (knownBefore) {
+        if (seenBefore) {
             return state.sameAs(group.current()) ? "" : "it disagrees with the records before it";
         }
         if (state.markIndex < 0 || state.lastIndex < state.markIndex) {
@@ -198,13 +198,13 @@ final class RecordReplay {
         group.current().set(state);
         group.index().discardBelow(state.markIndex + 1);
         // These entries may be in recycled segments, if they were later copied forward or compacted.
-        for (long at = state.markIndex + 1; at <= state.lastIndex; at++) {
-            group.index().put(at, LogIndex.NULL_POSITION, RaftLog.NULL_TERM);
+        for (long entryIndex = state.markIndex + 1; entryIndex <= state.lastIndex; entryIndex++) {
+            group.index().put(entryIndex, LogIndex.NULL_POSITION, RaftLog.NULL_TERM);
         }
         return "";
     }
 
-    private static FaultException contradiction(String message) {
+    private static FaultException inconsistency(String message) {
         return new FaultException(
                 Severity.FAIL_NODE,
                 ErrorCode.DATA_CORRUPT,

@@ -23,7 +23,7 @@ final class SegmentRecycler {
     private static final int MIN_SEGMENTS = 3;
 
     /** If at most 1/N of a segment is live, copying its entries is cheaper than retaining all later segments. */
-    private static final int CHEAP_PARTS = 64;
+    private static final int SPARSE_SEGMENT_DIVISOR = 64;
 
     private static final long NOT_WRITTEN = -1;
 
@@ -40,8 +40,8 @@ final class SegmentRecycler {
     private int count;
     private int firstStaged;
     private int next;
-    private @Nullable Segment unneeded;
-    private long unneededSince = NOT_WRITTEN;
+    private @Nullable Segment obsoleteSegment;
+    private long obsoleteAtPosition = NOT_WRITTEN;
 
     SegmentRecycler(
             JournalConfig config,
@@ -60,16 +60,16 @@ final class SegmentRecycler {
     @HotPath
     int doWork() {
         int work = 0;
-        while (segments.firstSequence() < forcedSequence() && first().liveEntries() == 0 && isForgottenDurably()) {
+        while (segments.firstSequence() < syncedSequence() && oldestSegment().liveEntries() == 0 && isDurablyObsolete()) {
             pool.recycle(segments.removeFirst());
             victim = null;
-            unneeded = null;
+            obsoleteSegment = null;
             counters.countRecycled();
-            writer.publishSpace();
+            writer.publishSpaceUsage();
             work++;
         }
-        if (firstStaged == next && isInTheWay()) {
-            work += moveSome();
+        if (firstStaged == next && shouldCopyForward()) {
+            work += copyForward();
         }
         return work;
     }
@@ -77,8 +77,8 @@ final class SegmentRecycler {
     /** Called after a batch is written. Points the log indexes at the copies it contained. */
     @HotPath
     void onFlushed(long framePosition, long endPosition) {
-        if (unneededSince == NOT_WRITTEN) {
-            unneededSince = endPosition;
+        if (obsoleteAtPosition == NOT_WRITTEN) {
+            obsoleteAtPosition = endPosition;
         }
         for (; firstStaged < next; firstStaged++) {
             if (offsets[firstStaged] >= 0) {
@@ -90,50 +90,50 @@ final class SegmentRecycler {
 
     /** Returns whether the snapshot marks, truncations and copies that made the oldest segment obsolete are on disk. */
     @HotPath
-    private boolean isForgottenDurably() {
-        Segment oldest = first();
-        if (unneeded != oldest) {
-            unneeded = oldest;
-            unneededSince = writer.frame().records() > 0 ? NOT_WRITTEN : writer.writtenPosition();
+    private boolean isDurablyObsolete() {
+        Segment oldest = oldestSegment();
+        if (obsoleteSegment != oldest) {
+            obsoleteSegment = oldest;
+            obsoleteAtPosition = writer.frame().records() > 0 ? NOT_WRITTEN : writer.writtenPosition();
         }
-        return unneededSince != NOT_WRITTEN && writer.forcedPosition() >= unneededSince;
+        return obsoleteAtPosition != NOT_WRITTEN && writer.syncedPosition() >= obsoleteAtPosition;
     }
 
     @HotPath
-    private Segment first() {
+    private Segment oldestSegment() {
         return segments.bySequence(segments.firstSequence());
     }
 
     /** Returns the sequence of the segment that contains the last synced byte. Its group state records are on disk. */
     @HotPath
-    private long forcedSequence() {
-        return segments.sequenceOf(writer.forcedPosition() - 1);
+    private long syncedSequence() {
+        return segments.sequenceOf(writer.syncedPosition() - 1);
     }
 
     @HotPath
-    private boolean isInTheWay() {
-        long kept = segments.lastSequence() - segments.firstSequence() + 1;
-        if (kept < MIN_SEGMENTS || segments.firstSequence() >= forcedSequence()) {
+    private boolean shouldCopyForward() {
+        long segmentCount = segments.lastSequence() - segments.firstSequence() + 1;
+        if (segmentCount < MIN_SEGMENTS || segments.firstSequence() >= syncedSequence()) {
             return false;
         }
-        long needed = first().liveBytes();
-        boolean isCheap = needed > 0 && needed <= config.segmentBytes() / CHEAP_PARTS;
-        return isCheap
-                || kept * config.segmentBytes()
+        long liveBytes = oldestSegment().liveBytes();
+        boolean isSparse = liveBytes > 0 && liveBytes <= config.segmentBytes() / SPARSE_SEGMENT_DIVISOR;
+        return isSparse
+                || segmentCount * config.segmentBytes()
                         > config.maxAmplification() * Math.max(writer.liveBytes(), config.segmentBytes());
     }
 
-    private int moveSome() {
-        Segment oldest = first();
+    private int copyForward() {
+        Segment oldest = oldestSegment();
         if (victim != oldest || next == count) {
-            choose(oldest);
+            collectLiveEntries(oldest);
         }
-        int budget = writer.entryRoom() / 2;
+        int budget = writer.remainingEntryBytes() / 2;
         int staged = 0;
         while (next < count) {
             GroupLog group = groups[next];
             long index = indexes[next];
-            long position = group.isHeld(index) ? group.index().position(index) : LogIndex.NULL_POSITION;
+            long position = group.contains(index) ? group.index().position(index) : LogIndex.NULL_POSITION;
             offsets[next] = -1;
             if (position > 0 && segments.sequenceOf(position) == oldest.sequence()) {
                 int length = RecordDescriptor.length(oldest.buffer(), segments.offsetOf(position));
@@ -163,7 +163,7 @@ final class SegmentRecycler {
     }
 
     /** Collects the live entries of the oldest segment. */
-    private void choose(Segment oldest) {
+    private void collectLiveEntries(Segment oldest) {
         victim = oldest;
         int live = oldest.liveEntries();
         groups = new GroupLog[live];
@@ -174,11 +174,11 @@ final class SegmentRecycler {
         next = 0;
         firstStaged = 0;
         for (GroupLog group : writer.groups()) {
-            for (long at = group.firstIndex(); at <= group.lastIndex() && count < live; at++) {
-                long position = group.index().position(at);
+            for (long index = group.firstIndex(); index <= group.lastIndex() && count < live; index++) {
+                long position = group.index().position(index);
                 if (position > 0 && segments.sequenceOf(position) == oldest.sequence()) {
                     groups[count] = group;
-                    indexes[count] = at;
+                    indexes[count] = index;
                     positions[count] = position;
                     count++;
                 }

@@ -3,7 +3,7 @@
  * them all. Start reading at {@link io.grape.raft.journal.Journal}.
  *
  * <p>The pipeline thread stages records through {@link io.grape.raft.journal.GroupLog} and writes them with
- * {@link io.grape.raft.journal.Journal#flush}. The sync thread runs {@link io.grape.raft.journal.ForceAgent} to make
+ * {@link io.grape.raft.journal.Journal#flush}. The sync thread runs {@link io.grape.raft.journal.JournalSyncAgent} to make
  * them durable. The apply thread reads committed entries directly from the mapped segments. A background thread
  * preallocates segments.
  *

@@ -13,21 +13,21 @@ import org.agrona.concurrent.NanoClock;
  *
  * <p>The agent gates on each group's published commit index and publishes its applied index. Both are Disruptor
  * sequences, so an entry's bytes and position are visible before its index is. Groups with pending entries are served
- * round-robin, each limited by a {@link Turn}; idle groups are skipped. Runs on a dedicated or shared agent thread.
+ * round-robin, each limited by a {@link Budget}; idle groups are skipped. Runs on a dedicated or shared agent thread.
  */
 public final class ApplyAgent implements Agent {
     /**
      * Limits the work done for one group per duty cycle. Applying an entry takes from a microsecond to milliseconds,
      * so a count alone would not stop a replica that is catching up from starving other groups.
      *
-     * @param entries maximum number of entries
-     * @param mostNs elapsed time after which no further entry is started
+     * @param maxEntries maximum number of entries
+     * @param maxDurationNs elapsed time after which no further entry is started
      * @param clock monotonic clock
      */
-    public record Turn(int entries, long mostNs, NanoClock clock) {
+    public record Budget(int maxEntries, long maxDurationNs, NanoClock clock) {
         /** Returns a budget with an entry limit and no time limit. */
-        public static Turn of(int entries) {
-            return new Turn(entries, Long.MAX_VALUE, () -> 0);
+        public static Budget of(int maxEntries) {
+            return new Budget(maxEntries, Long.MAX_VALUE, () -> 0);
         }
     }
 
@@ -48,9 +48,9 @@ public final class ApplyAgent implements Agent {
 
     private final Source[] sources;
     private final ReadySlots ready;
-    private final boolean asksEveryTurn;
-    private final Turn turn;
-    private final long[] waiting;
+    private final boolean alwaysPoll;
+    private final Budget budget;
+    private final long[] pendingSlots;
     private final LogEntry entry = new LogEntry();
 
     /**
@@ -60,10 +60,10 @@ public final class ApplyAgent implements Agent {
      * @param published index up to which entries may be applied; written by the consensus agent
      * @param applied last applied index; written by this agent
      * @param applier the state machine
-     * @param turn work limit per duty cycle, so that other agents on the thread can run
+     * @param budget work limit per duty cycle, so that other agents on the thread can run
      */
-    public ApplyAgent(GroupLog log, Sequence published, Sequence applied, EntryApplier applier, Turn turn) {
-        this(new Source[] {new Source(log, published, applied, applier)}, new ReadySlots(1), true, turn);
+    public ApplyAgent(GroupLog log, Sequence published, Sequence applied, EntryApplier applier, Budget budget) {
+        this(new Source[] {new Source(log, published, applied, applier)}, new ReadySlots(1), true, budget);
     }
 
     /**
@@ -84,18 +84,18 @@ public final class ApplyAgent implements Agent {
             GroupSlot group = groups.at(slot);
             sources[slot] = new Source(group.log(), group.published(), group.applied(), appliers.get(slot));
         }
-        return new ApplyAgent(sources, groups.ready(), false, Turn.of(batchLimit));
+        return new ApplyAgent(sources, groups.ready(), false, Budget.of(batchLimit));
     }
 
-    private ApplyAgent(Source[] sources, ReadySlots ready, boolean asksEveryTurn, Turn turn) {
+    private ApplyAgent(Source[] sources, ReadySlots ready, boolean alwaysPoll, Budget budget) {
         this.sources = sources;
         this.ready = ready;
-        this.asksEveryTurn = asksEveryTurn;
-        this.turn = turn;
-        this.waiting = new long[ready.wordCount()];
+        this.alwaysPoll = alwaysPoll;
+        this.budget = budget;
+        this.pendingSlots = new long[ready.wordCount()];
         // Start with every group pending, since entries may already be committed.
         for (int slot = 0; slot < sources.length; slot++) {
-            waiting[slot / Long.SIZE] |= 1L << slot;
+            pendingSlots[slot / Long.SIZE] |= 1L << slot;
         }
     }
 
@@ -103,19 +103,19 @@ public final class ApplyAgent implements Agent {
     @HotPath
     public int doWork() {
         int work = 0;
-        for (int word = 0; word < waiting.length; word++) {
-            long bits = waiting[word] | ready.take(word);
+        for (int word = 0; word < pendingSlots.length; word++) {
+            long bits = pendingSlots[word] | ready.take(word);
             if (bits == 0) {
                 continue;
             }
-            waiting[word] = bits;
+            pendingSlots[word] = bits;
             while (bits != 0) {
                 int bit = Long.numberOfTrailingZeros(bits);
                 bits &= bits - 1;
                 Source source = sources[word * Long.SIZE + bit];
                 work += apply(source);
-                if (!asksEveryTurn && source.applied.get() >= source.published.get()) {
-                    waiting[word] &= ~(1L << bit);
+                if (!alwaysPoll && source.applied.get() >= source.published.get()) {
+                    pendingSlots[word] &= ~(1L << bit);
                 }
             }
         }
@@ -126,10 +126,10 @@ public final class ApplyAgent implements Agent {
     @HotPath
     private int apply(Source source) {
         long next = source.applied.get() + 1;
-        long last = Math.min(source.published.get(), next + turn.entries() - 1);
-        long beganNs = next < last ? turn.clock().nanoTime() : 0;
+        long last = Math.min(source.published.get(), next + budget.maxEntries() - 1);
+        long startNs = next < last ? budget.clock().nanoTime() : 0;
         int work = 0;
-        while (next <= last && (work == 0 || turn.clock().nanoTime() - beganNs < turn.mostNs())) {
+        while (next <= last && (work == 0 || budget.clock().nanoTime() - startNs < budget.maxDurationNs())) {
             source.log.read(next, entry);
             source.applier.apply(
                     next, entry.entryType(), entry.payload(), 0, entry.payload().capacity());

@@ -17,20 +17,20 @@ import org.slf4j.LoggerFactory;
  */
 final class BatchWriter {
     private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
-    private static final int MIN_MARKS = 4096;
+    private static final int MIN_PENDING_SYNCS = 4096;
 
     private final Journal journal;
     private final GroupTable groups;
     private final LongSupplier durablePosition;
     private final int flushBytes;
     private final PipelineCounters counters;
-    private final FlushMarks marks;
+    private final PendingSyncQueue pendingSyncs;
     private final SlotSet touched;
     private final int emptyBatchBytes;
     private final int reservedBatchBytes;
 
     private long flushedPosition;
-    private long flushedBefore;
+    private long previousFlushedPosition;
     private boolean storageFull;
 
     BatchWriter(
@@ -45,10 +45,10 @@ final class BatchWriter {
         this.flushBytes = flushBytes;
         this.counters = counters;
         // Writes continue during a sync, so each group can have several writes pending.
-        this.marks = new FlushMarks(Math.max(MIN_MARKS, Integer.highestOneBit(groups.count()) * 16));
+        this.pendingSyncs = new PendingSyncQueue(Math.max(MIN_PENDING_SYNCS, Integer.highestOneBit(groups.count()) * 16));
         this.touched = new SlotSet(groups.count());
         this.flushedPosition = journal.writtenPosition();
-        this.flushedBefore = flushedPosition;
+        this.previousFlushedPosition = flushedPosition;
         this.emptyBatchBytes = journal.remainingBatchBytes();
         // Reserve space for the most that one event can stage: a maximum-size append, its record headers and a
         // truncation.
@@ -56,13 +56,13 @@ final class BatchWriter {
     }
 
     /** Returns the writes that await a sync. */
-    FlushMarks marks() {
-        return marks;
+    PendingSyncQueue pendingSyncs() {
+        return pendingSyncs;
     }
 
     /** Returns whether the batch has space for the records of one more event. */
     @HotPath
-    boolean hasRoom() {
+    boolean hasCapacity() {
         return journal.remainingBatchBytes() > reservedBatchBytes;
     }
 
@@ -72,19 +72,19 @@ final class BatchWriter {
      */
     @HotPath
     boolean isStorageFull() {
-        return storageFull || journal.admission() != ErrorCode.OK;
+        return storageFull || journal.checkAdmission() != ErrorCode.OK;
     }
 
     /** Returns whether records are staged and no sync is in progress, so that the next flush will not be deferred. */
     @HotPath
-    boolean writesAtOnce() {
+    boolean willWriteImmediately() {
         return journal.hasStaged() && durablePosition.getAsLong() >= flushedPosition;
     }
 
     /** Returns the mark that must be durable before a message that depends on the currently staged records is sent. */
     @HotPath
     long coveringMark() {
-        return journal.hasStaged() ? marks.added() + 1 : marks.added();
+        return journal.hasStaged() ? pendingSyncs.addedCount() + 1 : pendingSyncs.addedCount();
     }
 
     /** Records that a group may have staged records. */
@@ -98,25 +98,25 @@ final class BatchWriter {
      * writes at most one batch behind the running sync, so that the next sync can start immediately. A large batch is
      * written regardless, to bound memory. A new segment is never started before the previous one is fully synced.
      *
-     * @param moreComesIn whether this duty cycle had other work
+     * @param busy whether this duty cycle had other work
      * @return the amount of work done
      */
     @HotPath
-    int flush(boolean moreComesIn) {
-        if (!journal.hasStaged() || !marks.hasRoomFor(touched.count() + 1)) {
+    int flush(boolean busy) {
+        if (!journal.hasStaged() || !pendingSyncs.hasCapacityFor(touched.count() + 1)) {
             return 0;
         }
         long durable = durablePosition.getAsLong();
-        boolean forceRunning = durable < flushedPosition;
-        boolean mayGrow = durable < flushedBefore || (forceRunning && moreComesIn);
+        boolean syncInProgress = durable < flushedPosition;
+        boolean mayGrow = durable < previousFlushedPosition || (syncInProgress && busy);
         if ((mayGrow && emptyBatchBytes - journal.remainingBatchBytes() < flushBytes)
-                || (forceRunning && journal.beginsSegment())) {
+                || (syncInProgress && journal.willRollSegment())) {
             return 0;
         }
         if (!write()) {
             return 0;
         }
-        mark();
+        addMarks();
         counters.countFlush();
         return 1;
     }
@@ -126,20 +126,20 @@ final class BatchWriter {
      * write.
      */
     @HotPath
-    private void mark() {
-        long before = marks.added();
+    private void addMarks() {
+        long before = pendingSyncs.addedCount();
         for (int i = 0; i < touched.count(); i++) {
             int slot = touched.get(i);
             GroupSlot group = groups.at(slot);
             GroupLog log = group.log;
             long index = log.lastIndex();
             if (group.group.durableIndex() < index) {
-                marks.add(flushedPosition, slot, log.termAt(index), index);
+                pendingSyncs.add(flushedPosition, slot, log.termAt(index), index);
             }
             groups.publish(slot);
         }
-        if (marks.added() == before) {
-            marks.add(flushedPosition, FlushMarks.NO_SLOT, 0, 0);
+        if (pendingSyncs.addedCount() == before) {
+            pendingSyncs.add(flushedPosition, PendingSyncQueue.NO_SLOT, 0, 0);
         }
         touched.clear();
     }
@@ -152,17 +152,17 @@ final class BatchWriter {
     private boolean write() {
         try {
             long flushed = journal.flush();
-            flushedBefore = flushedPosition;
+            previousFlushedPosition = flushedPosition;
             flushedPosition = flushed;
             storageFull = false;
             return true;
         } catch (FaultException ex) {
-            onWriteRefused(ex);
+            onWriteFailed(ex);
             return false;
         }
     }
 
-    private void onWriteRefused(FaultException fault) {
+    private void onWriteFailed(FaultException fault) {
         if (fault.severity() != FaultException.Severity.RETRY) {
             throw fault;
         }

@@ -41,72 +41,72 @@ final class ClientRequests {
 
     /** Rejects a request for a group that this pipeline does not host, so that the client refreshes its routes. */
     @HotPath
-    void refuseUnknownGroup(InboundSlot event) {
+    void rejectUnknownGroup(InboundSlot event) {
         counters.countUnknownGroup();
-        sink.refused(event.sessionId, event.correlationId, RequestSink.NOT_LEADER, RaftGroup.NO_NODE);
+        sink.onRejected(event.sessionId, event.correlationId, RequestSink.NOT_LEADER, RaftGroup.NO_NODE);
     }
 
     @HotPath
-    void refuseForWantOfStorage(InboundSlot event) {
-        counters.countRefusedProposal();
-        sink.refused(event.sessionId, event.correlationId, RequestSink.STORAGE_FULL, groups.nodeId());
+    void rejectStorageFull(InboundSlot event) {
+        counters.countRejectedProposal();
+        sink.onRejected(event.sessionId, event.correlationId, RequestSink.STORAGE_FULL, groups.nodeId());
     }
 
     @HotPath
     void propose(RaftGroup group, InboundSlot event, DirectBuffer body, int offset, long nowNs) {
         long index = group.propose(EntryType.COMMAND.value(), body, offset, event.length, nowNs, output);
         if (index < 0) {
-            counters.countRefusedProposal();
-            sink.refused(event.sessionId, event.correlationId, reasonOf(index), group.leaderNodeId());
+            counters.countRejectedProposal();
+            sink.onRejected(event.sessionId, event.correlationId, reasonOf(index), group.leaderNodeId());
         } else {
             counters.countProposal();
         }
     }
 
     @HotPath
-    private static int reasonOf(long refusal) {
-        if (refusal == RaftGroup.NOT_LEADER) {
+    private static int reasonOf(long rejection) {
+        if (rejection == RaftGroup.NOT_LEADER) {
             return RequestSink.NOT_LEADER;
         }
-        return refusal == RaftGroup.TOO_LARGE ? RequestSink.TOO_LARGE : RequestSink.BACK_PRESSURE;
+        return rejection == RaftGroup.TOO_LARGE ? RequestSink.TOO_LARGE : RequestSink.BACK_PRESSURE;
     }
 
     @HotPath
     void read(GroupSlot group, InboundSlot event, DirectBuffer body, int offset, long nowNs) {
-        if (event.freshness == Freshness.LINEARIZABLE) {
+        if (event.consistency == ReadConsistency.LINEARIZABLE) {
             linearizableRead(group, event, body, offset, nowNs);
             return;
         }
-        readAt(group, event, body, offset, event.freshness == Freshness.LOCAL ? 0 : event.minIndex, nowNs);
+        readAt(group, event, body, offset, event.consistency == ReadConsistency.LOCAL ? 0 : event.minIndex, nowNs);
     }
 
     /** Serves a read as soon as the required index has been applied. */
     @HotPath
-    private void readAt(GroupSlot group, InboundSlot event, DirectBuffer body, int offset, long required, long nowNs) {
-        if (required <= group.appliedIndex() && sink.readReady(group.groupId(), body, offset, event.length)) {
+    private void readAt(GroupSlot group, InboundSlot event, DirectBuffer body, int offset, long requiredIndex, long nowNs) {
+        if (requiredIndex <= group.appliedIndex() && sink.onReadReady(group.groupId(), body, offset, event.length)) {
             return;
         }
-        if (reads.add(event, group, body, offset, required, nowNs + readTimeoutNs) < 0) {
-            refuseRead(group, event, RequestSink.BACK_PRESSURE);
+        if (reads.add(event, group, body, offset, requiredIndex, nowNs + readTimeoutNs) < 0) {
+            rejectRead(group, event, RequestSink.BACK_PRESSURE);
         }
     }
 
     @HotPath
     private void linearizableRead(GroupSlot group, InboundSlot event, DirectBuffer body, int offset, long nowNs) {
         if (group.group.role() != Role.LEADER) {
-            refuseRead(group, event, RequestSink.NOT_LEADER);
+            rejectRead(group, event, RequestSink.NOT_LEADER);
             return;
         }
-        long index = indexByLease(group.group, nowNs);
+        long index = leaseReadIndex(group.group, nowNs);
         if (index >= 0) {
             readAt(group, event, body, offset, index, nowNs);
             return;
         }
         long token = reads.add(event, group, body, offset, -1, nowNs + readTimeoutNs);
         if (token < 0) {
-            refuseRead(group, event, RequestSink.BACK_PRESSURE);
+            rejectRead(group, event, RequestSink.BACK_PRESSURE);
         } else if (!group.group.readIndex(token, nowNs, output)) {
-            reads.failed(token, sink, RequestSink.BACK_PRESSURE);
+            reads.fail(token, sink, RequestSink.BACK_PRESSURE);
         }
     }
 
@@ -117,25 +117,25 @@ final class ClientRequests {
      * Ongaro's thesis, section 6.4.1.
      */
     @HotPath
-    private long indexByLease(RaftGroup group, long nowNs) {
+    private long leaseReadIndex(RaftGroup group, long nowNs) {
         long index = group.leaseReadIndex(nowNs);
         return index >= 0 && group.holdsLease(clock.nanoTime()) ? index : RaftGroup.NO_LEASE;
     }
 
     @HotPath
-    private void refuseRead(GroupSlot group, InboundSlot event, int reason) {
-        counters.countRefusedRead();
-        sink.refused(event.sessionId, event.correlationId, reason, group.leaderNodeId());
+    private void rejectRead(GroupSlot group, InboundSlot event, int reason) {
+        counters.countRejectedRead();
+        sink.onRejected(event.sessionId, event.correlationId, reason, group.leaderNodeId());
     }
 
     /** Applies the ReadIndex confirmations and failures reported by the Raft groups. */
     @HotPath
     void onResults(ReadResults results) {
         for (int i = 0; i < results.confirmedCount(); i++) {
-            reads.confirmed(results.confirmedToken(i), results.confirmedIndex(i));
+            reads.confirm(results.confirmedToken(i), results.confirmedIndex(i));
         }
         for (int i = 0; i < results.failedCount(); i++) {
-            reads.failed(results.failedToken(i), sink, RequestSink.NOT_LEADER);
+            reads.fail(results.failedToken(i), sink, RequestSink.NOT_LEADER);
         }
     }
 

@@ -6,7 +6,7 @@ import io.grape.platform.HotPath;
 import io.grape.raft.core.MessageList;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftOutput;
-import io.grape.raft.core.liveness.BeatAdapter;
+import io.grape.raft.core.liveness.HeartbeatAdapter;
 import io.grape.raft.journal.Journal;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -43,12 +43,12 @@ public final class ConsensusAgent implements Agent {
      * towards timeouts; otherwise a persistently slow node would never detect a failed leader. The sleep interval is
      * added while all groups are idle.
      */
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long PAUSE_THRESHOLD_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Matches the timer period of the underlying transport streams. */
-    private static final long LONGEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MAX_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Handover handover = new Handover();
+    private final ShutdownLeaderTransfer shutdownTransfer = new ShutdownLeaderTransfer();
     private final LeaderPlacement placement;
     private final GroupTable groups;
     private final InboundRing inbound;
@@ -60,9 +60,9 @@ public final class ConsensusAgent implements Agent {
     private final RaftOutput output;
     private final DurableOutbox outbox = new DurableOutbox(OUTBOX_BYTES);
     private final BatchWriter writer;
-    private final FlushMarks marks;
+    private final PendingSyncQueue pendingSyncs;
     private final ClientRequests requests;
-    private final NodeFrames frames;
+    private final HeartbeatCoalescer heartbeats;
     private final TickWheel wheel;
     private final SlotSet due;
     private final SlotSet dirty;
@@ -71,7 +71,7 @@ public final class ConsensusAgent implements Agent {
 
     private long nowNs;
     private long arenaEnd;
-    private int taken;
+    private int eventCount;
 
     /**
      * Creates an agent for a single group.
@@ -117,14 +117,14 @@ public final class ConsensusAgent implements Agent {
         this.clock = ports.clock();
         this.output = new RaftOutput(true, ports.peers()::backlogBytes);
         this.writer = new BatchWriter(journal, groups, durablePosition, config.flushBytes(), counters);
-        this.marks = writer.marks();
+        this.pendingSyncs = writer.pendingSyncs();
         this.requests = new ClientRequests(groups, ports, config, counters, output);
-        this.frames = new NodeFrames(groups, ports.peers(), counters);
+        this.heartbeats = new HeartbeatCoalescer(groups, ports.peers(), counters);
         this.wheel = new TickWheel(groups.count(), config.tickIntervalNs(), clock.nanoTime());
         this.placement = new LeaderPlacement(groups, clock.nanoTime());
         this.due = new SlotSet(groups.count());
         this.dirty = new SlotSet(groups.count());
-        this.sleepNs = Math.min(groups.at(0).group.config().timing().livenessIntervalNs(), LONGEST_SLEEP_NS);
+        this.sleepNs = Math.min(groups.at(0).group.config().timing().livenessIntervalNs(), MAX_SLEEP_NS);
         this.nowNs = clock.nanoTime();
         for (int slot = 0; slot < groups.count(); slot++) {
             wheel.schedule(slot, groups.at(slot).group.nextDueNs());
@@ -147,8 +147,8 @@ public final class ConsensusAgent implements Agent {
     }
 
     /** Returns the control for transferring all leaderships before a clean shutdown. Thread-safe. */
-    public Handover handover() {
-        return handover;
+    public ShutdownLeaderTransfer shutdownTransfer() {
+        return shutdownTransfer;
     }
 
     /** Returns the control for preferred leader placement. Thread-safe. */
@@ -172,11 +172,11 @@ public final class ConsensusAgent implements Agent {
      * thread only.
      */
     @HotPath
-    public boolean allRest() {
+    public boolean allIdle() {
         return wheel.isEmpty();
     }
 
-    /** Returns the maximum time between duty cycles while {@linkplain #allRest all groups are idle}. */
+    /** Returns the maximum time between duty cycles while {@linkplain #allIdle all groups are idle}. */
     public long sleepNs() {
         return sleepNs;
     }
@@ -189,20 +189,20 @@ public final class ConsensusAgent implements Agent {
     @Override
     @HotPath
     public int doWork() throws Exception {
-        lookAtClock();
+        updateClock();
         int work = onDurable();
 
-        taken = 0;
-        if (writer.hasRoom()) {
+        eventCount = 0;
+        if (writer.hasCapacity()) {
             inbound.poller().poll(onEvent);
         }
-        if (taken > 0) {
+        if (eventCount > 0) {
             inbound.arena().releaseBelow(arenaEnd);
-            work += taken;
+            work += eventCount;
         }
         tick();
-        handover.proceed(groups, dirty, nowNs);
-        placement.proceed(dirty, nowNs);
+        shutdownTransfer.poll(groups, dirty, nowNs);
+        placement.poll(dirty, nowNs);
         boolean isWarm = placement.isWarm(nowNs);
         for (int i = 0; i < dirty.count(); i++) {
             int slot = dirty.get(i);
@@ -212,7 +212,7 @@ public final class ConsensusAgent implements Agent {
         }
         work += emit();
         work += requests.poll(nowNs);
-        settle();
+        publishAndReschedule();
         return work;
     }
 
@@ -221,10 +221,10 @@ public final class ConsensusAgent implements Agent {
      * peers unreachable.
      */
     @HotPath
-    private void lookAtClock() {
-        long beforeNs = nowNs;
+    private void updateClock() {
+        long previousNs = nowNs;
         nowNs = clock.nanoTime();
-        long pausedNs = nowNs - beforeNs - PAUSE_NS - (allRest() ? sleepNs : 0);
+        long pausedNs = nowNs - previousNs - PAUSE_THRESHOLD_NS - (allIdle() ? sleepNs : 0);
         if (pausedNs > 0) {
             for (int slot = 0; slot < groups.count(); slot++) {
                 groups.at(slot).group.onPaused(pausedNs);
@@ -236,16 +236,16 @@ public final class ConsensusAgent implements Agent {
     private int onDurable() {
         long durable = durablePosition.getAsLong();
         int work = 0;
-        while (marks.isCovered(durable)) {
-            int slot = marks.slot();
-            if (slot != FlushMarks.NO_SLOT) {
-                groups.at(slot).group.onDurable(marks.term(), marks.index(), nowNs, output);
+        while (pendingSyncs.isHeadDurable(durable)) {
+            int slot = pendingSyncs.slot();
+            if (slot != PendingSyncQueue.NO_SLOT) {
+                groups.at(slot).group.onDurable(pendingSyncs.term(), pendingSyncs.index(), nowNs, output);
                 dirty.add(slot);
             }
-            marks.remove();
+            pendingSyncs.remove();
             work++;
         }
-        return work + outbox.release(marks.removed(), ports.peers());
+        return work + outbox.release(pendingSyncs.removedCount(), ports.peers());
     }
 
     @HotPath
@@ -259,19 +259,19 @@ public final class ConsensusAgent implements Agent {
             default -> counters.countUnknownEvent();
         }
         arenaEnd = event.arenaEnd;
-        taken++;
-        return taken < BATCH_LIMIT && writer.hasRoom();
+        eventCount++;
+        return eventCount < BATCH_LIMIT && writer.hasCapacity();
     }
 
     /** Routes a peer message by the group id in the message. */
     @HotPath
     private void onRaftMessage(DirectBuffer message, int offset, int length) {
-        if (RaftRoute.namesGroup(length) && BeatAdapter.reads(RaftRoute.templateId(message, offset))) {
-            onFrame(message, offset, length);
+        if (RaftRoute.hasGroupId(length) && HeartbeatAdapter.supportsTemplate(RaftRoute.templateId(message, offset))) {
+            onHeartbeatBatch(message, offset, length);
             return;
         }
         int slot =
-                RaftRoute.namesGroup(length) ? groups.slotOf(RaftRoute.groupId(message, offset)) : GroupTable.NO_SLOT;
+                RaftRoute.hasGroupId(length) ? groups.slotOf(RaftRoute.groupId(message, offset)) : GroupTable.NO_SLOT;
         if (slot == GroupTable.NO_SLOT) {
             counters.countUnknownGroup();
             return;
@@ -279,26 +279,26 @@ public final class ConsensusAgent implements Agent {
         RaftGroup group = groups.at(slot).group;
         group.step(message, offset, length, nowNs, output);
         if (RaftRoute.isFrom(group.leaderNodeId(), message, offset, length)) {
-            frames.onLeaderHeard(group.leaderNodeId(), nowNs);
+            heartbeats.onLeaderMessage(group.leaderNodeId(), nowNs);
         }
         dirty.add(slot);
     }
 
     /** Handles a peer's coalesced heartbeats or heartbeat replies. */
     @HotPath
-    private void onFrame(DirectBuffer message, int offset, int length) {
-        BeatAdapter beat = frames.adapter();
-        if (beat.wrap(message, offset, length) == BeatAdapter.MALFORMED) {
+    private void onHeartbeatBatch(DirectBuffer message, int offset, int length) {
+        HeartbeatAdapter heartbeat = heartbeats.adapter();
+        if (heartbeat.wrap(message, offset, length) == HeartbeatAdapter.MALFORMED) {
             counters.countMalformedFrame();
             return;
         }
-        frames.onFrame(beat, dirty, nowNs);
-        while (beat.next()) {
-            int slot = groups.slotOf(beat.groupId());
+        heartbeats.onFrame(heartbeat, dirty, nowNs);
+        while (heartbeat.next()) {
+            int slot = groups.slotOf(heartbeat.groupId());
             if (slot == GroupTable.NO_SLOT) {
                 counters.countUnknownGroup();
             } else {
-                groups.at(slot).group.step(beat, nowNs, output);
+                groups.at(slot).group.step(heartbeat, nowNs, output);
                 dirty.add(slot);
             }
         }
@@ -308,9 +308,9 @@ public final class ConsensusAgent implements Agent {
     private void onProposal(InboundSlot event, DirectBuffer body, int offset) {
         int slot = groups.slotOf(event.groupId);
         if (slot == GroupTable.NO_SLOT) {
-            requests.refuseUnknownGroup(event);
+            requests.rejectUnknownGroup(event);
         } else if (writer.isStorageFull()) {
-            requests.refuseForWantOfStorage(event);
+            requests.rejectStorageFull(event);
         } else {
             requests.propose(groups.at(slot).group, event, body, offset, nowNs);
             dirty.add(slot);
@@ -321,7 +321,7 @@ public final class ConsensusAgent implements Agent {
     private void onRead(InboundSlot event, DirectBuffer body, int offset) {
         int slot = groups.slotOf(event.groupId);
         if (slot == GroupTable.NO_SLOT) {
-            requests.refuseUnknownGroup(event);
+            requests.rejectUnknownGroup(event);
         } else {
             requests.read(groups.at(slot), event, body, offset, nowNs);
             dirty.add(slot);
@@ -332,7 +332,7 @@ public final class ConsensusAgent implements Agent {
     @HotPath
     private void tick() {
         wheel.advance(nowNs, due);
-        frames.tick(dirty, nowNs, output);
+        heartbeats.tick(dirty, nowNs, output);
         for (int i = 0; i < due.count(); i++) {
             int slot = due.get(i);
             groups.at(slot).group.tick(nowNs, output);
@@ -345,29 +345,29 @@ public final class ConsensusAgent implements Agent {
     @HotPath
     private int emit() {
         int work = 0;
-        MessageList now = output.sendNow();
-        for (int i = 0; i < now.count(); i++) {
-            send(now, i);
+        MessageList immediate = output.sendNow();
+        for (int i = 0; i < immediate.count(); i++) {
+            send(immediate, i);
             work++;
         }
-        work += frames.emit(output, nowNs);
-        if (now.count() > 0 && writer.writesAtOnce()) {
+        work += heartbeats.emit(output, nowNs);
+        if (immediate.count() > 0 && writer.willWriteImmediately()) {
             // Send before the local write, because the followers' writes also incur a network round trip.
             ports.peers().flush();
         }
-        work += writer.flush(taken > 0 || dirty.count() > 0);
-        MessageList later = output.sendOnceDurable();
+        work += writer.flush(eventCount > 0 || dirty.count() > 0);
+        MessageList deferred = output.sendOnceDurable();
         long coveringMark = writer.coveringMark();
-        for (int i = 0; i < later.count(); i++) {
+        for (int i = 0; i < deferred.count(); i++) {
             if (!outbox.hold(
-                    coveringMark, later.destinationNodeId(i), later.buffer(), later.offset(i), later.length(i))) {
+                    coveringMark, deferred.destinationNodeId(i), deferred.buffer(), deferred.offset(i), deferred.length(i))) {
                 counters.countOutboxFull();
             }
             work++;
         }
-        outbox.release(marks.removed(), ports.peers());
+        outbox.release(pendingSyncs.removedCount(), ports.peers());
         requests.onResults(output.reads());
-        LifeLog.report(output, groups.at(0).group.config().nodeId());
+        IdentityEventLogger.report(output, groups.at(0).group.config().nodeId());
         output.clear();
         return work;
     }
@@ -376,17 +376,17 @@ public final class ConsensusAgent implements Agent {
     private void send(MessageList messages, int i) {
         if (!ports.peers()
                 .send(messages.destinationNodeId(i), messages.buffer(), messages.offset(i), messages.length(i))) {
-            counters.countUnsent();
+            counters.countSendFailure();
         }
     }
 
     /** Publishes the progress of each modified group to other threads and schedules its next tick. */
     @HotPath
-    private void settle() {
+    private void publishAndReschedule() {
         for (int i = 0; i < dirty.count(); i++) {
             int slot = dirty.get(i);
             groups.publish(slot);
-            frames.settle(slot);
+            heartbeats.updateHibernation(slot);
             wheel.schedule(slot, groups.at(slot).group.nextDueNs());
         }
         if (dirty.count() > 0) {

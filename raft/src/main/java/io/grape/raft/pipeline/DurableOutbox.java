@@ -23,14 +23,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * </pre>
  */
 final class DurableOutbox {
-    private static final int HEADER = 16;
+    private static final int HEADER_LENGTH = 16;
     private static final int SKIP = -1;
 
     private final UnsafeBuffer buffer;
     private final int capacity;
     private long head;
     private long tail;
-    private long lastWrite;
+    private long lastWriteOrdinal;
 
     /** @param capacity buffer size in bytes; a power of two */
     DurableOutbox(int capacity) {
@@ -47,24 +47,24 @@ final class DurableOutbox {
      * @return false if the outbox is full; the message is dropped and Raft retransmits it
      */
     @HotPath
-    boolean hold(long write, int nodeId, DirectBuffer message, int offset, int length) {
-        int need = BitUtil.align(HEADER + length, HEADER);
-        int at = (int) (tail & (capacity - 1));
-        int skip = at + need > capacity ? capacity - at : 0;
-        if (tail + skip + need - head > capacity) {
+    boolean hold(long writeOrdinal, int nodeId, DirectBuffer message, int offset, int length) {
+        int requiredBytes = BitUtil.align(HEADER_LENGTH + length, HEADER_LENGTH);
+        int index = (int) (tail & (capacity - 1));
+        int skip = index + requiredBytes > capacity ? capacity - index : 0;
+        if (tail + skip + requiredBytes - head > capacity) {
             return false;
         }
         if (skip > 0) {
-            buffer.putInt(at + 12, SKIP);
+            buffer.putInt(index + 12, SKIP);
             tail += skip;
-            at = 0;
+            index = 0;
         }
-        lastWrite = Math.max(lastWrite, write);
-        buffer.putLong(at, lastWrite);
-        buffer.putInt(at + 8, nodeId);
-        buffer.putInt(at + 12, length);
-        buffer.putBytes(at + HEADER, message, offset, length);
-        tail += need;
+        lastWriteOrdinal = Math.max(lastWriteOrdinal, writeOrdinal);
+        buffer.putLong(index, lastWriteOrdinal);
+        buffer.putInt(index + 8, nodeId);
+        buffer.putInt(index + 12, length);
+        buffer.putBytes(index + HEADER_LENGTH, message, offset, length);
+        tail += requiredBytes;
         return true;
     }
 
@@ -74,20 +74,20 @@ final class DurableOutbox {
      * @return the number of messages sent
      */
     @HotPath
-    int release(long durableWrite, PeerSender sender) {
+    int release(long durableOrdinal, PeerSender sender) {
         int sent = 0;
         while (head < tail) {
-            int at = (int) (head & (capacity - 1));
-            int length = buffer.getInt(at + 12);
+            int index = (int) (head & (capacity - 1));
+            int length = buffer.getInt(index + 12);
             if (length == SKIP) {
-                head += capacity - at;
+                head += capacity - index;
                 continue;
             }
-            if (buffer.getLong(at) > durableWrite) {
+            if (buffer.getLong(index) > durableOrdinal) {
                 break;
             }
-            sender.send(buffer.getInt(at + 8), buffer, at + HEADER, length);
-            head += BitUtil.align(HEADER + length, HEADER);
+            sender.send(buffer.getInt(index + 8), buffer, index + HEADER_LENGTH, length);
+            head += BitUtil.align(HEADER_LENGTH + length, HEADER_LENGTH);
             sent++;
         }
         return sent;

@@ -87,15 +87,15 @@ public final class GroupSlot implements ReadGate {
                 || status.isLeader() != (group.role() == Role.LEADER)) {
             publishLeadership();
         }
-        status.progress(log.lastIndex(), group.durableIndex(), group.commitIndex());
+        status.updateProgress(log.lastIndex(), group.durableIndex(), group.commitIndex());
         if (status.commitConflicts() != group.counters().commitConflicts()) {
             publishConflicts();
         }
-        long appliable = Math.min(group.commitIndex(), log.writtenIndex());
-        if (appliable <= published.get()) {
+        long applicableIndex = Math.min(group.commitIndex(), log.writtenIndex());
+        if (applicableIndex <= published.get()) {
             return false;
         }
-        published.set(appliable);
+        published.set(applicableIndex);
         return true;
     }
 
@@ -108,13 +108,13 @@ public final class GroupSlot implements ReadGate {
                     groupId(),
                     group.leaderNodeId());
         }
-        status.conflicts(group.counters().commitConflicts());
+        status.updateConflicts(group.counters().commitConflicts());
     }
 
     private void publishLeadership() {
-        boolean leads = group.role() == Role.LEADER;
+        boolean isLeader = group.role() == Role.LEADER;
         // A leader's first entry is a no-op. Once it is applied, so is everything committed in earlier terms.
-        long readyIndex = leads ? group.termStartIndex() : Long.MAX_VALUE;
-        status.leadership(group.leaderNodeId(), group.term(), leads, readyIndex);
+        long readyIndex = isLeader ? group.termStartIndex() : Long.MAX_VALUE;
+        status.updateLeadership(group.leaderNodeId(), group.term(), isLeader, readyIndex);
     }
 }

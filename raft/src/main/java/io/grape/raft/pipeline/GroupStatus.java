@@ -64,19 +64,19 @@ public final class GroupStatus {
     }
 
     @HotPath
-    void leadership(int newLeaderNodeId, long newTerm, boolean isLeader, long newReadyIndex) {
+    void updateLeadership(int newLeaderNodeId, long newTerm, boolean isLeader, long newReadyIndex) {
         term = newTerm;
         readyIndex = newReadyIndex;
         leader = isLeader;
         leaderNodeId = newLeaderNodeId;
     }
 
-    void conflicts(long newCommitConflicts) {
+    void updateConflicts(long newCommitConflicts) {
         commitConflicts = newCommitConflicts;
     }
 
     @HotPath
-    void progress(long newLastIndex, long newDurableIndex, long newCommitIndex) {
+    void updateProgress(long newLastIndex, long newDurableIndex, long newCommitIndex) {
         if (newLastIndex != lastIndex) {
             lastIndex = newLastIndex;
         }

@@ -23,7 +23,7 @@ public final class GroupTable {
     private final ReadySlots ready;
     private final ReadySlots visited;
     private final Sequence publications = new Sequence(0);
-    private long ledPublications;
+    private long leaderPublications;
     private long leaderChanges;
 
     private GroupTable(GroupSlot[] slots, Int2IntHashMap slotByGroupId) {
@@ -136,8 +136,8 @@ public final class GroupTable {
      * only.
      */
     @HotPath
-    public long ledPublications() {
-        return ledPublications;
+    public long leaderPublications() {
+        return leaderPublications;
     }
 
     /**
@@ -158,7 +158,7 @@ public final class GroupTable {
         if (slots[slot].publish()) {
             ready.add(slot);
             publications.set(publications.get() + 1);
-            ledPublications += slots[slot].status().isLeader() ? 1 : 0;
+            leaderPublications += slots[slot].status().isLeader() ? 1 : 0;
         }
         visited.add(slot);
     }

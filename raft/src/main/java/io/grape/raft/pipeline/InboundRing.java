@@ -31,13 +31,13 @@ public final class InboundRing {
 
     /** Returns the maximum body length in bytes. */
     public int maxLength() {
-        return arena.maxRunLength();
+        return arena.maxPayloadLength();
     }
 
     /** Enqueues a peer message, or returns false if the ring is full. Producer only. */
     @HotPath
     public boolean offerRaft(int groupId, DirectBuffer body, int offset, int length) {
-        return offer(InboundSlot.RAFT_MESSAGE, groupId, 0, 0, Freshness.LOCAL, 0, body, offset, length);
+        return offer(InboundSlot.RAFT_MESSAGE, groupId, 0, 0, ReadConsistency.LOCAL, 0, body, offset, length);
     }
 
     /**
@@ -52,14 +52,14 @@ public final class InboundRing {
     @HotPath
     public boolean offerProposal(
             int groupId, long sessionId, long correlationId, DirectBuffer body, int offset, int length) {
-        return offer(InboundSlot.PROPOSAL, groupId, sessionId, correlationId, Freshness.LOCAL, 0, body, offset, length);
+        return offer(InboundSlot.PROPOSAL, groupId, sessionId, correlationId, ReadConsistency.LOCAL, 0, body, offset, length);
     }
 
     /**
      * Enqueues a read, or returns false if the ring is full. Producer only.
      *
-     * @param freshness a {@link Freshness} constant
-     * @param minIndex required applied index for {@link Freshness#AT_LEAST_INDEX}
+     * @param consistency a {@link ReadConsistency} constant
+     * @param minIndex required applied index for {@link ReadConsistency#AT_LEAST_INDEX}
      */
     @HotPath
     @SuppressWarnings("TooManyParameters")
@@ -67,12 +67,12 @@ public final class InboundRing {
             int groupId,
             long sessionId,
             long correlationId,
-            int freshness,
+            int consistency,
             long minIndex,
             DirectBuffer body,
             int offset,
             int length) {
-        return offer(InboundSlot.READ, groupId, sessionId, correlationId, freshness, minIndex, body, offset, length);
+        return offer(InboundSlot.READ, groupId, sessionId, correlationId, consistency, minIndex, body, offset, length);
     }
 
     @HotPath
@@ -81,7 +81,7 @@ public final class InboundRing {
             int groupId,
             long sessionId,
             long correlationId,
-            int freshness,
+            int consistency,
             long minIndex,
             DirectBuffer body,
             int offset,
@@ -90,7 +90,7 @@ public final class InboundRing {
             return false;
         }
         long position = arena.put(body, offset, length);
-        if (position == PayloadArena.NO_ROOM) {
+        if (position == PayloadArena.FULL) {
             return false;
         }
         long sequence = ring.next();
@@ -99,7 +99,7 @@ public final class InboundRing {
         slot.groupId = groupId;
         slot.sessionId = sessionId;
         slot.correlationId = correlationId;
-        slot.freshness = freshness;
+        slot.consistency = consistency;
         slot.minIndex = minIndex;
         slot.bodyPosition = position;
         slot.length = length;

@@ -18,7 +18,7 @@ final class InboundSlot {
     int kind;
     int groupId;
     int length;
-    int freshness;
+    int consistency;
     long bodyPosition;
     long arenaEnd;
     long sessionId;

@@ -14,7 +14,7 @@ import org.agrona.concurrent.Agent;
  */
 public final class JournalMaintenance implements Agent {
     /** Number of groups visited per duty cycle, in round-robin order. */
-    private static final int GROUPS_A_TURN = 16;
+    private static final int GROUPS_PER_CYCLE = 16;
 
     private final Journal journal;
     private final GroupLog[] logs;
@@ -53,7 +53,7 @@ public final class JournalMaintenance implements Agent {
     @HotPath
     public int doWork() {
         // Exclude the last applied entry, because a checkpoint rereads it for its term.
-        int count = Math.min(logs.length, GROUPS_A_TURN);
+        int count = Math.min(logs.length, GROUPS_PER_CYCLE);
         for (int i = 0; i < count; i++) {
             logs[next].appliedThrough(applied[next].get() - 1);
             next = next + 1 == logs.length ? 0 : next + 1;

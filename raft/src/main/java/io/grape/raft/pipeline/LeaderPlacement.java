@@ -22,25 +22,25 @@ import java.util.function.BooleanSupplier;
 public final class LeaderPlacement {
     private static final int NO_PREFERENCE = -1;
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final long SETTLED_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MIN_LEADER_TENURE_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final long MOST_WARMING_NS = TimeUnit.MINUTES.toNanos(5);
+    private static final long MAX_WARMUP_NS = TimeUnit.MINUTES.toNanos(5);
 
     private final GroupTable groups;
     private final AtomicIntegerArray preferred;
-    private final long[] leadsSinceNs;
-    private final boolean[] leads;
-    private final long beganNs;
-    private long nextNs;
-    private volatile BooleanSupplier warm = () -> true;
+    private final long[] leaderSinceNs;
+    private final boolean[] wasLeader;
+    private final long startNs;
+    private long nextCheckNs;
+    private volatile BooleanSupplier warmCheck = () -> true;
 
     LeaderPlacement(GroupTable groups, long nowNs) {
         this.groups = groups;
         this.preferred = new AtomicIntegerArray(groups.count());
-        this.leadsSinceNs = new long[groups.count()];
-        this.leads = new boolean[groups.count()];
-        this.beganNs = nowNs;
-        this.nextNs = nowNs + INTERVAL_NS;
+        this.leaderSinceNs = new long[groups.count()];
+        this.wasLeader = new boolean[groups.count()];
+        this.startNs = nowNs;
+        this.nextCheckNs = nowNs + INTERVAL_NS;
         for (int slot = 0; slot < groups.count(); slot++) {
             preferred.set(slot, NO_PREFERENCE);
         }
@@ -63,38 +63,38 @@ public final class LeaderPlacement {
      * Sets the check for whether this node has warmed up, which the pipeline thread polls during the warm-up period.
      * Must be called before the first duty cycle.
      */
-    public void takeGroupsOnce(BooleanSupplier isWarm) {
-        warm = isWarm;
+    public void setWarmCheck(BooleanSupplier isWarm) {
+        warmCheck = isWarm;
     }
 
     /** Returns whether this node is ready to receive leadership transfers. */
     @HotPath
     boolean isWarm(long nowNs) {
-        return nowNs - beganNs > MOST_WARMING_NS || warm.getAsBoolean();
+        return nowNs - startNs > MAX_WARMUP_NS || warmCheck.getAsBoolean();
     }
 
     /** Starts the transfers that are due and marks the affected groups dirty. Pipeline thread only. */
     @HotPath
-    void proceed(SlotSet dirty, long nowNs) {
-        if (nowNs - nextNs < 0) {
+    void poll(SlotSet dirty, long nowNs) {
+        if (nowNs - nextCheckNs < 0) {
             return;
         }
-        nextNs = nowNs + INTERVAL_NS;
+        nextCheckNs = nowNs + INTERVAL_NS;
         for (int slot = 0; slot < groups.count(); slot++) {
             RaftGroup group = groups.at(slot).group;
-            boolean leadsNow = group.role() == Role.LEADER;
-            if (leadsNow && !leads[slot]) {
-                leadsSinceNs[slot] = nowNs;
+            boolean isLeader = group.role() == Role.LEADER;
+            if (isLeader && !wasLeader[slot]) {
+                leaderSinceNs[slot] = nowNs;
             }
-            leads[slot] = leadsNow;
+            wasLeader[slot] = isLeader;
             int target = preferred.get(slot);
-            boolean isDue = leadsNow
+            boolean shouldTransfer = isLeader
                     && target != NO_PREFERENCE
                     && target != groups.nodeId()
-                    && nowNs - leadsSinceNs[slot] >= SETTLED_NS
+                    && nowNs - leaderSinceNs[slot] >= MIN_LEADER_TENURE_NS
                     && !group.isTransferring()
-                    && group.mayTakeOver(target, nowNs);
-            if (isDue && group.transferLeadership(target, nowNs)) {
+                    && group.isReadyForTransfer(target, nowNs);
+            if (shouldTransfer && group.transferLeadership(target, nowNs)) {
                 dirty.add(slot);
             }
         }

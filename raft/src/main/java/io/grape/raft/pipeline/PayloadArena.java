@@ -19,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class PayloadArena {
     /** Returned when the arena currently has no space for a payload. */
-    static final long NO_ROOM = -1;
+    static final long FULL = -1;
 
     private static final VarHandle RELEASED;
 
@@ -35,7 +35,7 @@ final class PayloadArena {
     private final int capacity;
 
     private long claimed;
-    private long releasedSeen;
+    private long cachedReleased;
 
     @SuppressWarnings("unused") // written and read through RELEASED
     private long released;
@@ -50,7 +50,7 @@ final class PayloadArena {
     }
 
     /** Returns the maximum payload length in bytes. */
-    int maxRunLength() {
+    int maxPayloadLength() {
         return capacity / 4;
     }
 
@@ -62,18 +62,18 @@ final class PayloadArena {
     /**
      * Copies a payload into the arena. Producer only.
      *
-     * @return the position of its first byte, or {@link #NO_ROOM}
+     * @return the position of its first byte, or {@link #FULL}
      */
     @HotPath
     long put(DirectBuffer source, int offset, int length) {
         int aligned = BitUtil.align(length, Long.BYTES);
-        int at = (int) (claimed & (capacity - 1));
-        long start = at + aligned > capacity ? claimed + (capacity - at) : claimed;
+        int index = (int) (claimed & (capacity - 1));
+        long start = index + aligned > capacity ? claimed + (capacity - index) : claimed;
         long end = start + aligned;
-        if (end - releasedSeen > capacity) {
-            releasedSeen = (long) RELEASED.getAcquire(this);
-            if (end - releasedSeen > capacity) {
-                return NO_ROOM;
+        if (end - cachedReleased > capacity) {
+            cachedReleased = (long) RELEASED.getAcquire(this);
+            if (end - cachedReleased > capacity) {
+                return FULL;
             }
         }
         buffer.putBytes(offsetOf(start), source, offset, length);

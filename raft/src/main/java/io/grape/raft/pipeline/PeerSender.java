@@ -10,8 +10,8 @@ import org.agrona.DirectBuffer;
  */
 @FunctionalInterface
 public interface PeerSender {
-    /** Returned by {@link #refusals} if the node is unknown or the transport does not report closed ports. */
-    long UNTOLD = -1;
+    /** Returned by {@link #portUnreachableCount} if the node is unknown or the transport does not report closed ports. */
+    long UNKNOWN = -1;
 
     /**
      * Sends one message.
@@ -23,9 +23,9 @@ public interface PeerSender {
     /** Transmits buffered messages now instead of in the next duty cycle. */
     default void flush() {}
 
-    /** Returns the number of ICMP port-unreachable errors received for a node, or {@link #UNTOLD}. */
-    default long refusals(int nodeId) {
-        return UNTOLD;
+    /** Returns the number of ICMP port-unreachable errors received for a node, or {@link #UNKNOWN}. */
+    default long portUnreachableCount(int nodeId) {
+        return UNKNOWN;
     }
 
     /** Returns the bytes queued in the append stream to a node, or 0 if the transport does not report this. */

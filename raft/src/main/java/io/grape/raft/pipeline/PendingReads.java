@@ -16,26 +16,26 @@ final class PendingReads {
     /** The required index of a read whose ReadIndex confirmation has not arrived yet. */
     private static final long UNCONFIRMED = Long.MAX_VALUE;
 
-    private final Place[] places;
+    private final PendingRead[] reads;
     private final int[] free;
     private int freeCount;
     private final int[] waiting;
     private int waitingCount;
 
     PendingReads(int capacity) {
-        places = new Place[capacity];
+        reads = new PendingRead[capacity];
         free = new int[capacity];
         waiting = new int[capacity];
         for (int i = 0; i < capacity; i++) {
-            places[i] = new Place();
+            reads[i] = new PendingRead();
             free[freeCount++] = capacity - 1 - i;
         }
     }
 
-    private static final class Place {
+    private static final class PendingRead {
         private final ExpandableDirectByteBuffer body = new ExpandableDirectByteBuffer(256);
         private int generation;
-        private boolean held;
+        private boolean inUse;
         private int length;
         private long sessionId;
         private long correlationId;
@@ -56,38 +56,38 @@ final class PendingReads {
         if (freeCount == 0) {
             return -1;
         }
-        int at = free[--freeCount];
-        Place place = places[at];
-        place.generation = (place.generation + 1) & 0x7FFF_FFFF;
-        place.held = true;
-        place.body.putBytes(0, body, offset, slot.length);
-        place.length = slot.length;
-        place.sessionId = slot.sessionId;
-        place.correlationId = slot.correlationId;
-        place.requiredIndex = requiredIndex < 0 ? UNCONFIRMED : requiredIndex;
-        place.deadlineNs = deadlineNs;
-        place.gate = gate;
-        waiting[waitingCount++] = at;
-        return ((long) place.generation << 32) | at;
+        int slotIndex = free[--freeCount];
+        PendingRead read = reads[slotIndex];
+        read.generation = (read.generation + 1) & 0x7FFF_FFFF;
+        read.inUse = true;
+        read.body.putBytes(0, body, offset, slot.length);
+        read.length = slot.length;
+        read.sessionId = slot.sessionId;
+        read.correlationId = slot.correlationId;
+        read.requiredIndex = requiredIndex < 0 ? UNCONFIRMED : requiredIndex;
+        read.deadlineNs = deadlineNs;
+        read.gate = gate;
+        waiting[waitingCount++] = slotIndex;
+        return ((long) read.generation << 32) | slotIndex;
     }
 
     /** Sets the index that a read must observe. Tokens of expired reads are ignored. */
     @HotPath
-    void confirmed(long token, long index) {
-        Place place = find(token);
-        if (place != null) {
-            place.requiredIndex = index;
+    void confirm(long token, long index) {
+        PendingRead read = find(token);
+        if (read != null) {
+            read.requiredIndex = index;
         }
     }
 
     /** Rejects a read. Unknown tokens are ignored. */
-    void failed(long token, RequestSink sink, int reason) {
-        Place place = find(token);
-        if (place == null || place.gate == null) {
+    void fail(long token, RequestSink sink, int reason) {
+        PendingRead read = find(token);
+        if (read == null || read.gate == null) {
             return;
         }
-        sink.refused(place.sessionId, place.correlationId, reason, place.gate.leaderNodeId());
-        place.held = false;
+        sink.onRejected(read.sessionId, read.correlationId, reason, read.gate.leaderNodeId());
+        read.inUse = false;
     }
 
     /**
@@ -97,26 +97,26 @@ final class PendingReads {
      */
     @HotPath
     int poll(long nowNs, RequestSink sink) {
-        int kept = 0;
+        int remaining = 0;
         int before = waitingCount;
         for (int i = 0; i < before; i++) {
-            int at = waiting[i];
-            Place place = places[at];
-            ReadGate gate = place.gate;
-            if (place.held && gate != null && place.requiredIndex <= gate.appliedIndex()) {
-                place.held = !sink.readReady(gate.groupId(), place.body, 0, place.length);
-            } else if (place.held && nowNs - place.deadlineNs >= 0) {
-                sink.refused(place.sessionId, place.correlationId, RequestSink.INDEX_NOT_REACHED, -1);
-                place.held = false;
+            int slotIndex = waiting[i];
+            PendingRead read = reads[slotIndex];
+            ReadGate gate = read.gate;
+            if (read.inUse && gate != null && read.requiredIndex <= gate.appliedIndex()) {
+                read.inUse = !sink.onReadReady(gate.groupId(), read.body, 0, read.length);
+            } else if (read.inUse && nowNs - read.deadlineNs >= 0) {
+                sink.onRejected(read.sessionId, read.correlationId, RequestSink.INDEX_NOT_REACHED, -1);
+                read.inUse = false;
             }
-            if (place.held) {
-                waiting[kept++] = at;
+            if (read.inUse) {
+                waiting[remaining++] = slotIndex;
             } else {
-                free[freeCount++] = at;
+                free[freeCount++] = slotIndex;
             }
         }
-        waitingCount = kept;
-        return before - kept;
+        waitingCount = remaining;
+        return before - remaining;
     }
 
     /** Returns the number of pending reads. */
@@ -124,8 +124,8 @@ final class PendingReads {
         return waitingCount;
     }
 
-    private @Nullable Place find(long token) {
-        Place place = places[(int) token];
-        return place.held && place.generation == (int) (token >>> 32) ? place : null;
+    private @Nullable PendingRead find(long token) {
+        PendingRead read = reads[(int) token];
+        return read.inUse && read.generation == (int) (token >>> 32) ? read : null;
     }
 }

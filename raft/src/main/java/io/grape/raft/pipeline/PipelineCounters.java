@@ -3,17 +3,17 @@ package io.grape.raft.pipeline;
 /** Pipeline statistics since startup. Written by the pipeline thread; other threads may read slightly stale values. */
 public final class PipelineCounters {
     private volatile long proposals;
-    private volatile long refusedProposals;
-    private volatile long refusedReads;
+    private volatile long rejectedProposals;
+    private volatile long rejectedReads;
     private volatile long flushes;
-    private volatile long unsent;
+    private volatile long sendFailures;
     private volatile long outboxFull;
     private volatile long unknownEvents;
     private volatile long unknownGroups;
     private volatile long visits;
     private volatile long frames;
     private volatile long malformedFrames;
-    private volatile long stoppedLeaders;
+    private volatile long fastFailovers;
 
     /** Returns the number of proposals appended to a log. */
     public long proposals() {
@@ -21,13 +21,13 @@ public final class PipelineCounters {
     }
 
     /** Returns the number of rejected proposals. */
-    public long refusedProposals() {
-        return refusedProposals;
+    public long rejectedProposals() {
+        return rejectedProposals;
     }
 
     /** Returns the number of rejected reads. */
-    public long refusedReads() {
-        return refusedReads;
+    public long rejectedReads() {
+        return rejectedReads;
     }
 
     /** Returns the number of journal writes. */
@@ -36,8 +36,8 @@ public final class PipelineCounters {
     }
 
     /** Returns the number of peer messages that could not be sent. Raft retransmits them. */
-    public long unsent() {
-        return unsent;
+    public long sendFailures() {
+        return sendFailures;
     }
 
     /** Returns the number of messages dropped because too many were waiting for a sync. Raft retransmits them. */
@@ -71,13 +71,13 @@ public final class PipelineCounters {
     }
 
     /** Returns the number of leader failures detected by a closed port before the election timeout. */
-    public long stoppedLeaders() {
-        return stoppedLeaders;
+    public long fastFailovers() {
+        return fastFailovers;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    void countStoppedLeader() {
-        stoppedLeaders++;
+    void countFastFailover() {
+        fastFailovers++;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
@@ -86,13 +86,13 @@ public final class PipelineCounters {
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    void countRefusedProposal() {
-        refusedProposals++;
+    void countRejectedProposal() {
+        rejectedProposals++;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    void countRefusedRead() {
-        refusedReads++;
+    void countRejectedRead() {
+        rejectedReads++;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
@@ -101,8 +101,8 @@ public final class PipelineCounters {
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    void countUnsent() {
-        unsent++;
+    void countSendFailure() {
+        sendFailures++;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer

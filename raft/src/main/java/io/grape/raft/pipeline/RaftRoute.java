@@ -12,14 +12,14 @@ import org.agrona.DirectBuffer;
  * this against the schema.
  */
 final class RaftRoute {
-    private static final int HEADER = MessageHeaderDecoder.ENCODED_LENGTH;
+    private static final int HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
 
     private RaftRoute() {}
 
     /** Returns whether a message of this length is long enough to contain a group id. */
     @HotPath
-    static boolean namesGroup(int length) {
-        return length >= HEADER + Integer.BYTES;
+    static boolean hasGroupId(int length) {
+        return length >= HEADER_LENGTH + Integer.BYTES;
     }
 
     /** Returns the SBE template id. The caller must have checked the length. */
@@ -32,13 +32,13 @@ final class RaftRoute {
     /** Returns whether a single-group message names the given node as its sender. */
     @HotPath
     static boolean isFrom(int nodeId, DirectBuffer message, int offset, int length) {
-        return length >= HEADER + 2 * Integer.BYTES
-                && message.getInt(offset + HEADER + Integer.BYTES, ByteOrder.LITTLE_ENDIAN) == nodeId;
+        return length >= HEADER_LENGTH + 2 * Integer.BYTES
+                && message.getInt(offset + HEADER_LENGTH + Integer.BYTES, ByteOrder.LITTLE_ENDIAN) == nodeId;
     }
 
     /** Returns the group id. The caller must have checked the length. */
     @HotPath
     static int groupId(DirectBuffer message, int offset) {
-        return message.getInt(offset + HEADER, ByteOrder.LITTLE_ENDIAN);
+        return message.getInt(offset + HEADER_LENGTH, ByteOrder.LITTLE_ENDIAN);
     }
 }

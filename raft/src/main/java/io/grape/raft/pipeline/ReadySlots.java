@@ -33,14 +33,14 @@ public final class ReadySlots {
     /** Clears and returns the first ready slot at or after {@code slot}, or returns {@link #NONE}. Consumer only. */
     @HotPath
     public int takeFrom(int slot) {
-        long wanted = -1L << slot;
+        long mask = -1L << slot;
         for (int word = slot / Long.SIZE; word < words.length; word++) {
-            long bit = Long.lowestOneBit((long) WORDS.getOpaque(words, word) & wanted);
+            long bit = Long.lowestOneBit((long) WORDS.getOpaque(words, word) & mask);
             if (bit != 0) {
                 WORDS.getAndBitwiseAnd(words, word, ~bit);
                 return word * Long.SIZE + Long.numberOfTrailingZeros(bit);
             }
-            wanted = -1L;
+            mask = -1L;
         }
         return NONE;
     }

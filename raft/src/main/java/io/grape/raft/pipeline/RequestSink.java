@@ -25,12 +25,12 @@ public interface RequestSink {
      * @param reason one of this interface's constants
      * @param leaderNodeId the last known leader, or -1
      */
-    void refused(long sessionId, long correlationId, int reason, int leaderNodeId);
+    void onRejected(long sessionId, long correlationId, int reason, int leaderNodeId);
 
     /**
      * Called when a group's applied state meets a read's consistency level.
      *
      * @return false if the read cannot be accepted now and must be offered again
      */
-    boolean readReady(int groupId, DirectBuffer body, int offset, int length);
+    boolean onReadReady(int groupId, DirectBuffer body, int offset, int length);
 }

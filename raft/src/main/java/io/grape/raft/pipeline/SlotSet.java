@@ -10,19 +10,19 @@ import io.grape.platform.HotPath;
  */
 final class SlotSet {
     private final int[] slots;
-    private final boolean[] held;
+    private final boolean[] present;
     private int count;
 
     /** @param capacity exclusive upper bound of the slot numbers */
     SlotSet(int capacity) {
         slots = new int[capacity];
-        held = new boolean[capacity];
+        present = new boolean[capacity];
     }
 
     @HotPath
     void add(int slot) {
-        if (!held[slot]) {
-            held[slot] = true;
+        if (!present[slot]) {
+            present[slot] = true;
             slots[count++] = slot;
         }
     }
@@ -41,7 +41,7 @@ final class SlotSet {
     @HotPath
     void clear() {
         for (int i = 0; i < count; i++) {
-            held[slots[i]] = false;
+            present[slots[i]] = false;
         }
         count = 0;
     }

@@ -24,7 +24,7 @@ final class TickWheel {
     private final int[] previous;
     private final long[] ticks;
     private long currentTick;
-    private int linked;
+    private int scheduledCount;
 
     /**
      * @param slots number of slots
@@ -51,8 +51,8 @@ final class TickWheel {
         if (dueNs == Long.MAX_VALUE) {
             return;
         }
-        long wanted = dueNs <= originNs ? 0 : (dueNs - originNs + tickIntervalNs - 1) / tickIntervalNs;
-        long tick = Math.min(Math.max(wanted, currentTick + 1), currentTick + BUCKETS);
+        long dueTick = dueNs <= originNs ? 0 : (dueNs - originNs + tickIntervalNs - 1) / tickIntervalNs;
+        long tick = Math.min(Math.max(dueTick, currentTick + 1), currentTick + BUCKETS);
         long scheduled = ticks[slot];
         if (scheduled != UNSCHEDULED) {
             if (scheduled <= tick) {
@@ -66,7 +66,7 @@ final class TickWheel {
     /** Returns whether no slot is scheduled. */
     @HotPath
     boolean isEmpty() {
-        return linked == 0;
+        return scheduledCount == 0;
     }
 
     /** Moves all expired slots to {@code due}. */
@@ -88,7 +88,7 @@ final class TickWheel {
         heads[bucket] = NONE;
         while (slot != NONE) {
             ticks[slot] = UNSCHEDULED;
-            linked--;
+            scheduledCount--;
             due.add(slot);
             slot = next[slot];
         }
@@ -105,7 +105,7 @@ final class TickWheel {
         }
         heads[bucket] = slot;
         ticks[slot] = tick;
-        linked++;
+        scheduledCount++;
     }
 
     @HotPath
@@ -121,6 +121,6 @@ final class TickWheel {
             previous[after] = before;
         }
         ticks[slot] = UNSCHEDULED;
-        linked--;
+        scheduledCount--;
     }
 }

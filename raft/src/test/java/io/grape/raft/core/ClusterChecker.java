@@ -28,7 +28,7 @@ final class ClusterChecker {
     private final Map<Position, Content> contents = new HashMap<>();
     private final List<Long> committedTerms = new ArrayList<>();
     private final NavigableMap<Long, Integer> committedThrough = new TreeMap<>();
-    private final Map<Long, Long> readFloors = new HashMap<>();
+    private final Map<Long, Long> minReadIndices = new HashMap<>();
     private long confirmedReads;
     private long installedSnapshots;
     private long leaseReads;
@@ -43,8 +43,8 @@ final class ClusterChecker {
             @Override
             public void appended(long index, MemoryLog.Entry entry, long previousTerm) {
                 Content content = new Content(Arrays.hashCode(entry.payload()) * 31 + entry.type(), previousTerm);
-                Content known = contents.putIfAbsent(new Position(index, entry.term()), content);
-                require(known == null || known.equals(content), "log matching: " + index + "@" + entry.term());
+                Content existing = contents.putIfAbsent(new Position(index, entry.term()), content);
+                require(existing == null || existing.equals(content), "log matching: " + index + "@" + entry.term());
             }
 
             @Override
@@ -59,15 +59,15 @@ final class ClusterChecker {
     void afterBatch(SimReplica replica) {
         RaftGroup group = replica.group;
         if (group.role() == Role.LEADER) {
-            Integer other = leaders.putIfAbsent(group.term(), replica.nodeId);
-            require(other == null || other == replica.nodeId, "election safety: two leaders in " + group.term());
-            if (other == null) {
+            Integer previousLeader = leaders.putIfAbsent(group.term(), replica.nodeId);
+            require(previousLeader == null || previousLeader == replica.nodeId, "election safety: two leaders in " + group.term());
+            if (previousLeader == null) {
                 // Ignore entries committed in higher terms, because this leader's votes may have arrived late.
-                int through = committedThrough.headMap(group.term()).values().stream()
+                int lastCommitted = committedThrough.headMap(group.term()).values().stream()
                         .mapToInt(Integer::intValue)
                         .max()
                         .orElse(0);
-                for (long i = replica.log.firstIndex(); i <= through; i++) {
+                for (long i = replica.log.firstIndex(); i <= lastCommitted; i++) {
                     require(
                             replica.log.termAt(i) == committedTerms.get((int) i - 1),
                             "leader completeness: leader of " + group.term() + " lacks " + i);
@@ -85,13 +85,13 @@ final class ClusterChecker {
         replica.checkedCommit = group.commitIndex();
         require(group.counters().commitConflicts() == 0, "append conflicts with a committed entry on node " + replica.nodeId);
         for (int i = 0; i < replica.out.reads().confirmedCount(); i++) {
-            Long floor = readFloors.remove(replica.out.reads().confirmedToken(i));
-            require(floor != null, "read completed twice");
-            require(replica.out.reads().confirmedIndex(i) >= floor, "stale read below " + floor);
+            Long minReadIndex = minReadIndices.remove(replica.out.reads().confirmedToken(i));
+            require(minReadIndex != null, "read completed twice");
+            require(replica.out.reads().confirmedIndex(i) >= minReadIndex, "stale read below " + minReadIndex);
             confirmedReads++;
         }
         for (int i = 0; i < replica.out.reads().failedCount(); i++) {
-            require(readFloors.remove(replica.out.reads().failedToken(i)) != null, "read completed twice");
+            require(minReadIndices.remove(replica.out.reads().failedToken(i)) != null, "read completed twice");
         }
     }
 
@@ -111,15 +111,15 @@ final class ClusterChecker {
     }
 
     private boolean isOnMajority(long index, long term, int voters, IntUnaryOperator voter) {
-        int holders = 0;
+        int copies = 0;
         for (int i = 0; i < voters; i++) {
             MemoryLog log = replicas.get(voter.applyAsInt(i)).log;
-            boolean held = log.durableTermAt(index) == term || log.durableMarkIndex() >= index;
+            boolean stored = log.durableTermAt(index) == term || log.durableCompactedIndex() >= index;
             // Storage that was wiped later still counts: the entry was durable when it was acknowledged.
-            held |= replicas.get(voter.applyAsInt(i)).lostDisks.stream().anyMatch(d -> d.durableTermAt(index) == term);
-            holders += held ? 1 : 0;
+            stored |= replicas.get(voter.applyAsInt(i)).lostLogs.stream().anyMatch(d -> d.durableTermAt(index) == term);
+            copies += stored ? 1 : 0;
         }
-        return voters == 0 || holders >= Quorum.majority(voters);
+        return voters == 0 || copies >= Quorum.majority(voters);
     }
 
     /** Returns the expected snapshot contents: the terms of all entries up to the index. */
@@ -132,7 +132,7 @@ final class ClusterChecker {
     }
 
     private void checkSnapshot(SimReplica replica) {
-        MemorySnapshots.Snapshot snapshot = replica.snapshots.newest();
+        MemorySnapshots.Snapshot snapshot = replica.snapshots.latest();
         require(
                 Arrays.equals(snapshot.bytes(), snapshotBytes(snapshot.index())),
                 "node " + replica.nodeId + " installed a snapshot with wrong contents at index " + snapshot.index());
@@ -144,15 +144,15 @@ final class ClusterChecker {
         return installedSnapshots;
     }
 
-    void readAsked(long token) {
-        readFloors.put(token, (long) committedTerms.size());
+    void onReadStarted(long token) {
+        minReadIndices.put(token, (long) committedTerms.size());
     }
 
     /**
      * Checks that the index of a lease read covers every committed entry, since the read is served without
      * confirmation.
      */
-    void leaseRead(SimReplica replica, long nowNs) {
+    void checkLeaseRead(SimReplica replica, long nowNs) {
         long index = replica.group.leaseReadIndex(nowNs);
         if (index != RaftGroup.NO_LEASE) {
             require(index >= committedTerms.size(), "stale lease read of " + index + " at node " + replica.nodeId);
@@ -164,8 +164,8 @@ final class ClusterChecker {
         return leaseReads;
     }
 
-    void readForgotten(long token) {
-        readFloors.remove(token);
+    void onReadRejected(long token) {
+        minReadIndices.remove(token);
     }
 
     long committed() {
@@ -176,8 +176,8 @@ final class ClusterChecker {
         return confirmedReads;
     }
 
-    static void require(boolean holds, String rule) {
-        if (!holds) {
+    static void require(boolean condition, String rule) {
+        if (!condition) {
             throw new IllegalStateException(rule);
         }
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterScenario {
     private static final byte[] PAYLOAD = {1, 2, 3};
 
-    private static SimCluster started(int size) {
+    private static SimCluster startCluster(int size) {
         SimCluster cluster = new SimCluster(size, 77);
         cluster.awaitLeader();
         return cluster;
@@ -27,14 +27,14 @@ class ClusterScenario {
         return cluster.replicas.stream().filter(r -> r != leader).toList();
     }
 
-    private static long leaders(SimCluster cluster) {
+    private static long leaderCount(SimCluster cluster) {
         return cluster.replicas.stream()
                 .filter(r -> r.up && r.group.role() == Role.LEADER)
                 .count();
     }
 
     /** Partitions the given replicas from the rest of the cluster. */
-    private static void split(SimCluster cluster, List<SimReplica> side) {
+    private static void partition(SimCluster cluster, List<SimReplica> side) {
         for (SimReplica a : side) {
             for (SimReplica b : cluster.replicas) {
                 if (!side.contains(b)) {
@@ -48,47 +48,47 @@ class ClusterScenario {
     @ParameterizedTest(name = "R={0}")
     @DisplayName("three-node and five-node election")
     @ValueSource(ints = {3, 5})
-    void oneLeaderIsElectedAndEveryoneFollowsIt(int size) {
-        SimCluster cluster = started(size);
+    void electsSingleLeader(int size) {
+        SimCluster cluster = startCluster(size);
         cluster.run(100);
         SimReplica leader = cluster.awaitLeader();
-        assertThat(leaders(cluster)).isEqualTo(1);
+        assertThat(leaderCount(cluster)).isEqualTo(1);
         assertThat(cluster.replicas).allMatch(r -> r.group.leaderNodeId() == leader.nodeId);
         assertThat(cluster.replicas).allMatch(r -> r.group.term() == leader.group.term());
     }
 
     @Test
     @DisplayName("network partition: minority leader")
-    void aLeaderInTheMinorityStepsDownAndTheMajorityElectsAnother() {
-        SimCluster cluster = started(5);
-        SimReplica old = cluster.awaitLeader();
-        SimReplica companion = followers(cluster).getFirst();
-        split(cluster, List.of(old, companion));
-        long lost = cluster.propose(old, PAYLOAD);
+    void minorityLeaderStepsDownAndMajorityElectsNewLeader() {
+        SimCluster cluster = startCluster(5);
+        SimReplica oldLeader = cluster.awaitLeader();
+        SimReplica minorityFollower = followers(cluster).getFirst();
+        partition(cluster, List.of(oldLeader, minorityFollower));
+        long lost = cluster.propose(oldLeader, PAYLOAD);
         cluster.run(1_000);
-        assertThat(old.group.role()).isNotEqualTo(Role.LEADER);
-        assertThat(old.group.commitIndex()).isLessThan(lost);
+        assertThat(oldLeader.group.role()).isNotEqualTo(Role.LEADER);
+        assertThat(oldLeader.group.commitIndex()).isLessThan(lost);
         SimReplica leader = cluster.leader();
-        assertThat(leader).isNotIn(old, companion);
-        long kept = cluster.propose(leader, PAYLOAD);
+        assertThat(leader).isNotIn(oldLeader, minorityFollower);
+        long retained = cluster.propose(leader, PAYLOAD);
         cluster.run(50);
-        assertThat(leader.group.commitIndex()).isGreaterThanOrEqualTo(kept);
+        assertThat(leader.group.commitIndex()).isGreaterThanOrEqualTo(retained);
         cluster.healNetwork();
-        cluster.awaitCommit(kept);
-        assertThat(old.log.termAt(lost)).as("the lost entry is replaced").isNotEqualTo(1);
+        cluster.awaitCommit(retained);
+        assertThat(oldLeader.log.termAt(lost)).as("the lost entry is replaced").isNotEqualTo(1);
     }
 
     @Test
     @DisplayName("network partition: split in two")
-    void neitherHalfOfAnEvenSplitCommits() {
-        SimCluster cluster = started(4);
+    void evenPartitionPreventsCommits() {
+        SimCluster cluster = startCluster(4);
         SimReplica leader = cluster.awaitLeader();
-        SimReplica companion = followers(cluster).getFirst();
+        SimReplica minorityFollower = followers(cluster).getFirst();
         long before = cluster.checker.committed();
-        split(cluster, List.of(leader, companion));
+        partition(cluster, List.of(leader, minorityFollower));
         cluster.propose(leader, PAYLOAD);
         cluster.run(2_000);
-        assertThat(leaders(cluster)).isZero();
+        assertThat(leaderCount(cluster)).isZero();
         assertThat(cluster.checker.committed()).isEqualTo(before);
         cluster.healNetwork();
         cluster.makeProgress();
@@ -96,54 +96,54 @@ class ClusterScenario {
 
     @Test
     @DisplayName("network partition: isolated follower")
-    void anIsolatedFollowerRejoinsWithoutAnElection() {
-        SimCluster cluster = started(3);
+    void isolatedFollowerRejoinsWithoutElection() {
+        SimCluster cluster = startCluster(3);
         SimReplica leader = cluster.awaitLeader();
-        SimReplica alone = followers(cluster).getFirst();
+        SimReplica isolated = followers(cluster).getFirst();
         long term = leader.group.term();
-        cluster.isolate(alone.nodeId);
+        cluster.isolate(isolated.nodeId);
         cluster.run(2_000);
-        assertThat(alone.group.role()).isNotEqualTo(Role.LEADER);
+        assertThat(isolated.group.role()).isNotEqualTo(Role.LEADER);
         long index = cluster.propose(leader, PAYLOAD);
         cluster.healNetwork();
         cluster.awaitCommit(index);
         assertThat(cluster.leader()).isSameAs(leader);
         assertThat(leader.group.term()).as("no election").isEqualTo(term);
-        assertThat(alone.group.term()).isEqualTo(term);
+        assertThat(isolated.group.term()).isEqualTo(term);
     }
 
     @Test
     @DisplayName("network partition: two seconds, then healed")
-    void aTwoSecondPartitionHealsWithTheRightOutcomeInBothHalves() {
-        SimCluster cluster = started(5);
-        SimReplica old = cluster.awaitLeader();
-        List<SimReplica> minority = List.of(old, followers(cluster).getFirst());
-        long committed = cluster.propose(old, PAYLOAD);
+    void onlyMajorityWritesSurviveTwoSecondPartition() {
+        SimCluster cluster = startCluster(5);
+        SimReplica oldLeader = cluster.awaitLeader();
+        List<SimReplica> minority = List.of(oldLeader, followers(cluster).getFirst());
+        long committed = cluster.propose(oldLeader, PAYLOAD);
         cluster.awaitCommit(committed);
-        split(cluster, minority);
+        partition(cluster, minority);
         List<Long> lost = new ArrayList<>();
-        List<Long> kept = new ArrayList<>();
+        List<Long> retained = new ArrayList<>();
         for (int ms = 0; ms < 2_000; ms++) {
             cluster.step();
             for (SimReplica replica : cluster.replicas) {
                 if (ms % 50 == 0 && replica.group.role() == Role.LEADER) {
                     long index = cluster.propose(replica, PAYLOAD);
-                    (minority.contains(replica) ? lost : kept).add(index);
+                    (minority.contains(replica) ? lost : retained).add(index);
                 }
             }
         }
         assertThat(lost).isNotEmpty();
-        assertThat(kept).hasSizeGreaterThan(10);
+        assertThat(retained).hasSizeGreaterThan(10);
         assertThat(minority).allMatch(r -> r.group.commitIndex() < lost.getFirst());
         cluster.healNetwork();
-        cluster.awaitCommit(kept.getLast());
-        assertThat(leaders(cluster)).isEqualTo(1);
+        cluster.awaitCommit(retained.getLast());
+        assertThat(leaderCount(cluster)).isEqualTo(1);
     }
 
     @Test
     @DisplayName("split brain prevention")
-    void twoSidesNeverCommitAtTheSameTime() {
-        SimCluster cluster = started(5);
+    void isolatedLeaderNeverCommits() {
+        SimCluster cluster = startCluster(5);
         for (int round = 0; round < 10; round++) {
             SimReplica leader = cluster.awaitLeader();
             cluster.isolate(leader.nodeId);
@@ -161,8 +161,8 @@ class ClusterScenario {
 
     @Test
     @DisplayName("rapid leader change")
-    void leadershipMovesFiftyTimesAndNothingIsLost() {
-        SimCluster cluster = started(3);
+    void repeatedLeadershipTransfersLoseNoEntries() {
+        SimCluster cluster = startCluster(3);
         for (int i = 0; i < 50; i++) {
             SimReplica leader = cluster.awaitLeader();
             long index = cluster.propose(leader, PAYLOAD);
@@ -180,12 +180,12 @@ class ClusterScenario {
 
     @Test
     @DisplayName("log conflict resolution")
-    void entriesThatAnIsolatedLeaderLeftBehindAreReplaced() {
-        SimCluster cluster = started(3);
-        SimReplica old = cluster.awaitLeader();
-        cluster.isolate(old.nodeId);
+    void uncommittedEntriesOfIsolatedLeaderAreOverwritten() {
+        SimCluster cluster = startCluster(3);
+        SimReplica oldLeader = cluster.awaitLeader();
+        cluster.isolate(oldLeader.nodeId);
         for (int i = 0; i < 20; i++) {
-            cluster.propose(old, PAYLOAD);
+            cluster.propose(oldLeader, PAYLOAD);
         }
         cluster.run(500);
         SimReplica leader = cluster.leader();
@@ -196,14 +196,14 @@ class ClusterScenario {
         cluster.healNetwork();
         cluster.awaitCommit(index);
         for (long i = 1; i <= index; i++) {
-            assertThat(old.log.termAt(i)).isEqualTo(leader.log.termAt(i));
+            assertThat(oldLeader.log.termAt(i)).isEqualTo(leader.log.termAt(i));
         }
     }
 
     @Test
     @DisplayName("concurrent appends")
-    void proposalsOfOneBatchCommitInTheirOrder() {
-        SimCluster cluster = started(3);
+    void proposalsCommitInOrder() {
+        SimCluster cluster = startCluster(3);
         SimReplica leader = cluster.awaitLeader();
         long first = cluster.propose(leader, new byte[] {0});
         for (int i = 1; i < 200; i++) {
@@ -212,8 +212,8 @@ class ClusterScenario {
         cluster.awaitCommit(first + 199);
         for (SimReplica replica : cluster.replicas) {
             for (int i = 0; i < 200; i++) {
-                int at = i;
-                assertThat(payload(replica, first + at)).containsExactly((byte) at);
+                int offset = i;
+                assertThat(payload(replica, first + offset)).containsExactly((byte) offset);
             }
         }
     }
@@ -227,11 +227,11 @@ class ClusterScenario {
 
     @Test
     @DisplayName("follower, leader and multiple failures")
-    void aMajorityGoesOnThroughCrashesAndTheDeadCatchUp() {
-        SimCluster cluster = started(5);
+    void commitsRequireMajorityAndCrashedNodesCatchUp() {
+        SimCluster cluster = startCluster(5);
         SimReplica follower = followers(cluster).getFirst();
         cluster.crash(follower.nodeId);
-        long index = cluster.proposeUntilTaken();
+        long index = cluster.proposeUntilAccepted();
         SimReplica leader = cluster.awaitLeader();
         cluster.run(100);
         assertThat(leader.group.commitIndex()).isGreaterThanOrEqualTo(index);
@@ -247,15 +247,15 @@ class ClusterScenario {
         cluster.propose(second, PAYLOAD);
         cluster.run(500);
         assertThat(cluster.checker.committed()).as("two of five nodes are not a quorum").isEqualTo(before);
-        assertThat(leaders(cluster)).isZero();
+        assertThat(leaderCount(cluster)).isZero();
         cluster.heal();
         cluster.makeProgress();
     }
 
     @Test
     @DisplayName("replication throughput")
-    void appendsAreBatchedRatherThanSentOneByOne() {
-        SimCluster cluster = started(3);
+    void appendsAreBatched() {
+        SimCluster cluster = startCluster(3);
         SimReplica leader = cluster.awaitLeader();
         long packetsBefore = cluster.packetsSent();
         long index = 0;
@@ -274,10 +274,10 @@ class ClusterScenario {
     @Test
     @DisplayName("long run: a day without a fault")
     @Tag("slow")
-    void aLeaderStaysForASimulatedDay() {
+    void leaderIsStableForSimulatedDay() {
         // Uses the default node timing. Each step is one heartbeat interval, so a day takes 1,728,000 steps.
-        RaftTiming usual = new RaftTiming(400 * SimCluster.MS, 50 * SimCluster.MS, 20 * SimCluster.MS, 4);
-        SimCluster cluster = new SimCluster(3, 3, usual, 6, RaftRules.PAPER);
+        RaftTiming defaultTiming = new RaftTiming(400 * SimCluster.MS, 50 * SimCluster.MS, 20 * SimCluster.MS, 4);
+        SimCluster cluster = new SimCluster(3, 3, defaultTiming, 6, RaftRules.PAPER);
         cluster.stepNs(50 * SimCluster.MS);
         SimReplica leader = cluster.awaitLeader();
         long term = leader.group.term();
@@ -295,17 +295,17 @@ class ClusterScenario {
     }
 
     @Test
-    void aGroupGrowsFromOneNodeToThreeAndMovesAwayFromTheFirst() {
+    void groupGrowsToThreeVotersAndRemovesInitialMember() {
         SimCluster cluster = new SimCluster(4, 1, SimCluster.TIMING, 3, RaftRules.PAPER);
         cluster.awaitLeader();
-        change(cluster, Membership.of(List.of(0), List.of(1, 2)));
-        change(cluster, Membership.of(List.of(0, 1, 2), List.of(3)));
-        change(cluster, Membership.ofVoters(List.of(1, 2, 3)));
+        changeMembership(cluster, Membership.of(List.of(0), List.of(1, 2)));
+        changeMembership(cluster, Membership.of(List.of(0, 1, 2), List.of(3)));
+        changeMembership(cluster, Membership.ofVoters(List.of(1, 2, 3)));
         SimReplica leader = cluster.awaitLeader();
         assertThat(leader.nodeId).isNotZero();
         cluster.crash(0);
         cluster.run(200);
-        long index = cluster.proposeUntilTaken();
+        long index = cluster.proposeUntilAccepted();
         cluster.awaitCommit(index);
     }
 
@@ -313,30 +313,30 @@ class ClusterScenario {
     void membersAreAddedReplacedAndRemovedInOneChange() {
         SimCluster cluster = new SimCluster(5, 3, SimCluster.TIMING, 11, RaftRules.PAPER);
         cluster.awaitLeader();
-        change(cluster, Membership.of(List.of(0, 1, 2), List.of(3, 4)));
+        changeMembership(cluster, Membership.of(List.of(0, 1, 2), List.of(3, 4)));
         Membership target = Membership.of(List.of(1, 3, 4), List.of(2));
-        change(cluster, target);
+        changeMembership(cluster, target);
 
         SimReplica leader = cluster.awaitLeader();
         assertThat(leader.group.membership()).isEqualTo(target);
         cluster.crash(0);
         cluster.crash(2);
-        long index = cluster.proposeUntilTaken();
+        long index = cluster.proposeUntilAccepted();
         cluster.runWithLoad(300);
         assertThat(cluster.checker.committed())
                 .as("commits need neither the removed node nor the learner")
                 .isGreaterThan(index);
     }
 
-    private static void change(SimCluster cluster, Membership target) {
-        cluster.changeTo(target);
+    private static void changeMembership(SimCluster cluster, Membership target) {
+        cluster.changeMembership(target);
     }
 
     @Test
-    void aFollowerWhoseEntriesAreGoneGetsTheSnapshotAndThenTheRest() {
-        SimCluster cluster = started(3);
-        SimReplica behind = followers(cluster).getFirst();
-        cluster.isolate(behind.nodeId);
+    void laggingFollowerCatchesUpFromSnapshotAfterCompaction() {
+        SimCluster cluster = startCluster(3);
+        SimReplica lagging = followers(cluster).getFirst();
+        cluster.isolate(lagging.nodeId);
         SimReplica leader = cluster.awaitLeader();
         long index = 0;
         for (int i = 0; i < 300; i++) {
@@ -345,16 +345,16 @@ class ClusterScenario {
         }
         cluster.run(50);
         cluster.snapshot(leader);
-        assertThat(leader.log.firstIndex()).isGreaterThan(behind.log.lastIndex());
+        assertThat(leader.log.firstIndex()).isGreaterThan(lagging.log.lastIndex());
         cluster.healNetwork();
         cluster.awaitCommit(index);
-        assertThat(behind.group.counters().snapshotsInstalled()).isEqualTo(1);
-        assertThat(behind.snapshots.chunksWritten).as("chunks of 4 KiB").isGreaterThan(3);
+        assertThat(lagging.group.counters().snapshotsInstalled()).isEqualTo(1);
+        assertThat(lagging.snapshots.chunksWritten).as("chunks of 4 KiB").isGreaterThan(3);
     }
 
     @Test
-    void aWipedNodeIsNotHeardInItsOldName() {
-        SimCluster cluster = started(3);
+    void wipedNodeIsRejectedUnderItsOldNodeId() {
+        SimCluster cluster = startCluster(3);
         SimReplica leader = cluster.awaitLeader();
         SimReplica wiped = followers(cluster).getFirst();
         SimReplica other = followers(cluster).getLast();
@@ -368,6 +368,6 @@ class ClusterScenario {
         assertThat(cluster.checker.committed())
                 .as("a wiped node must not count towards the quorum")
                 .isEqualTo(before);
-        assertThat(leader.group.counters().oldIncarnations()).isPositive();
+        assertThat(leader.group.counters().staleIncarnations()).isPositive();
     }
 }

@@ -9,32 +9,32 @@ import org.junit.jupiter.api.Test;
 /** Verifies that ticking a replica only at its reported deadlines is equivalent to ticking it continuously. */
 class DueTimeTest {
     @Test
-    void aFollowerIsDueWhenItsElectionIs() {
+    void followerDeadlineIsElectionTimeout() {
         TestReplica follower = new TestReplica(3);
-        long due = follower.group.nextDueNs();
-        assertThat(follower.tick(due - 1)).isEmpty();
-        assertThat(follower.tick(1)).hasSize(2).allMatch(sent -> sent instanceof Sent.VoteRequest);
+        long dueNs = follower.group.nextDueNs();
+        assertThat(follower.tick(dueNs - 1)).isEmpty();
+        assertThat(follower.tick(1)).hasSize(2).allMatch(sent -> sent instanceof SentMessage.VoteRequest);
     }
 
     @Test
-    void aLeaderIsDueExactlyWhenItSends() {
-        TestReplica leader = new TestReplica(3).leading();
-        leader.accepted(1, 1, 1);
-        leader.accepted(2, 1, 1);
+    void leaderSendsExactlyAtDeadline() {
+        TestReplica leader = new TestReplica(3).becomeLeader();
+        leader.appendAccepted(1, 1, 1);
+        leader.appendAccepted(2, 1, 1);
         int sends = 0;
         for (int i = 0; i < 200; i++) {
             if (i % 40 == 7) {
                 leader.propose(10);
-                leader.end();
+                leader.endBatch();
             }
-            long due = leader.group.nextDueNs();
-            assertThat(due).isGreaterThan(leader.nowNs);
-            if (due > leader.nowNs + MS) {
+            long dueNs = leader.group.nextDueNs();
+            assertThat(dueNs).isGreaterThan(leader.nowNs);
+            if (dueNs > leader.nowNs + MS) {
                 assertThat(leader.tick(MS))
-                        .as("at %d, due at %d", leader.nowNs, due)
+                        .as("at %d, due at %d", leader.nowNs, dueNs)
                         .isEmpty();
             } else {
-                List<Sent> sent = leader.tick(due - leader.nowNs);
+                List<SentMessage> sent = leader.tick(dueNs - leader.nowNs);
                 sends += sent.isEmpty() ? 0 : 1;
                 assertThat(sent.isEmpty()).isEqualTo(leader.group.role() != Role.LEADER);
             }
@@ -47,11 +47,11 @@ class DueTimeTest {
     }
 
     @Test
-    void aSingleVoterIsNeverDue() {
-        TestReplica alone = new TestReplica(1);
-        alone.awaitElection();
-        alone.durable();
-        assertThat(alone.group.role()).isEqualTo(Role.LEADER);
-        assertThat(alone.group.nextDueNs()).isEqualTo(Long.MAX_VALUE);
+    void singleVoterHasNoDeadline() {
+        TestReplica singleVoter = new TestReplica(1);
+        singleVoter.awaitElection();
+        singleVoter.sync();
+        assertThat(singleVoter.group.role()).isEqualTo(Role.LEADER);
+        assertThat(singleVoter.group.nextDueNs()).isEqualTo(Long.MAX_VALUE);
     }
 }

@@ -11,115 +11,115 @@ class HeartbeatTest {
     private static final RaftTiming LEASES = new RaftTiming(100 * MS, 20 * MS, 10 * MS, 4, 80);
 
     private static TestReplica leader() {
-        TestReplica leader = new TestReplica(TestReplica.configOf(3, LEASES), RaftRules.PAPER, true).leading();
-        leader.accepted(1, 1, 1);
-        leader.accepted(2, 1, 1);
-        leader.beats();
+        TestReplica leader = new TestReplica(TestReplica.configOf(3, LEASES), RaftRules.PAPER, true).becomeLeader();
+        leader.appendAccepted(1, 1, 1);
+        leader.appendAccepted(2, 1, 1);
+        leader.drainHeartbeats();
         return leader;
     }
 
     @Test
-    void aHeartbeatToAPeerThatIsUpToDateGoesInAFrame() {
+    void heartbeatToUpToDatePeerIsCoalesced() {
         TestReplica leader = leader();
-        List<Sent> messages = leader.tick(20 * MS);
+        List<SentMessage> messages = leader.tick(20 * MS);
         assertThat(messages).isEmpty();
-        assertThat(leader.beats())
+        assertThat(leader.drainHeartbeats())
                 .containsExactly("to 1 term 1 1@1 request 3 read 0", "to 2 term 1 1@1 request 3 read 0");
     }
 
     @Test
-    void aPeerOfAnOlderVersionGetsAppends() {
+    void peerWithOlderVersionReceivesEmptyAppends() {
         TestReplica leader = leader();
-        leader.group.state().peers.find(1).takesFrames(false);
-        List<Sent> messages = leader.tick(20 * MS);
-        assertThat(messages).hasSize(1).allMatch(sent -> sent instanceof Sent.Append && sent.to() == 1);
-        assertThat(leader.beats()).hasSize(1);
+        leader.group.state().peers.find(1).supportsCoalescing(false);
+        List<SentMessage> messages = leader.tick(20 * MS);
+        assertThat(messages).hasSize(1).allMatch(sent -> sent instanceof SentMessage.Append && sent.to() == 1);
+        assertThat(leader.drainHeartbeats()).hasSize(1);
     }
 
     @Test
-    void aCommitIsToldInAFrameAndReadsShareIt() {
+    void heartbeatCarriesCommitIndexAndReadRound() {
         TestReplica leader = leader();
         long index = leader.propose(1);
-        leader.end();
-        leader.durable();
+        leader.endBatch();
+        leader.sync();
         leader.group.readIndex(9, leader.nowNs, leader.out);
-        leader.accepted(1, index, 3);
+        leader.appendAccepted(1, index, 3);
         assertThat(leader.group.commitIndex()).isEqualTo(index);
-        assertThat(leader.beats())
+        assertThat(leader.drainHeartbeats())
                 .as("the new commit index and the read round")
                 .containsExactly("to 1 term 1 2@1 request 4 read 1", "to 2 term 1 2@1 request 4 read 1");
-        leader.answer(2, 1, 4, 1);
-        assertThat(leader.confirmed).containsExactly("9 at " + (index - 1));
+        leader.heartbeatResponse(2, 1, 4, 1);
+        assertThat(leader.confirmedReads).containsExactly("9 at " + (index - 1));
     }
 
     @Test
-    void anAnswerRenewsTheLeaseFromWhenTheHeartbeatLeft() {
+    void responseRenewsLeaseFromHeartbeatSendTime() {
         TestReplica leader = leader();
         leader.tick(95 * MS);
         long sentNs = leader.nowNs;
         assertThat(leader.group.holdsLease(leader.nowNs)).isFalse();
         leader.nowNs += 30 * MS;
-        leader.answer(1, 1, 3, 0);
+        leader.heartbeatResponse(1, 1, 3, 0);
         assertThat(leader.group.holdsLease(leader.nowNs)).isTrue();
         assertThat(leader.group.holdsLease(sentNs + 80 * MS - 1)).isTrue();
         assertThat(leader.group.holdsLease(sentNs + 80 * MS)).isFalse();
     }
 
     @Test
-    void anAnswerOfANewerTermEndsTheLeader() {
+    void leaderStepsDownOnResponseWithHigherTerm() {
         TestReplica leader = leader();
-        leader.answer(1, 2, 3, 0);
+        leader.heartbeatResponse(1, 2, 3, 0);
         assertThat(leader.group.role()).isEqualTo(Role.FOLLOWER);
         assertThat(leader.group.term()).isEqualTo(2);
     }
 
     @Test
-    void aFollowerAnswersAtOnceAndPutsItsElectionOff() {
+    void followerRespondsImmediatelyAndResetsElectionTimer() {
         TestReplica follower = new TestReplica(3);
         follower.append(1, 1, 0, 0, 0, 1, 1);
         long deadline = follower.group.state().electionDeadlineNs;
         follower.nowNs += 90 * MS;
         assertThat(follower.heartbeat(1, 1, 2, 1, 8, 5)).isEmpty();
-        assertThat(follower.answers()).containsExactly("to 1 term 1 request 8 read 5");
+        assertThat(follower.drainResponses()).containsExactly("to 1 term 1 request 8 read 5");
         assertThat(follower.group.state().electionDeadlineNs).isGreaterThan(deadline);
         assertThat(follower.group.commitIndex()).isEqualTo(2);
     }
 
     @Test
-    void aHeartbeatCommitsOnlyAnEntryOfTheSameTerm() {
+    void heartbeatCommitsOnlyEntryWithMatchingTerm() {
         long[][] cases = {
             // index, term of the leader's entry, expected commit index
             {2, 1, 2}, {2, 2, 0}, {9, 1, 0}, {3, 3, 3}, {0, 0, 0}
         };
         for (long[] c : cases) {
-            TestReplica follower = new TestReplica(3).holding(new HardState(3, -1, 0), 1, 1, 3);
+            TestReplica follower = new TestReplica(3).withLog(new HardState(3, -1, 0), 1, 1, 3);
             follower.heartbeat(1, 3, c[0], c[1], 1, 0);
             assertThat(follower.group.commitIndex()).as("%d@%d", c[0], c[1]).isEqualTo(c[2]);
-            assertThat(follower.answers()).as("the follower responds even if its log does not match").hasSize(1);
+            assertThat(follower.drainResponses()).as("the follower responds even if its log does not match").hasSize(1);
         }
     }
 
     @Test
-    void aHeartbeatThatNamesATermThatNoEntryHasCommitsNothing() {
-        TestReplica follower = new TestReplica(3).holding(new HardState(3, -1, 0), 1, 1, 3);
+    void heartbeatWithInvalidEntryTermCommitsNothing() {
+        TestReplica follower = new TestReplica(3).withLog(new HardState(3, -1, 0), 1, 1, 3);
         follower.heartbeat(1, 3, 9, RaftLog.NULL_TERM, 1, 0);
         assertThat(follower.group.commitIndex()).isZero();
         assertThat(follower.group.counters().malformed()).isEqualTo(1);
     }
 
     @Test
-    void aHeartbeatOfAnOlderTermIsToldOfTheNewerOneAndChangesNothing() {
-        TestReplica follower = new TestReplica(3).holding(new HardState(5, -1, 0), 5);
+    void staleHeartbeatIsRejectedWithCurrentTerm() {
+        TestReplica follower = new TestReplica(3).withLog(new HardState(5, -1, 0), 5);
         long deadline = follower.group.state().electionDeadlineNs;
-        List<Sent> sent = follower.heartbeat(1, 4, 1, 5, 1, 0);
-        assertThat(sent).hasSize(1).allMatch(s -> s instanceof Sent.AppendReply reply && reply.term() == 5);
-        assertThat(follower.answers()).isEmpty();
+        List<SentMessage> sent = follower.heartbeat(1, 4, 1, 5, 1, 0);
+        assertThat(sent).hasSize(1).allMatch(s -> s instanceof SentMessage.AppendReply reply && reply.term() == 5);
+        assertThat(follower.drainResponses()).isEmpty();
         assertThat(follower.group.commitIndex()).isZero();
         assertThat(follower.group.state().electionDeadlineNs).isEqualTo(deadline);
     }
 
     @Test
-    void aHeartbeatThatContradictsItselfIsCounted() {
+    void invalidHeartbeatsAreCounted() {
         TestReplica follower = new TestReplica(3);
         follower.heartbeat(1, 0, 0, 0, 1, 0);
         follower.heartbeat(1, 1, -1, 0, 1, 0);

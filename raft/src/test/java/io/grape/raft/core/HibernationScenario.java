@@ -10,14 +10,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests a group that alternates between load and hibernation under seeded faults. */
 class HibernationScenario {
     private static final int SEEDS = Integer.getInteger("grape.raft.seeds", 60);
-    private static final SimFaults SOME = new SimFaults(20, 20, 8, 1, 2, 4, 0);
+    private static final SimFaults MODERATE_FAULTS = new SimFaults(20, 20, 8, 1, 2, 4, 0);
 
     /** Creates a cluster with hibernation, which {@link SimCluster} enables for seeds that are multiples of four. */
     private static SimCluster cluster(int size, long seed, RaftRules rules) {
         return new SimCluster(size, size, SimCluster.LEASES, seed * 4, rules);
     }
 
-    private static boolean allRest(SimCluster cluster) {
+    private static boolean allHibernating(SimCluster cluster) {
         return cluster.replicas.stream().allMatch(replica -> replica.up && replica.group.isHibernating());
     }
 
@@ -26,7 +26,7 @@ class HibernationScenario {
             cluster.step();
             for (SimReplica replica : cluster.replicas) {
                 if (replica.up) {
-                    cluster.checker.leaseRead(replica, cluster.nowNs);
+                    cluster.checker.checkLeaseRead(replica, cluster.nowNs);
                 }
             }
         }
@@ -34,8 +34,8 @@ class HibernationScenario {
 
     @ParameterizedTest(name = "R={0}")
     @ValueSource(ints = {2, 3, 5})
-    void itIsSafeThroughFaultsWorksAfterThemAndRestsAgain(int size) {
-        int rests = 0;
+    void groupRecoversFromFaultsAndHibernatesAgain(int size) {
+        int hibernatedRounds = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
             SimCluster cluster = cluster(size, seed, RaftRules.PAPER);
             try {
@@ -43,31 +43,31 @@ class HibernationScenario {
                     cluster.faults(SimFaults.NONE);
                     cluster.runWithLoad(30);
                     idle(cluster, 250);
-                    rests += allRest(cluster) ? 1 : 0;
-                    cluster.faults(SOME);
+                    hibernatedRounds += allHibernating(cluster) ? 1 : 0;
+                    cluster.faults(MODERATE_FAULTS);
                     idle(cluster, 250);
                     cluster.runWithLoad(50);
                 }
                 cluster.heal();
                 cluster.makeProgress();
                 idle(cluster, 600);
-                assertThat(allRest(cluster)).as("the group hibernates at the end").isTrue();
+                assertThat(allHibernating(cluster)).as("the group hibernates at the end").isTrue();
             } catch (RuntimeException | AssertionError e) {
                 fail("R=" + size + " seed=" + seed + " at " + cluster.nowNs / SimCluster.MS + " ms", e);
             }
         }
-        assertThat(rests).as("rounds in which all replicas hibernated").isGreaterThan(SEEDS);
+        assertThat(hibernatedRounds).as("rounds in which all replicas hibernated").isGreaterThan(SEEDS);
     }
 
     @Test
-    void whenTheLeaderOfARestingGroupDiesAnotherOneIsElectedAndNoneBefore() {
+    void hibernatingGroupElectsNewLeaderOnlyAfterLeaderCrash() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             SimCluster cluster = cluster(3, seed, RaftRules.PAPER);
             SimReplica leader = cluster.awaitLeader();
-            long index = cluster.proposeUntilTaken();
+            long index = cluster.proposeUntilAccepted();
             cluster.awaitCommit(index);
             idle(cluster, 5_000);
-            assertThat(allRest(cluster)).as("seed %d", seed).isTrue();
+            assertThat(allHibernating(cluster)).as("seed %d", seed).isTrue();
             assertThat(cluster.leader()).as("the leader is unchanged after five idle seconds").isSameAs(leader);
             cluster.crash(leader.nodeId);
             idle(cluster, 1_500);
@@ -76,11 +76,11 @@ class HibernationScenario {
     }
 
     @Test
-    void aRestingGroupWhoseFollowerIgnoresTheLossOfANodeStaysWithoutALeader() {
-        SimCluster cluster = cluster(3, 1, InjectedBug.RESTING_FOLLOWER_IGNORES_LOST_NODE.rules);
+    void hibernatingGroupStaysLeaderlessIfNodeLossIsIgnored() {
+        SimCluster cluster = cluster(3, 1, InjectedBug.HIBERNATING_FOLLOWER_IGNORES_LOST_NODE.rules);
         SimReplica leader = cluster.awaitLeader();
         idle(cluster, 1_000);
-        assertThat(allRest(cluster)).isTrue();
+        assertThat(allHibernating(cluster)).isTrue();
         cluster.crash(leader.nodeId);
         idle(cluster, 5_000);
         assertThat(cluster.leader())
@@ -89,7 +89,7 @@ class HibernationScenario {
     }
 
     @Test
-    void packetsOfARestingGroupAreThoseOfItsNodes() {
+    void hibernatingGroupSendsOnlyNodeHeartbeats() {
         SimCluster cluster = cluster(3, 7, RaftRules.PAPER);
         cluster.awaitLeader();
         idle(cluster, 1_000);

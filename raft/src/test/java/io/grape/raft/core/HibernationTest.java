@@ -3,7 +3,7 @@ package io.grape.raft.core;
 import static io.grape.raft.core.TestReplica.MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.sbe.BeatState;
+import io.grape.codecs.sbe.HeartbeatState;
 import io.grape.raft.core.membership.Membership;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,124 +14,124 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class HibernationTest {
-    private static Arguments wakes(String what, Consumer<TestReplica> event) {
-        return Arguments.of(what, event, false);
+    private static Arguments wakesOn(String description, Consumer<TestReplica> event) {
+        return Arguments.of(description, event, false);
     }
 
-    private static Arguments rests(String what, Consumer<TestReplica> event) {
-        return Arguments.of(what, event, true);
+    private static Arguments keepsHibernatingOn(String description, Consumer<TestReplica> event) {
+        return Arguments.of(description, event, true);
     }
 
-    static List<Arguments> whatHappensToALeader() {
+    static List<Arguments> leaderEvents() {
         return List.of(
-                wakes("a proposal", leader -> assertThat(leader.propose(1)).isPositive()),
-                wakes("a linearizable read", leader -> leader.group.readIndex(1, leader.nowNs, leader.out)),
-                wakes("a leadership transfer", leader -> leader.group.transferLeadership(1, leader.nowNs)),
-                wakes(
+                wakesOn("a proposal", leader -> assertThat(leader.propose(1)).isPositive()),
+                wakesOn("a linearizable read", leader -> leader.group.readIndex(1, leader.nowNs, leader.out)),
+                wakesOn("a leadership transfer", leader -> leader.group.transferLeadership(1, leader.nowNs)),
+                wakesOn(
                         "a membership change",
                         leader -> leader.group.changeMembership(
                                 Membership.of(List.of(0, 1, 2), List.of(3)), leader.nowNs)),
-                wakes(
+                wakesOn(
                         "a pre-vote request",
                         leader -> leader.voteRequest(2, 2, 1, 1, true, false)),
-                wakes("a duplicate append response", leader -> leader.accepted(1, 1, 1)),
-                wakes("a wake-up from a follower", leader -> leader.answer(1, 1, 0, 0, BeatState.WOKEN)),
-                wakes("a heartbeat with a higher term", leader -> leader.heartbeat(1, 2, 1, 1, 1, 0)),
-                wakes("a response with a higher term", leader -> leader.answer(1, 2, 3, 0)),
-                wakes(
+                wakesOn("a duplicate append response", leader -> leader.appendAccepted(1, 1, 1)),
+                wakesOn("a wake-up from a follower", leader -> leader.heartbeatResponse(1, 1, 0, 0, HeartbeatState.WOKEN)),
+                wakesOn("a heartbeat with a higher term", leader -> leader.heartbeat(1, 2, 1, 1, 1, 0)),
+                wakesOn("a response with a higher term", leader -> leader.heartbeatResponse(1, 2, 3, 0)),
+                wakesOn(
                         "the loss of a follower's node",
-                        leader -> assertThat(leader.group.onNodeGone(2, leader.nowNs))
+                        leader -> assertThat(leader.group.onNodeLost(2, leader.nowNs))
                                 .isTrue()),
-                rests(
+                keepsHibernatingOn(
                         "a duplicate hibernation acknowledgement",
-                        leader -> leader.answer(1, 1, 4, 0, BeatState.HIBERNATING)),
-                rests(
+                        leader -> leader.heartbeatResponse(1, 1, 4, 0, HeartbeatState.HIBERNATING)),
+                keepsHibernatingOn(
                         "the loss of a non-member node",
-                        leader -> assertThat(leader.group.onNodeGone(9, leader.nowNs))
+                        leader -> assertThat(leader.group.onNodeLost(9, leader.nowNs))
                                 .isFalse()),
-                rests("a read with an expired lease", leader -> {
+                keepsHibernatingOn("a read with an expired lease", leader -> {
                     leader.nowNs += 100 * MS;
                     assertThat(leader.group.leaseReadIndex(leader.nowNs)).isEqualTo(RaftGroup.NO_LEASE);
                 }),
-                rests("ten idle minutes", leader -> leader.tick(600_000 * MS)));
+                keepsHibernatingOn("ten idle minutes", leader -> leader.tick(600_000 * MS)));
     }
 
     @ParameterizedTest(name = "{0}: hibernating={2}")
-    @MethodSource("whatHappensToALeader")
-    void aRestingLeader(String what, Consumer<TestReplica> event, boolean restsOn) {
-        TestReplica leader = Resting.leader(RaftRules.PAPER);
+    @MethodSource("leaderEvents")
+    void hibernatingLeaderWakesOnlyOnRelevantEvents(String description, Consumer<TestReplica> event, boolean expectHibernating) {
+        TestReplica leader = HibernationFixtures.leader(RaftRules.PAPER);
         assertThat(leader.group.nextDueNs()).isEqualTo(Long.MAX_VALUE);
         event.accept(leader);
-        assertThat(leader.group.isHibernating()).isEqualTo(restsOn);
-        if (!restsOn && leader.group.role() == Role.LEADER) {
+        assertThat(leader.group.isHibernating()).isEqualTo(expectHibernating);
+        if (!expectHibernating && leader.group.role() == Role.LEADER) {
             assertThat(leader.group.nextDueNs()).isLessThan(Long.MAX_VALUE);
-            List<Sent> sent = leader.end();
-            assertThat(sent.size() + leader.beats().size())
+            List<SentMessage> sent = leader.endBatch();
+            assertThat(sent.size() + leader.drainHeartbeats().size())
                     .as("the leader contacts its peers immediately")
                     .isPositive();
         }
     }
 
-    static List<Arguments> whatHappensToAFollower() {
+    static List<Arguments> followerEvents() {
         return List.of(
-                wakes("an append", follower -> follower.append(1, 1, 1, 1, 1, 1)),
-                wakes("a heartbeat from an awake leader", follower -> follower.heartbeat(1, 1, 1, 1, 8, 0)),
-                wakes("a heartbeat with a higher term", follower -> follower.heartbeat(2, 2, 1, 1, 1, 0)),
-                wakes(
+                wakesOn("an append", follower -> follower.append(1, 1, 1, 1, 1, 1)),
+                wakesOn("a heartbeat from an awake leader", follower -> follower.heartbeat(1, 1, 1, 1, 8, 0)),
+                wakesOn("a heartbeat with a higher term", follower -> follower.heartbeat(2, 2, 1, 1, 1, 0)),
+                wakesOn(
                         "a pre-vote",
                         follower -> assertThat(follower.voteRequest(2, 2, 1, 1, true, false))
                                 .as("ignored while the leader's node is alive")
                                 .isEmpty()),
-                wakes(
+                wakesOn(
                         "a vote request",
                         follower -> assertThat(follower.voteRequest(2, 2, 1, 1, false, false))
                                 .isEmpty()),
-                wakes("a TimeoutNow request", follower -> follower.timeoutNow(1, 1)),
-                wakes(
+                wakesOn("a TimeoutNow request", follower -> follower.timeoutNow(1, 1)),
+                wakesOn(
                         "the loss of the leader's node",
-                        follower -> assertThat(follower.group.onNodeGone(1, follower.nowNs))
+                        follower -> assertThat(follower.group.onNodeLost(1, follower.nowNs))
                                 .isTrue()),
-                rests(
+                keepsHibernatingOn(
                         "the loss of another follower's node",
-                        follower -> assertThat(follower.group.onNodeGone(2, follower.nowNs))
+                        follower -> assertThat(follower.group.onNodeLost(2, follower.nowNs))
                                 .isFalse()),
-                rests(
+                keepsHibernatingOn(
                         "a repeated hibernation request",
-                        follower -> follower.heartbeat(1, 1, 1, 1, 8, 0, BeatState.HIBERNATING)),
-                rests(
+                        follower -> follower.heartbeat(1, 1, 1, 1, 8, 0, HeartbeatState.HIBERNATING)),
+                keepsHibernatingOn(
                         "a rejected proposal",
                         follower -> assertThat(follower.propose(1)).isEqualTo(RaftGroup.NOT_LEADER)),
-                rests(
+                keepsHibernatingOn(
                         "ten idle minutes",
                         follower -> assertThat(follower.tick(600_000 * MS)).isEmpty()));
     }
 
     @ParameterizedTest(name = "{0}: hibernating={2}")
-    @MethodSource("whatHappensToAFollower")
-    void aRestingFollower(String what, Consumer<TestReplica> event, boolean restsOn) {
-        TestReplica follower = Resting.follower(RaftRules.PAPER);
+    @MethodSource("followerEvents")
+    void hibernatingFollowerWakesOnlyOnRelevantEvents(String description, Consumer<TestReplica> event, boolean expectHibernating) {
+        TestReplica follower = HibernationFixtures.follower(RaftRules.PAPER);
         assertThat(follower.group.nextDueNs()).isEqualTo(Long.MAX_VALUE);
         event.accept(follower);
-        assertThat(follower.group.isHibernating()).isEqualTo(restsOn);
-        if (!restsOn) {
+        assertThat(follower.group.isHibernating()).isEqualTo(expectHibernating);
+        if (!expectHibernating) {
             assertThat(follower.group.nextDueNs()).as("the election timer is running").isLessThan(follower.nowNs + 300 * MS);
         }
     }
 
     @Test
-    void aFollowerThatAMessageWokeAsksToHearItsLeader() {
-        TestReplica follower = Resting.follower(RaftRules.PAPER);
-        follower.answers();
+    void wokenFollowerWakesLeader() {
+        TestReplica follower = HibernationFixtures.follower(RaftRules.PAPER);
+        follower.drainResponses();
         follower.voteRequest(2, 2, 1, 1, true, false);
-        assertThat(follower.answers()).containsExactly("to 1 term 1 request 0 read 0 WOKEN");
-        follower = Resting.follower(RaftRules.PAPER);
-        follower.answers();
+        assertThat(follower.drainResponses()).containsExactly("to 1 term 1 request 0 read 0 WOKEN");
+        follower = HibernationFixtures.follower(RaftRules.PAPER);
+        follower.drainResponses();
         follower.append(1, 1, 1, 1, 1, 1);
-        assertThat(follower.answers()).as("no wake-up is sent if the leader woke the follower").isEmpty();
+        assertThat(follower.drainResponses()).as("no wake-up is sent if the leader woke the follower").isEmpty();
     }
 
     @Test
-    void aFollowerRestsOnlyIfItsLogIsTheLeadersAndCommitted() {
+    void followerHibernatesOnlyIfLogMatchesAndIsCommitted() {
         long[][] cases = {
             // local entries, heartbeat index, term at that index, expected to hibernate
             {1, 1, 1, 1}, {2, 1, 1, 0}, {1, 2, 1, 0}, {1, 1, 2, 0}, {0, 0, 0, 1}
@@ -141,108 +141,108 @@ class HibernationTest {
             for (long index = 1; index <= c[0]; index++) {
                 follower.append(1, 2, index - 1, index == 1 ? 0 : 1, 0, 1);
             }
-            follower.durable();
-            follower.heartbeat(1, 2, c[1], c[2], 5, 0, BeatState.HIBERNATING);
+            follower.sync();
+            follower.heartbeat(1, 2, c[1], c[2], 5, 0, HeartbeatState.HIBERNATING);
             assertThat(follower.group.isHibernating())
                     .as("%d entries, hibernation requested at %d@%d", c[0], c[1], c[2])
                     .isEqualTo(c[3] == 1);
-            assertThat(follower.answers().getFirst().endsWith("HIBERNATING")).isEqualTo(c[3] == 1);
+            assertThat(follower.drainResponses().getFirst().endsWith("HIBERNATING")).isEqualTo(c[3] == 1);
         }
     }
 
     @Test
-    void aFollowerDoesNotRestOnEntriesThatItsDiskDoesNotHold() {
+    void followerDoesNotHibernateWithUnsyncedEntries() {
         TestReplica follower = new TestReplica(3);
         follower.append(1, 1, 0, 0, 0, 1);
-        follower.heartbeat(1, 1, 1, 1, 5, 0, BeatState.HIBERNATING);
+        follower.heartbeat(1, 1, 1, 1, 5, 0, HeartbeatState.HIBERNATING);
         assertThat(follower.group.isHibernating()).isFalse();
-        follower.durable();
-        follower.heartbeat(1, 1, 1, 1, 6, 0, BeatState.HIBERNATING);
+        follower.sync();
+        follower.heartbeat(1, 1, 1, 1, 6, 0, HeartbeatState.HIBERNATING);
         assertThat(follower.group.isHibernating()).isTrue();
     }
 
     @Test
-    void aLeaderRestsOnlyWhenEveryPeerDoes() {
-        TestReplica leader = Resting.awakeLeader(RaftRules.PAPER);
-        Resting.quietTicks(leader, 3);
-        Resting.answerAll(leader, 1, BeatState.HIBERNATING);
-        Resting.answerAll(leader, 2, BeatState.AWAKE);
+    void leaderHibernatesOnlyAfterAllPeers() {
+        TestReplica leader = HibernationFixtures.awakeLeader(RaftRules.PAPER);
+        HibernationFixtures.idleTicks(leader, 3);
+        HibernationFixtures.respondToLastRequest(leader, 1, HeartbeatState.HIBERNATING);
+        HibernationFixtures.respondToLastRequest(leader, 2, HeartbeatState.AWAKE);
         assertThat(leader.group.isHibernating()).isFalse();
-        Resting.answerAll(leader, 2, BeatState.HIBERNATING);
+        HibernationFixtures.respondToLastRequest(leader, 2, HeartbeatState.HIBERNATING);
         assertThat(leader.group.isHibernating()).isTrue();
-        leader.beats();
+        leader.drainHeartbeats();
         assertThat(leader.tick(50 * MS)).isEmpty();
-        assertThat(leader.beats()).isEmpty();
+        assertThat(leader.drainHeartbeats()).isEmpty();
     }
 
     @Test
-    void anAnswerToAnEarlierWishDoesNotMakeALeaderRest() {
-        TestReplica leader = Resting.awakeLeader(RaftRules.PAPER);
-        Resting.quietTicks(leader, 3);
-        long old = leader.group.state().peers.find(1).lastRequestId();
-        assertThat(leader.beats().getLast()).endsWith("HIBERNATING");
+    void leaderIgnoresStaleHibernationAck() {
+        TestReplica leader = HibernationFixtures.awakeLeader(RaftRules.PAPER);
+        HibernationFixtures.idleTicks(leader, 3);
+        long staleRequestId = leader.group.state().peers.find(1).lastRequestId();
+        assertThat(leader.drainHeartbeats().getLast()).endsWith("HIBERNATING");
         long index = leader.propose(1);
-        leader.end();
-        leader.durable();
-        leader.accepted(1, index, old + 1);
-        leader.accepted(2, index, old + 1);
-        leader.answer(1, 1, old, 0, BeatState.HIBERNATING);
-        leader.answer(2, 1, old, 0, BeatState.HIBERNATING);
+        leader.endBatch();
+        leader.sync();
+        leader.appendAccepted(1, index, staleRequestId + 1);
+        leader.appendAccepted(2, index, staleRequestId + 1);
+        leader.heartbeatResponse(1, 1, staleRequestId, 0, HeartbeatState.HIBERNATING);
+        leader.heartbeatResponse(2, 1, staleRequestId, 0, HeartbeatState.HIBERNATING);
         assertThat(leader.group.isHibernating()).isFalse();
-        Resting.quietTicks(leader, 3);
-        leader.answer(1, 1, old, 0, BeatState.HIBERNATING);
-        leader.answer(2, 1, old, 0, BeatState.HIBERNATING);
+        HibernationFixtures.idleTicks(leader, 3);
+        leader.heartbeatResponse(1, 1, staleRequestId, 0, HeartbeatState.HIBERNATING);
+        leader.heartbeatResponse(2, 1, staleRequestId, 0, HeartbeatState.HIBERNATING);
         assertThat(leader.group.isHibernating())
                 .as("no peer acknowledged the new request")
                 .isFalse();
     }
 
     @Test
-    void aLeaderDoesNotAskWhileThereIsWork() {
-        TestReplica leader = Resting.awakeLeader(RaftRules.PAPER);
-        Resting.quietTicks(leader, 1);
-        assertThat(leader.beats()).isNotEmpty().noneMatch(beat -> beat.endsWith("HIBERNATING"));
+    void busyLeaderDoesNotRequestHibernation() {
+        TestReplica leader = HibernationFixtures.awakeLeader(RaftRules.PAPER);
+        HibernationFixtures.idleTicks(leader, 1);
+        assertThat(leader.drainHeartbeats()).isNotEmpty().noneMatch(heartbeat -> heartbeat.endsWith("HIBERNATING"));
         leader.propose(1);
-        leader.end();
-        Resting.quietTicks(leader, 3);
-        assertThat(leader.beats()).as("an entry is not committed").noneMatch(beat -> beat.endsWith("HIBERNATING"));
+        leader.endBatch();
+        HibernationFixtures.idleTicks(leader, 3);
+        assertThat(leader.drainHeartbeats()).as("an entry is not committed").noneMatch(heartbeat -> heartbeat.endsWith("HIBERNATING"));
     }
 
     @Test
-    void withoutTheSettingNobodyRests() {
+    void hibernationIsDisabledByDefault() {
         TestReplica leader =
-                new TestReplica(TestReplica.configOf(3, SimCluster.LEASES), RaftRules.PAPER, true).leading();
-        leader.accepted(1, 1, 1);
-        leader.accepted(2, 1, 1);
+                new TestReplica(TestReplica.configOf(3, SimCluster.LEASES), RaftRules.PAPER, true).becomeLeader();
+        leader.appendAccepted(1, 1, 1);
+        leader.appendAccepted(2, 1, 1);
         for (int i = 0; i < 100; i++) {
             leader.tick(10 * MS);
-            Resting.answerAll(leader, 1, BeatState.AWAKE);
+            HibernationFixtures.respondToLastRequest(leader, 1, HeartbeatState.AWAKE);
         }
-        assertThat(leader.beats()).isNotEmpty().noneMatch(beat -> beat.endsWith("HIBERNATING"));
+        assertThat(leader.drainHeartbeats()).isNotEmpty().noneMatch(heartbeat -> heartbeat.endsWith("HIBERNATING"));
     }
 
     @Test
-    void theElectionsOfManyGroupsAreSpreadAfterTheLossOfANode() {
-        int[] standing = new int[8];
+    void electionsAreJitteredAfterNodeLoss() {
+        int[] electionsPerBucket = new int[8];
         for (int group = 0; group < 400; group++) {
-            TestReplica follower = Resting.follower(RaftRules.PAPER, group);
-            follower.group.onNodeGone(1, follower.nowNs);
+            TestReplica follower = HibernationFixtures.follower(RaftRules.PAPER, group);
+            follower.group.onNodeLost(1, follower.nowNs);
             long waitNs = follower.group.nextDueNs() - follower.nowNs;
             assertThat(waitNs).isBetween(20 * MS, 120 * MS);
-            standing[(int) ((waitNs - 20 * MS) * 8 / (100 * MS + 1))]++;
+            electionsPerBucket[(int) ((waitNs - 20 * MS) * 8 / (100 * MS + 1))]++;
         }
-        for (int share : standing) {
-            assertThat(share).as("elections (of 400) per eighth of the election timeout").isBetween(25, 80);
+        for (int elections : electionsPerBucket) {
+            assertThat(elections).as("elections (of 400) per eighth of the election timeout").isBetween(25, 80);
         }
     }
 
     @Test
-    void aWokenLeaderThatHearsNobodyStepsDown() {
-        TestReplica leader = Resting.leader(RaftRules.PAPER);
+    void wokenLeaderStepsDownWithoutQuorum() {
+        TestReplica leader = HibernationFixtures.leader(RaftRules.PAPER);
         leader.nowNs += 3_000 * MS;
-        leader.group.onNodeGone(1, leader.nowNs);
-        leader.group.onNodeGone(2, leader.nowNs);
-        leader.end();
+        leader.group.onNodeLost(1, leader.nowNs);
+        leader.group.onNodeLost(2, leader.nowNs);
+        leader.endBatch();
         for (int i = 0; i < 11; i++) {
             assertThat(leader.group.leaseReadIndex(leader.nowNs)).isEqualTo(RaftGroup.NO_LEASE);
             leader.tick(10 * MS);
@@ -252,11 +252,11 @@ class HibernationTest {
     }
 
     @Test
-    void aLeaderThatRestedForLongGivesItsPeersTimeToAnswer() {
-        TestReplica leader = Resting.leader(RaftRules.PAPER);
+    void wokenLeaderGivesPeersFullTimeoutToRespond() {
+        TestReplica leader = HibernationFixtures.leader(RaftRules.PAPER);
         leader.nowNs += 60_000 * MS;
         leader.propose(1);
-        leader.end();
+        leader.endBatch();
         leader.tick(99 * MS);
         assertThat(leader.group.role()).isEqualTo(Role.LEADER);
         leader.tick(2 * MS);
@@ -265,36 +265,36 @@ class HibernationTest {
 
     /** A hibernating peer has the entire log and must be alive, since its failure would have woken the leader. */
     @Test
-    void aRestingLeaderCountsItsPeersAsHeardAndMayHandOverToThem() {
-        TestReplica leader = Resting.leader(RaftRules.PAPER);
+    void hibernatingPeersCountAsActiveAndReadyForTransfer() {
+        TestReplica leader = HibernationFixtures.leader(RaftRules.PAPER);
         leader.nowNs += 600_000 * MS;
-        assertThat(leader.group.hasHeard(1, 1_000 * MS, leader.nowNs)).isTrue();
-        assertThat(leader.group.mayTakeOver(1, leader.nowNs)).isTrue();
-        assertThat(leader.group.hasHeard(9, 1_000 * MS, leader.nowNs)).isFalse();
-        leader.group.onNodeGone(2, leader.nowNs);
+        assertThat(leader.group.isRecentlyActive(1, 1_000 * MS, leader.nowNs)).isTrue();
+        assertThat(leader.group.isReadyForTransfer(1, leader.nowNs)).isTrue();
+        assertThat(leader.group.isRecentlyActive(9, 1_000 * MS, leader.nowNs)).isFalse();
+        leader.group.onNodeLost(2, leader.nowNs);
         leader.nowNs += 2_000 * MS;
-        assertThat(leader.group.hasHeard(2, 1_000 * MS, leader.nowNs)).isFalse();
+        assertThat(leader.group.isRecentlyActive(2, 1_000 * MS, leader.nowNs)).isFalse();
     }
 
     @Test
-    void aReadOfARestingLeaderWaitsForAQuorum() {
-        TestReplica leader = Resting.leader(RaftRules.PAPER);
+    void readOnHibernatingLeaderWaitsForQuorum() {
+        TestReplica leader = HibernationFixtures.leader(RaftRules.PAPER);
         leader.group.readIndex(5, leader.nowNs, leader.out);
-        leader.end();
-        assertThat(leader.confirmed).isEmpty();
-        String beat = leader.beats().getFirst();
-        assertThat(beat).contains("read 1");
-        leader.answer(1, 1, leader.group.state().peers.find(1).lastRequestId(), 1);
-        assertThat(leader.confirmed).containsExactly("5 at 1");
+        leader.endBatch();
+        assertThat(leader.confirmedReads).isEmpty();
+        String heartbeat = leader.drainHeartbeats().getFirst();
+        assertThat(heartbeat).contains("read 1");
+        leader.heartbeatResponse(1, 1, leader.group.state().peers.find(1).lastRequestId(), 1);
+        assertThat(leader.confirmedReads).containsExactly("5 at 1");
     }
 
     @Test
-    void aPayloadIsStillTakenAfterAWake() {
-        TestReplica leader = Resting.leader(RaftRules.PAPER);
+    void proposalThatWakesLeaderIsReplicated() {
+        TestReplica leader = HibernationFixtures.leader(RaftRules.PAPER);
         long index = leader.group.propose((short) 1, new UnsafeBuffer(new byte[3]), 0, 3, leader.nowNs, leader.out);
         assertThat(index).isEqualTo(2);
-        assertThat(leader.end())
+        assertThat(leader.endBatch())
                 .hasSize(2)
-                .allMatch(sent -> sent instanceof Sent.Append append && append.entries() == 1);
+                .allMatch(sent -> sent instanceof SentMessage.Append append && append.entries() == 1);
     }
 }

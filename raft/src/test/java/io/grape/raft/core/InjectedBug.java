@@ -8,13 +8,13 @@ import io.grape.raft.core.quorum.Quorum;
  * {@code pitfallNN} tests that should detect the bug; 0 selects the {@code regression} tests.
  */
 enum InjectedBug {
-    VOTE_ANSWERED_BEFORE_DURABLE(1, new RaftRules() {
+    VOTE_GRANTED_BEFORE_DURABLE(1, new RaftRules() {
         @Override
         MessageList voteReplies(RaftOutput out) {
             return out.sendNow();
         }
     }),
-    VOTES_ASKED_BEFORE_OWN_VOTE_DURABLE(2, new RaftRules() {
+    VOTES_REQUESTED_BEFORE_OWN_VOTE_DURABLE(2, new RaftRules() {
         @Override
         MessageList voteRequests(RaftOutput out) {
             return out.sendNow();
@@ -40,7 +40,7 @@ enum InjectedBug {
     }),
     NO_NO_OP_AT_TERM_START(6, new RaftRules() {
         @Override
-        boolean beginsTermWithNoOp() {
+        boolean startsTermWithNoOp() {
             return false;
         }
     }),
@@ -50,9 +50,9 @@ enum InjectedBug {
             return true;
         }
     }),
-    LEASE_OUTLIVES_ITS_BOUND(8, new RaftRules() {
+    LEASE_EXPIRES_LATE(8, new RaftRules() {
         @Override
-        boolean leaseHolds(long nowNs, long quorumSentNs, long leaseNs) {
+        boolean isLeaseValid(long nowNs, long quorumSentNs, long leaseNs) {
             return nowNs - quorumSentNs < 2 * leaseNs;
         }
     }),
@@ -62,9 +62,9 @@ enum InjectedBug {
             return true;
         }
     }),
-    TIMER_RESET_BY_REFUSED_VOTE(10, new RaftRules() {
+    TIMER_RESET_BY_REJECTED_VOTE(10, new RaftRules() {
         @Override
-        boolean putsElectionOff(boolean granted) {
+        boolean resetsElectionTimer(boolean granted) {
             return true;
         }
     }),
@@ -98,21 +98,21 @@ enum InjectedBug {
             return committedInTerm;
         }
     }),
-    JOINT_STATE_LEFT_OPEN(14, new RaftRules() {
+    JOINT_CONFIGURATION_NEVER_LEFT(14, new RaftRules() {
         @Override
         boolean leavesJointConfiguration() {
             return false;
         }
     }),
-    CONFIGURATION_WAITS_FOR_A_RESTART(15, new RaftRules() {
+    CONFIGURATION_NOT_APPLIED_ON_APPEND(15, new RaftRules() {
         @Override
-        boolean isInForceOnceAppended() {
+        boolean appliesConfigurationOnAppend() {
             return false;
         }
     }),
     LEARNER_CAMPAIGNS(16, new RaftRules() {
         @Override
-        boolean maySeekElection(boolean isVoter) {
+        boolean mayCampaign(boolean isVoter) {
             return true;
         }
     }),
@@ -124,11 +124,11 @@ enum InjectedBug {
     }),
     APPEND_ALWAYS_TRUNCATES(18, new RaftRules() {
         @Override
-        boolean conflicts(long heldTerm, long entryTerm) {
+        boolean conflicts(long localTerm, long entryTerm) {
             return true;
         }
     }),
-    MATCH_IS_THE_END_OF_THE_LOG(19, new RaftRules() {
+    MATCH_INDEX_IS_LAST_INDEX(19, new RaftRules() {
         @Override
         long matchIndex(long prevLogIndex, int entryCount, long lastIndex) {
             return lastIndex;
@@ -136,23 +136,23 @@ enum InjectedBug {
     }),
     STALE_CONFLICT_MOVES_NEXT_BACK(20, new RaftRules() {
         @Override
-        boolean conflictCounts(boolean answersStandingRequest) {
+        boolean acceptsConflict(boolean isCurrentRequest) {
             return true;
         }
     }),
     ACKS_OF_ANOTHER_TERM_COUNT(21, new RaftRules() {
         @Override
-        boolean answerCounts(long replyTerm, long currentTerm) {
+        boolean acceptsResponse(long replyTerm, long currentTerm) {
             return true;
         }
     }),
-    COMMIT_PASSES_THE_LAST_NEW_ENTRY(22, new RaftRules() {
+    COMMIT_EXCEEDS_LAST_NEW_ENTRY(22, new RaftRules() {
         @Override
         long followerCommit(long commitIndex, long leaderCommit, long lastNewIndex, long lastIndex) {
             return Math.max(commitIndex, Math.min(leaderCommit, lastIndex));
         }
     }),
-    COMMIT_PASSES_THE_LOG(22, new RaftRules() {
+    COMMIT_EXCEEDS_LAST_INDEX(22, new RaftRules() {
         @Override
         long followerCommit(long commitIndex, long leaderCommit, long lastNewIndex, long lastIndex) {
             return Math.max(commitIndex, leaderCommit);
@@ -160,7 +160,7 @@ enum InjectedBug {
     }),
     ACK_OF_REPLACED_ENTRIES_COUNTS(23, new RaftRules() {
         @Override
-        boolean durableAckStands(long heldTerm, long ackTerm) {
+        boolean acceptsDurableAck(long localTerm, long ackTerm) {
             return true;
         }
     }),
@@ -176,43 +176,43 @@ enum InjectedBug {
             return true;
         }
     }),
-    LOG_COMPACTED_UNDER_A_STREAM(26, new RaftRules() {
+    LOG_COMPACTED_DURING_SNAPSHOT_TRANSFER(26, new RaftRules() {
         @Override
         boolean mayCompact(long index, long streamedSnapshotIndex) {
             return true;
         }
     }),
-    EARLIER_LIFE_IS_HEARD(31, new RaftRules() {
+    STALE_INCARNATION_ACCEPTED(31, new RaftRules() {
         @Override
-        boolean isOfEarlierLife(boolean admitted) {
+        boolean isStaleIncarnation(boolean isCurrentOrLater) {
             return false;
         }
     }),
-    WIPED_DISK_IS_HEARD_IN_ITS_OLD_NAME(31, new RaftRules() {
+    STORAGE_MISMATCH_ACCEPTED(31, new RaftRules() {
         @Override
-        boolean isOtherDisk(boolean differs) {
+        boolean isStorageMismatch(boolean differs) {
             return false;
         }
     }),
-    LIFE_IS_HEARD_BEFORE_IT_IS_REMEMBERED(31, new RaftRules() {
+    INCARNATION_ACCEPTED_BEFORE_DURABLE(31, new RaftRules() {
         @Override
-        boolean mayHear(boolean rememberedDurably) {
+        boolean acceptsIncarnation(boolean recordedDurably) {
             return true;
         }
     }),
-    NEW_DISK_VOTES(31, new RaftRules() {
+    EMPTY_STORAGE_VOTES(31, new RaftRules() {
         @Override
-        boolean mayTakePart(boolean joined) {
+        boolean mayParticipate(boolean joined) {
             return true;
         }
     }),
-    CLUSTER_FORMED_BY_A_MAJORITY(31, new RaftRules() {
+    BOOTSTRAP_WITH_MAJORITY(31, new RaftRules() {
         @Override
-        boolean hasFormed(int confirmed, int others) {
-            return confirmed + 1 >= Quorum.majority(others + 1);
+        boolean mayBootstrap(int confirmed, int peerCount) {
+            return confirmed + 1 >= Quorum.majority(peerCount + 1);
         }
     }),
-    OLD_COPY_COUNTS(31, new RaftRules() {
+    ROLLED_BACK_STORAGE_ACCEPTED(31, new RaftRules() {
         @Override
         boolean hasLostAcknowledged(boolean conflictBelowAcknowledged) {
             return false;
@@ -220,7 +220,7 @@ enum InjectedBug {
     }),
     REPLICA_UNDER_REPAIR_VOTES(28, new RaftRules() {
         @Override
-        boolean mayTakePartUnderRepair(boolean underRepair) {
+        boolean mayParticipateUnderRepair(boolean underRepair) {
             return true;
         }
     }),
@@ -233,13 +233,13 @@ enum InjectedBug {
     /** The leader assumes that appends were delivered, although their transport session was lost. */
     NEW_SESSION_IS_TRUSTED(33, new RaftRules() {
         @Override
-        boolean conflictCounts(boolean answersStandingRequest) {
+        boolean acceptsConflict(boolean isCurrentRequest) {
             return false;
         }
     }),
-    MESSAGE_OF_ANOTHER_GROUP_IS_TAKEN(34, new RaftRules() {
+    WRONG_GROUP_ID_ACCEPTED(34, new RaftRules() {
         @Override
-        boolean isOurGroup(int groupId, int ourGroupId) {
+        boolean isLocalGroup(int groupId, int localGroupId) {
             return true;
         }
     }),
@@ -249,27 +249,27 @@ enum InjectedBug {
             return false;
         }
     }),
-    RESTING_FOLLOWER_IGNORES_LOST_NODE(38, new RaftRules() {
+    HIBERNATING_FOLLOWER_IGNORES_LOST_NODE(38, new RaftRules() {
         @Override
-        boolean heedsLostNode() {
+        boolean wakesOnNodeLoss() {
             return false;
         }
     }),
-    FRAME_OF_AN_OLD_TERM_RENEWS_LEASE(39, new RaftRules() {
+    STALE_HEARTBEAT_RESPONSE_RENEWS_LEASE(39, new RaftRules() {
         @Override
-        boolean heartbeatAnswerCounts(long replyTerm, long currentTerm) {
+        boolean acceptsHeartbeatResponse(long replyTerm, long currentTerm) {
             return true;
         }
     }),
-    CLOSED_PORT_ENDS_THE_PROMISE_OF_A_LEASE(40, new RaftRules() {
+    FAST_ELECTION_IGNORES_LEASE(40, new RaftRules() {
         @Override
-        boolean heedsStoppedLeader(boolean leasesAreUsed) {
+        boolean allowsFastElection(boolean leasesEnabled) {
             return true;
         }
     }),
-    LEASE_TAKES_OWN_TIMEOUT_FOR_THAT_OF_ALL(41, new RaftRules() {
+    LEASE_ASSUMES_UNIFORM_TIMEOUTS(41, new RaftRules() {
         @Override
-        boolean backsLease(long promiseNs, long electionTimeoutNs) {
+        boolean supportsLease(long promiseNs, long electionTimeoutNs) {
             return true;
         }
     }),
@@ -288,11 +288,11 @@ enum InjectedBug {
         }
     });
 
-    final int row;
+    final int pitfall;
     final RaftRules rules;
 
-    InjectedBug(int row, RaftRules rules) {
-        this.row = row;
+    InjectedBug(int pitfall, RaftRules rules) {
+        this.pitfall = pitfall;
         this.rules = rules;
     }
 }

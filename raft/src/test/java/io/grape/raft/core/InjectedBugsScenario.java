@@ -22,31 +22,31 @@ class InjectedBugsScenario {
             RaftPitfallsTest::new,
             MembershipPitfallsTest::new,
             HibernationPitfallsTest::new,
-            LivesPitfallsTest::new,
-            StoppedLeaderTest::new,
-            UnequalLeasesTest::new);
+            IdentityPitfallsTest::new,
+            FastElectionTest::new,
+            MixedLeaseSettingsTest::new);
 
     private static final int SEEDS = Integer.getInteger("grape.raft.bugSeeds", 4);
 
     @Test
     void everyInjectedBugIsKilled() {
         List<String> survivors = new ArrayList<>();
-        int bySchedules = 0;
+        int scheduleKills = 0;
         StringBuilder report = new StringBuilder();
         for (InjectedBug bug : InjectedBug.values()) {
-            String byTest = killedByTestOfItsRow(bug);
-            String bySchedule = killedBySchedule(bug.rules);
-            if (byTest.isEmpty() && bySchedule.isEmpty()) {
+            String failingTest = killedByPitfallTest(bug);
+            String failingSchedule = killedBySchedule(bug.rules);
+            if (failingTest.isEmpty() && failingSchedule.isEmpty()) {
                 survivors.add(bug.name());
             }
-            bySchedules += bySchedule.isEmpty() ? 0 : 1;
+            scheduleKills += failingSchedule.isEmpty() ? 0 : 1;
             report.append(String.format(
                     Locale.ROOT,
                     "  %2d %-42s test: %-5s schedules: %s%n",
-                    bug.row,
+                    bug.pitfall,
                     bug,
-                    byTest.isEmpty() ? "no" : "yes",
-                    bySchedule.isEmpty() ? "no" : bySchedule));
+                    failingTest.isEmpty() ? "no" : "yes",
+                    failingSchedule.isEmpty() ? "no" : failingSchedule));
         }
         // Control run: a schedule that always fails would otherwise appear to detect every bug.
         assertThat(killedBySchedule(RaftRules.PAPER))
@@ -55,7 +55,7 @@ class InjectedBugsScenario {
         int total = InjectedBug.values().length;
         System.out.printf(
                 "%s%d of %d injected bugs killed, %d of them by schedules alone (%d seeds per schedule)%n",
-                report, total - survivors.size(), total, bySchedules, SEEDS);
+                report, total - survivors.size(), total, scheduleKills, SEEDS);
         assertThat(survivors).isEmpty();
     }
 
@@ -63,16 +63,16 @@ class InjectedBugsScenario {
      * Runs the bug's pitfall tests with the bug injected. Returns the name of the first failing test, or an empty
      * string.
      */
-    private static String killedByTestOfItsRow(InjectedBug bug) {
-        String prefix = bug.row == 0 ? "regression" : String.format(Locale.ROOT, "pitfall%02d", bug.row);
-        for (Supplier<PitfallTests> kind : PITFALL_TESTS) {
-            List<Method> methods = Arrays.stream(kind.get().getClass().getDeclaredMethods())
+    private static String killedByPitfallTest(InjectedBug bug) {
+        String prefix = bug.pitfall == 0 ? "regression" : String.format(Locale.ROOT, "pitfall%02d", bug.pitfall);
+        for (Supplier<PitfallTests> testFactory : PITFALL_TESTS) {
+            List<Method> methods = Arrays.stream(testFactory.get().getClass().getDeclaredMethods())
                     .filter(m ->
                             m.isAnnotationPresent(Test.class) && m.getName().startsWith(prefix))
                     .sorted(Comparator.comparing(Method::getName))
                     .toList();
             for (Method method : methods) {
-                PitfallTests test = kind.get();
+                PitfallTests test = testFactory.get();
                 test.rules = bug.rules;
                 try {
                     method.invoke(test);
@@ -93,21 +93,21 @@ class InjectedBugsScenario {
     private static String killedBySchedule(RaftRules rules) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             for (int voters : new int[] {3, 2}) {
-                String death = run(new SimCluster(voters, seed, rules), SimFaults.WILD);
-                if (death.isEmpty()) {
-                    death = run(new SimCluster(voters, seed, rules), SimFaults.HARSH);
+                String failure = run(new SimCluster(voters, seed, rules), SimFaults.LOSSY);
+                if (failure.isEmpty()) {
+                    failure = run(new SimCluster(voters, seed, rules), SimFaults.CRASH_HEAVY);
                 }
-                if (death.isEmpty()) {
+                if (failure.isEmpty()) {
                     SimCluster busy = new SimCluster(5, voters, SimCluster.LEASES, seed, rules);
-                    death = run(busy, SimFaults.BUSY);
+                    failure = run(busy, SimFaults.ADMIN_HEAVY);
                 }
                 // A two-voter group loses its quorum when one node is wiped, even with correct rules.
-                if (death.isEmpty() && voters > 2) {
-                    SimCluster disks = SimCluster.ofDisks(voters, voters, seed, rules);
-                    death = run(disks, SimFaults.WIPES);
+                if (failure.isEmpty() && voters > 2) {
+                    SimCluster trackedCluster = SimCluster.withIdentityTracking(voters, voters, seed, rules);
+                    failure = run(trackedCluster, SimFaults.WIPES);
                 }
-                if (!death.isEmpty()) {
-                    return "seed " + seed + ", " + death;
+                if (!failure.isEmpty()) {
+                    return "seed " + seed + ", " + failure;
                 }
             }
         }

@@ -1,7 +1,7 @@
 package io.grape.raft.core;
 
 import static io.grape.raft.core.TestReplica.MS;
-import static io.grape.raft.core.TestReplica.only;
+import static io.grape.raft.core.TestReplica.ofType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.core.membership.Membership;
@@ -17,27 +17,27 @@ import org.junit.jupiter.api.Test;
  */
 class LearnerCatchUpTest {
     private static final int LEARNER = 3;
-    private static final int PAYLOAD_BYTES = 1024 - SlowStart.ENTRY_BYTES;
+    private static final int PAYLOAD_BYTES = 1024 - SlowStart.ENTRY_OVERHEAD_BYTES;
     private static final long TICK_NS = 10 * MS;
 
     private final TestReplica leader = new TestReplica(new RaftConfig(
                     TestReplica.GROUP, 0, List.of(0, 1, 2), SimCluster.TIMING, RaftLimits.DEFAULT, 42, 1))
-            .leading();
-    private final long[] held = new long[LEARNER + 1];
-    private int absent = RaftGroup.NO_NODE;
+            .becomeLeader();
+    private final long[] matchIndices = new long[LEARNER + 1];
+    private int unreachableNode = RaftGroup.NO_NODE;
 
-    private void answer(List<Sent> sent) {
-        Deque<Sent.Append> appends = new ArrayDeque<>(only(sent, Sent.Append.class));
-        for (Sent.Append append = appends.poll(); append != null; append = appends.poll()) {
+    private void respondTo(List<SentMessage> sent) {
+        Deque<SentMessage.Append> appends = new ArrayDeque<>(ofType(sent, SentMessage.Append.class));
+        for (SentMessage.Append append = appends.poll(); append != null; append = appends.poll()) {
             int node = append.to();
-            if (node == absent) {
+            if (node == unreachableNode) {
                 continue;
             }
-            if (append.prevLogIndex() > held[node]) {
-                appends.addAll(only(leader.conflict(node, append.requestId(), 0, held[node] + 1), Sent.Append.class));
+            if (append.prevLogIndex() > matchIndices[node]) {
+                appends.addAll(ofType(leader.appendConflict(node, append.requestId(), 0, matchIndices[node] + 1), SentMessage.Append.class));
             } else {
-                held[node] = Math.max(held[node], append.prevLogIndex() + append.entries());
-                appends.addAll(only(leader.accepted(node, held[node], append.requestId()), Sent.Append.class));
+                matchIndices[node] = Math.max(matchIndices[node], append.prevLogIndex() + append.entries());
+                appends.addAll(ofType(leader.appendAccepted(node, matchIndices[node], append.requestId()), SentMessage.Append.class));
             }
         }
     }
@@ -47,13 +47,13 @@ class LearnerCatchUpTest {
         for (int i = 0; i < entries; i++) {
             assertThat(leader.propose(PAYLOAD_BYTES)).isPositive();
         }
-        answer(leader.durable());
+        respondTo(leader.sync());
     }
 
-    private void pass(long millis, int writesPerTick) {
+    private void runFor(long millis, int writesPerTick) {
         for (long ns = 0; ns < millis * MS; ns += TICK_NS) {
             write(writesPerTick);
-            answer(leader.tick(TICK_NS));
+            respondTo(leader.tick(TICK_NS));
         }
     }
 
@@ -61,68 +61,68 @@ class LearnerCatchUpTest {
         for (int read = 0; read < 2 * seconds; read++) {
             assertThat(leader.group.readIndex(leader.nowNs, leader.nowNs, leader.out))
                     .isTrue();
-            pass(500, 0);
+            runFor(500, 0);
         }
     }
 
-    private void addLearnerBehind(int entries) {
-        pass(50, 0);
+    private void addLaggingLearner(int entries) {
+        runFor(50, 0);
         write(entries);
         assertThat(leader.group.changeMembership(Membership.of(List.of(0, 1, 2), List.of(LEARNER)), leader.nowNs))
                 .isPositive();
     }
 
     @Test
-    void besideReadsALearnerGetsAQuarterOfAMebibyteASecondAndThenTwiceAsMuch() {
-        addLearnerBehind(10_000);
+    void learnerRateStartsAt256KibPerSecondAndDoubles() {
+        addLaggingLearner(10_000);
         readFor(5);
-        long first = held[LEARNER];
+        long first = matchIndices[LEARNER];
         assertThat(first).isBetween(5 * 256L, 5 * 256L + 100);
         readFor(5);
-        assertThat(held[LEARNER] - first).isBetween(5 * 512L - 20, 5 * 512L + 20);
+        assertThat(matchIndices[LEARNER] - first).isBetween(5 * 512L - 20, 5 * 512L + 20);
     }
 
     @Test
-    void aLearnerThatIsHeldBackMayNotVoteHoweverFewEntriesItLacks() {
-        addLearnerBehind(600);
-        pass(500, 1);
-        assertThat(leader.group.lastIndex() - held[LEARNER]).isBetween(1L, 1_000L);
-        assertThat(leader.group.mayVote(LEARNER)).isFalse();
-        pass(4_000, 1);
-        assertThat(leader.group.mayVote(LEARNER)).isTrue();
+    void throttledLearnerIsNotPromotable() {
+        addLaggingLearner(600);
+        runFor(500, 1);
+        assertThat(leader.group.lastIndex() - matchIndices[LEARNER]).isBetween(1L, 1_000L);
+        assertThat(leader.group.isPromotable(LEARNER)).isFalse();
+        runFor(4_000, 1);
+        assertThat(leader.group.isPromotable(LEARNER)).isTrue();
     }
 
     @Test
-    void aLearnerThatHasCaughtUpIsNotHeldBackAgain() {
-        addLearnerBehind(10);
-        pass(100, 1);
+    void caughtUpLearnerIsNotThrottledAgain() {
+        addLaggingLearner(10);
+        runFor(100, 1);
         write(3_000);
-        assertThat(held[LEARNER]).isEqualTo(leader.group.lastIndex());
+        assertThat(matchIndices[LEARNER]).isEqualTo(leader.group.lastIndex());
     }
 
     @Test
-    void aLearnerGainsFromTheBeginningOnWritesThatAreFasterThanItsRate() {
-        addLearnerBehind(10_000);
-        pass(1_000, 20);
-        assertThat(held[LEARNER]).isBetween(4 * 2_000L, 4 * 2_000L + 400);
-        pass(700, 20);
-        assertThat(held[LEARNER]).isEqualTo(leader.group.lastIndex());
+    void learnerCatchesUpWhenWritesExceedInitialRate() {
+        addLaggingLearner(10_000);
+        runFor(1_000, 20);
+        assertThat(matchIndices[LEARNER]).isBetween(4 * 2_000L, 4 * 2_000L + 400);
+        runFor(700, 20);
+        assertThat(matchIndices[LEARNER]).isEqualTo(leader.group.lastIndex());
     }
 
     @Test
-    void withoutClientsItGetsAllAfterASecond() {
-        addLearnerBehind(10_000);
-        pass(1_100, 0);
-        assertThat(held[LEARNER]).isEqualTo(leader.group.lastIndex());
+    void throttlingEndsAfterOneIdleSecond() {
+        addLaggingLearner(10_000);
+        runFor(1_100, 0);
+        assertThat(matchIndices[LEARNER]).isEqualTo(leader.group.lastIndex());
     }
 
     @Test
-    void aVoterThatComesBackIsNotHeldBack() {
-        absent = 2;
-        pass(50, 0);
+    void returningVoterIsNotThrottled() {
+        unreachableNode = 2;
+        runFor(50, 0);
         write(10_000);
-        absent = RaftGroup.NO_NODE;
-        pass(100, 1);
-        assertThat(held[2]).isEqualTo(leader.group.lastIndex());
+        unreachableNode = RaftGroup.NO_NODE;
+        runFor(100, 1);
+        assertThat(matchIndices[2]).isEqualTo(leader.group.lastIndex());
     }
 }

@@ -1,7 +1,7 @@
 package io.grape.raft.core;
 
 import static io.grape.raft.core.TestReplica.MS;
-import static io.grape.raft.core.TestReplica.only;
+import static io.grape.raft.core.TestReplica.ofType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.core.membership.Membership;
@@ -10,42 +10,42 @@ import org.junit.jupiter.api.Test;
 
 /** Tests pitfalls of membership changes. See {@link InjectedBug} for the numbering. */
 class MembershipPitfallsTest extends PitfallTests {
-    private static final Membership GROWN = Membership.of(List.of(0, 1, 2), List.of(3));
+    private static final Membership WITH_LEARNER = Membership.of(List.of(0, 1, 2), List.of(3));
 
     @Test
-    void pitfall13NoChangeBeforeAnEntryOfTheTermIsCommitted() {
-        TestReplica leader = replica(3).leading();
-        assertThat(leader.group.changeMembership(GROWN, leader.nowNs)).isEqualTo(RaftGroup.NOT_READY);
-        leader.accepted(1, 1, 1);
-        assertThat(leader.group.changeMembership(GROWN, leader.nowNs)).isEqualTo(2);
+    void pitfall13ChangeWaitsForFirstCommitOfTerm() {
+        TestReplica leader = replica(3).becomeLeader();
+        assertThat(leader.group.changeMembership(WITH_LEARNER, leader.nowNs)).isEqualTo(RaftGroup.NOT_READY);
+        leader.appendAccepted(1, 1, 1);
+        assertThat(leader.group.changeMembership(WITH_LEARNER, leader.nowNs)).isEqualTo(2);
     }
 
     @Test
-    void pitfall13VotersChangeOnlyThroughAJointConfiguration() {
-        TestReplica leader = replica(3).leading();
-        leader.accepted(1, 1, 1);
+    void pitfall13VoterChangeUsesJointConfiguration() {
+        TestReplica leader = replica(3).becomeLeader();
+        leader.appendAccepted(1, 1, 1);
         leader.group.changeMembership(Membership.ofVoters(List.of(0, 1)), leader.nowNs);
         assertThat(leader.group.membership().isJoint()).isTrue();
-        leader.durable();
+        leader.sync();
         assertThat(leader.group.commitIndex()).as("only one old voter has the entry").isEqualTo(1);
     }
 
     @Test
-    void pitfall14OneChangeAtATimeAndTheJointStateIsLeft() {
-        TestReplica leader = replica(3).leading();
-        leader.accepted(1, 1, 1);
-        leader.accepted(2, 1, 1);
+    void pitfall14ChangesAreSerializedAndJointConfigurationIsLeft() {
+        TestReplica leader = replica(3).becomeLeader();
+        leader.appendAccepted(1, 1, 1);
+        leader.appendAccepted(2, 1, 1);
         Membership shrunk = Membership.ofVoters(List.of(0, 1));
         assertThat(leader.group.changeMembership(shrunk, leader.nowNs)).isEqualTo(2);
-        assertThat(leader.group.changeMembership(GROWN, leader.nowNs)).isEqualTo(RaftGroup.NOT_READY);
-        leader.durable();
-        leader.accepted(1, 2, 2);
+        assertThat(leader.group.changeMembership(WITH_LEARNER, leader.nowNs)).isEqualTo(RaftGroup.NOT_READY);
+        leader.sync();
+        leader.appendAccepted(1, 2, 2);
         assertThat(leader.group.membership()).isEqualTo(shrunk);
         assertThat(leader.group.lastIndex()).isEqualTo(3);
-        assertThat(leader.group.changeMembership(GROWN, leader.nowNs)).isEqualTo(RaftGroup.NOT_READY);
-        leader.durable();
-        leader.accepted(1, 3, 3);
-        assertThat(leader.group.changeMembership(GROWN, leader.nowNs)).isEqualTo(RaftGroup.NOT_CAUGHT_UP);
+        assertThat(leader.group.changeMembership(WITH_LEARNER, leader.nowNs)).isEqualTo(RaftGroup.NOT_READY);
+        leader.sync();
+        leader.appendAccepted(1, 3, 3);
+        assertThat(leader.group.changeMembership(WITH_LEARNER, leader.nowNs)).isEqualTo(RaftGroup.NOT_CAUGHT_UP);
     }
 
     /**
@@ -53,65 +53,65 @@ class MembershipPitfallsTest extends PitfallTests {
      * controller's change.
      */
     @Test
-    void aChangeThatWasDecidedOnOtherMembersIsRefused() {
-        TestReplica leader = replica(3).leading();
-        leader.accepted(1, 1, 1);
-        long looked = leader.group.configurationIndex();
-        assertThat(leader.group.changeMembership(GROWN, looked, leader.nowNs)).isEqualTo(2);
+    void rejectsChangeBasedOnStaleConfiguration() {
+        TestReplica leader = replica(3).becomeLeader();
+        leader.appendAccepted(1, 1, 1);
+        long observedIndex = leader.group.configurationIndex();
+        assertThat(leader.group.changeMembership(WITH_LEARNER, observedIndex, leader.nowNs)).isEqualTo(2);
         assertThat(leader.group.isMembershipChanging()).isTrue();
-        leader.durable();
-        leader.accepted(1, 2, 2);
+        leader.sync();
+        leader.appendAccepted(1, 2, 2);
         assertThat(leader.group.isMembershipChanging()).isFalse();
-        assertThat(leader.group.mayVote(3)).as("the learner has not caught up").isFalse();
+        assertThat(leader.group.isPromotable(3)).as("the learner has not caught up").isFalse();
         Membership stale = Membership.ofVoters(List.of(0, 1));
-        assertThat(leader.group.changeMembership(stale, looked, leader.nowNs))
+        assertThat(leader.group.changeMembership(stale, observedIndex, leader.nowNs))
                 .isEqualTo(RaftGroup.CONFIGURATION_CHANGED);
-        assertThat(leader.group.membership()).isEqualTo(GROWN);
-        leader.accepted(3, 2, 2);
-        assertThat(leader.group.mayVote(3)).isTrue();
+        assertThat(leader.group.membership()).isEqualTo(WITH_LEARNER);
+        leader.appendAccepted(3, 2, 2);
+        assertThat(leader.group.isPromotable(3)).isTrue();
         assertThat(leader.group.changeMembership(
                         Membership.ofVoters(List.of(1, 2, 3)), leader.group.configurationIndex(), leader.nowNs))
                 .isEqualTo(3);
     }
 
     @Test
-    void pitfall15AConfigurationIsInForceFromItsAppendAndGoesWithATruncation() {
+    void pitfall15ConfigurationAppliesOnAppendAndRevertsOnTruncation() {
         TestReplica follower = replica(3);
         follower.append(1, 1, 0, 0, 0, 1);
-        follower.appendConfiguration(1, 1, 1, 1, GROWN);
-        assertThat(follower.group.membership()).isEqualTo(GROWN);
-        follower.durable();
+        follower.appendConfiguration(1, 1, 1, 1, WITH_LEARNER);
+        assertThat(follower.group.membership()).isEqualTo(WITH_LEARNER);
+        follower.sync();
         follower.restart();
-        assertThat(follower.group.membership()).isEqualTo(GROWN);
+        assertThat(follower.group.membership()).isEqualTo(WITH_LEARNER);
         follower.append(2, 2, 1, 1, 0, 2);
         assertThat(follower.group.membership()).isEqualTo(Membership.ofVoters(List.of(0, 1, 2)));
     }
 
     @Test
-    void pitfall16ALearnerOrARemovedNodeNeitherCampaignsNorCounts() {
+    void pitfall16NonVoterNeitherCampaignsNorCountsTowardsQuorum() {
         TestReplica learner = replica(3);
         learner.append(1, 1, 0, 0, 0, 1);
         learner.appendConfiguration(1, 1, 1, 1, Membership.of(List.of(1, 2), List.of(0)));
         learner.append(1, 1, 2, 1, 2);
         for (int i = 0; i < 100; i++) {
-            assertThat(only(learner.tick(50 * MS), Sent.VoteRequest.class)).isEmpty();
+            assertThat(ofType(learner.tick(50 * MS), SentMessage.VoteRequest.class)).isEmpty();
         }
         learner.append(1, 1, 2, 1, 2);
-        assertThat(only(learner.timeoutNow(1, 1), Sent.VoteRequest.class)).isEmpty();
-        TestReplica leader = replica(3).leading();
-        leader.accepted(1, 1, 1);
-        leader.group.changeMembership(GROWN, leader.nowNs);
-        leader.durable();
-        leader.accepted(3, 2, 1);
+        assertThat(ofType(learner.timeoutNow(1, 1), SentMessage.VoteRequest.class)).isEmpty();
+        TestReplica leader = replica(3).becomeLeader();
+        leader.appendAccepted(1, 1, 1);
+        leader.group.changeMembership(WITH_LEARNER, leader.nowNs);
+        leader.sync();
+        leader.appendAccepted(3, 2, 1);
         assertThat(leader.group.commitIndex()).isEqualTo(1);
     }
 
     @Test
-    void pitfall16AVoterThatAloneHoldsItsRemovalStandsAndDoesNotCountItself() {
+    void pitfall16VoterWithUncommittedRemovalCampaignsWithoutOwnVote() {
         TestReplica removed = replica(3);
         removed.append(1, 1, 0, 0, 1, 1);
         removed.appendConfiguration(1, 1, 1, 1, Membership.ofVoters(List.of(1, 2)));
-        assertThat(only(removed.awaitElection(), Sent.VoteRequest.class)).hasSize(2);
+        assertThat(ofType(removed.awaitElection(), SentMessage.VoteRequest.class)).hasSize(2);
         removed.voteReply(1, 2, true, true);
         assertThat(removed.group.role()).as("one of two voters").isEqualTo(Role.PRE_CANDIDATE);
         removed.voteReply(2, 2, true, true);
@@ -119,23 +119,23 @@ class MembershipPitfallsTest extends PitfallTests {
     }
 
     @Test
-    void pitfall17ARemovedLeaderDoesNotCountItselfAndStepsDownOnceTheChangeIsCommitted() {
-        TestReplica leader = replica(3).leading();
-        leader.accepted(1, 1, 1);
-        leader.accepted(2, 1, 1);
+    void pitfall17RemovedLeaderExcludesItselfFromQuorumAndStepsDownOnCommit() {
+        TestReplica leader = replica(3).becomeLeader();
+        leader.appendAccepted(1, 1, 1);
+        leader.appendAccepted(2, 1, 1);
         assertThat(leader.group.changeMembership(Membership.ofVoters(List.of(1, 2)), leader.nowNs))
                 .isEqualTo(2);
-        leader.durable();
-        leader.accepted(1, 2, 2);
+        leader.sync();
+        leader.appendAccepted(1, 2, 2);
         assertThat(leader.group.commitIndex()).as("one of two new voters").isEqualTo(1);
-        leader.accepted(2, 2, 2);
-        leader.durable();
+        leader.appendAccepted(2, 2, 2);
+        leader.sync();
         assertThat(leader.group.lastIndex()).isEqualTo(3);
-        leader.accepted(1, 3, 3);
+        leader.appendAccepted(1, 3, 3);
         assertThat(leader.group.role()).isEqualTo(Role.LEADER);
-        List<Sent> sent = leader.accepted(2, 3, 3);
+        List<SentMessage> sent = leader.appendAccepted(2, 3, 3);
         assertThat(leader.group.role()).isEqualTo(Role.FOLLOWER);
         assertThat(leader.group.roleReason()).isEqualTo(RoleReason.REMOVED);
-        assertThat(only(sent, Sent.TimeoutNow.class)).hasSize(1);
+        assertThat(ofType(sent, SentMessage.TimeoutNow.class)).hasSize(1);
     }
 }

@@ -1,6 +1,6 @@
 package io.grape.raft.core;
 
-import io.grape.raft.core.identity.LifeTable;
+import io.grape.raft.core.identity.IncarnationTable;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -22,9 +22,9 @@ final class MemoryLog implements RaftLog {
 
     private record Compact(long index, long term) implements Operation {}
 
-    private record Hard(HardState state) implements Operation {}
+    private record SetHardState(HardState state) implements Operation {}
 
-    private record Life(int nodeId, long diskId, long incarnation, int state) implements Operation {}
+    private record RecordIncarnation(int nodeId, long storageId, long incarnation, int state) implements Operation {}
 
     private record Repaired() implements Operation {}
 
@@ -38,65 +38,65 @@ final class MemoryLog implements RaftLog {
     /** The log state that results from a sequence of operations. */
     private static final class Image {
         private final List<Entry> entries = new ArrayList<>();
-        private long markIndex;
-        private long markTerm;
+        private long compactedIndex;
+        private long compactedTerm;
         private HardState hardState = HardState.NEW;
-        private final LifeTable lives = new LifeTable();
+        private final IncarnationTable incarnations = new IncarnationTable();
         private boolean underRepair;
         private long repairThrough;
 
         long lastIndex() {
-            return markIndex + entries.size();
+            return compactedIndex + entries.size();
         }
 
-        boolean holds(long index) {
-            return index > markIndex && index <= lastIndex();
+        boolean contains(long index) {
+            return index > compactedIndex && index <= lastIndex();
         }
 
         Entry entry(long index) {
-            return entries.get((int) (index - markIndex) - 1);
+            return entries.get((int) (index - compactedIndex) - 1);
         }
 
         long termAt(long index) {
-            if (index == markIndex) {
-                return markTerm;
+            if (index == compactedIndex) {
+                return compactedTerm;
             }
-            return holds(index) ? entry(index).term() : NULL_TERM;
+            return contains(index) ? entry(index).term() : NULL_TERM;
         }
 
         void apply(Operation operation) {
             switch (operation) {
                 case Append(long index, Entry entry) -> entries.add(entry);
                 case Truncate(long index) ->
-                    entries.subList((int) (index - markIndex) - 1, entries.size())
+                    entries.subList((int) (index - compactedIndex) - 1, entries.size())
                             .clear();
                 case Compact(long index, long term) -> compact(index, term);
-                case Hard(HardState state) -> hardState = state;
-                case Life life -> lives.put(life.nodeId(), life.diskId(), life.incarnation(), life.state());
+                case SetHardState(HardState state) -> hardState = state;
+                case RecordIncarnation update -> incarnations.put(update.nodeId(), update.storageId(), update.incarnation(), update.state());
                 case Repaired() -> underRepair = false;
             }
         }
 
         private void compact(long index, long term) {
-            if (index <= markIndex) {
+            if (index <= compactedIndex) {
                 return;
             }
             if (termAt(index) == term) {
-                entries.subList(0, (int) (index - markIndex)).clear();
+                entries.subList(0, (int) (index - compactedIndex)).clear();
             } else {
                 entries.clear();
             }
-            markIndex = index;
-            markTerm = term;
+            compactedIndex = index;
+            compactedTerm = term;
         }
 
         void copyFrom(Image other) {
             entries.clear();
             entries.addAll(other.entries);
-            markIndex = other.markIndex;
-            markTerm = other.markTerm;
+            compactedIndex = other.compactedIndex;
+            compactedTerm = other.compactedTerm;
             hardState = other.hardState;
-            lives.set(other.lives);
+            incarnations.copyFrom(other.incarnations);
             underRepair = other.underRepair;
             repairThrough = other.repairThrough;
         }
@@ -123,7 +123,7 @@ final class MemoryLog implements RaftLog {
     }
 
     /** Makes the first {@code count} staged operations durable. */
-    void force(int count) {
+    void sync(int count) {
         for (int i = 0; i < count; i++) {
             durable.apply(staged.get(i));
         }
@@ -131,8 +131,8 @@ final class MemoryLog implements RaftLog {
     }
 
     /** Simulates a crash that keeps only the given number of staged operations. */
-    void crash(int survivors) {
-        force(survivors);
+    void crash(int survivingOperations) {
+        sync(survivingOperations);
         staged.clear();
         current.copyFrom(durable);
     }
@@ -145,7 +145,7 @@ final class MemoryLog implements RaftLog {
     }
 
     /** Returns a copy of the durable state, for {@link #restore}. */
-    MemoryLog copyOfDisk() {
+    MemoryLog durableCopy() {
         MemoryLog copy = new MemoryLog();
         copy.durable.copyFrom(durable);
         copy.current.copyFrom(durable);
@@ -160,13 +160,13 @@ final class MemoryLog implements RaftLog {
     }
 
     /** Simulates detected corruption: drops the entries starting at {@code from} and enters repair mode. */
-    void damage(long from) {
+    void corruptFrom(long from) {
         staged.clear();
         durable.repairThrough = durable.lastIndex();
         durable.underRepair = true;
         durable.apply(new Truncate(from));
-        HardState hard = durable.hardState;
-        durable.hardState = new HardState(hard.term(), hard.votedFor(), Math.min(hard.commitIndex(), from - 1));
+        HardState previous = durable.hardState;
+        durable.hardState = new HardState(previous.term(), previous.votedFor(), Math.min(previous.commitIndex(), from - 1));
         current.copyFrom(durable);
     }
 
@@ -179,8 +179,8 @@ final class MemoryLog implements RaftLog {
         return durable.termAt(index);
     }
 
-    long durableMarkIndex() {
-        return durable.markIndex;
+    long durableCompactedIndex() {
+        return durable.compactedIndex;
     }
 
     private void stage(Operation operation) {
@@ -190,7 +190,7 @@ final class MemoryLog implements RaftLog {
 
     @Override
     public long firstIndex() {
-        return current.markIndex + 1;
+        return current.compactedIndex + 1;
     }
 
     @Override
@@ -244,18 +244,18 @@ final class MemoryLog implements RaftLog {
     }
 
     @Override
-    public void life(int nodeId, long diskId, long incarnation, int state) {
-        stage(new Life(nodeId, diskId, incarnation, state));
+    public void recordIncarnation(int nodeId, long storageId, long incarnation, int state) {
+        stage(new RecordIncarnation(nodeId, storageId, incarnation, state));
     }
 
     @Override
-    public LifeTable lives() {
-        return current.lives;
+    public IncarnationTable incarnations() {
+        return current.incarnations;
     }
 
     @Override
-    public boolean livesAreDurable() {
-        return staged.stream().noneMatch(Life.class::isInstance);
+    public boolean areIncarnationsDurable() {
+        return staged.stream().noneMatch(RecordIncarnation.class::isInstance);
     }
 
     @Override
@@ -269,7 +269,7 @@ final class MemoryLog implements RaftLog {
     }
 
     @Override
-    public void repaired() {
+    public void markRepaired() {
         if (current.hardState.commitIndex() < current.repairThrough) {
             throw new IllegalStateException("repair is incomplete: " + current.hardState + " has not reached index " + current.repairThrough);
         }
@@ -278,6 +278,6 @@ final class MemoryLog implements RaftLog {
 
     @Override
     public void hardState(long term, int votedFor, long commitIndex) {
-        stage(new Hard(new HardState(term, votedFor, commitIndex)));
+        stage(new SetHardState(new HardState(term, votedFor, commitIndex)));
     }
 }

@@ -13,49 +13,49 @@ import org.agrona.MutableDirectBuffer;
 final class MemorySnapshots implements SnapshotStore {
     record Snapshot(long index, long term, Membership membership, byte[] bytes) {}
 
-    static final Snapshot NOTHING = new Snapshot(0, 0, Membership.ofVoters(List.of()), new byte[0]);
+    static final Snapshot EMPTY = new Snapshot(0, 0, Membership.ofVoters(List.of()), new byte[0]);
 
-    private Snapshot newest = NOTHING;
-    private Snapshot before = NOTHING;
+    private Snapshot latest = EMPTY;
+    private Snapshot previous = EMPTY;
     private long receivingIndex;
     private long receivingTerm;
     private byte[] receiving = {};
-    private int held;
+    private int receivedBytes;
     int chunksWritten;
 
-    void take(Snapshot snapshot) {
-        before = newest;
-        newest = snapshot;
+    void save(Snapshot snapshot) {
+        previous = latest;
+        latest = snapshot;
     }
 
-    Snapshot newest() {
-        return newest;
+    Snapshot latest() {
+        return latest;
     }
 
     void wipe() {
-        newest = NOTHING;
-        held = 0;
+        latest = EMPTY;
+        receivedBytes = 0;
         receivingIndex = 0;
     }
 
     @Override
     public long index() {
-        return newest.index();
+        return latest.index();
     }
 
     @Override
     public long term() {
-        return newest.term();
+        return latest.term();
     }
 
     @Override
     public long length() {
-        return newest.bytes().length;
+        return latest.bytes().length;
     }
 
     @Override
     public Membership membership() {
-        return newest.membership();
+        return latest.membership();
     }
 
     @Override
@@ -65,7 +65,7 @@ final class MemorySnapshots implements SnapshotStore {
 
     @Override
     public int read(long index, long offset, MutableDirectBuffer target, int targetOffset, int maxLength) {
-        Snapshot snapshot = newest.index() == index ? newest : before;
+        Snapshot snapshot = latest.index() == index ? latest : previous;
         if (snapshot.index() != index) {
             throw new IllegalStateException("snapshot " + index + " was deleted while being sent");
         }
@@ -75,34 +75,34 @@ final class MemorySnapshots implements SnapshotStore {
     }
 
     @Override
-    public long begin(long index, long term, long totalLength) {
+    public long startReceive(long index, long term, long totalLength) {
         if (receivingIndex != index || receivingTerm != term || receiving.length != totalLength) {
             receivingIndex = index;
             receivingTerm = term;
             receiving = new byte[(int) totalLength];
-            held = 0;
+            receivedBytes = 0;
         }
-        return held;
+        return receivedBytes;
     }
 
     @Override
     public boolean write(long offset, DirectBuffer chunk, int chunkOffset, int length) {
-        if (offset != held) {
-            throw new IllegalStateException("chunk out of order: offset " + offset + ", expected " + held);
+        if (offset != receivedBytes) {
+            throw new IllegalStateException("chunk out of order: offset " + offset + ", expected " + receivedBytes);
         }
-        chunk.getBytes(chunkOffset, receiving, held, length);
-        held += length;
+        chunk.getBytes(chunkOffset, receiving, receivedBytes, length);
+        receivedBytes += length;
         chunksWritten++;
         return true;
     }
 
     @Override
     public void install(long index, long term, Membership membership) {
-        if (index != receivingIndex || held != receiving.length || index <= newest.index()) {
-            throw new IllegalStateException("cannot install " + index + " over " + newest.index());
+        if (index != receivingIndex || receivedBytes != receiving.length || index <= latest.index()) {
+            throw new IllegalStateException("cannot install " + index + " over " + latest.index());
         }
-        take(new Snapshot(index, term, membership, Arrays.copyOf(receiving, held)));
+        save(new Snapshot(index, term, membership, Arrays.copyOf(receiving, receivedBytes)));
         receivingIndex = 0;
-        held = 0;
+        receivedBytes = 0;
     }
 }

@@ -1,8 +1,8 @@
 package io.grape.raft.core;
 
 import static io.grape.raft.core.TestReplica.MS;
-import static io.grape.raft.core.TestReplica.one;
-import static io.grape.raft.core.TestReplica.only;
+import static io.grape.raft.core.TestReplica.single;
+import static io.grape.raft.core.TestReplica.ofType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.AppendOutcome;
@@ -26,7 +26,7 @@ class RaftPaperTest {
     @DisplayName("5.1 Raft basics")
     class Section51 {
         @Test
-        void ifOneServersTermIsSmallerItUpdatesToTheLargerValue() {
+        void serverAdoptsHigherTerm() {
             TestReplica replica = new TestReplica(3);
             replica.append(1, 5, 0, 0, 0);
             assertThat(replica.group.term()).isEqualTo(5);
@@ -36,8 +36,8 @@ class RaftPaperTest {
         }
 
         @Test
-        void ifACandidateOrLeaderDiscoversThatItsTermIsOutOfDateItRevertsToFollower() {
-            TestReplica leader = new TestReplica(3).leading();
+        void candidateOrLeaderWithStaleTermRevertsToFollower() {
+            TestReplica leader = new TestReplica(3).becomeLeader();
             leader.reply(1, 9, AppendOutcome.STALE_TERM, 0, 1, 0, -1, 0);
             assertThat(leader.group.role()).isEqualTo(Role.FOLLOWER);
             assertThat(leader.group.term()).isEqualTo(9);
@@ -50,12 +50,12 @@ class RaftPaperTest {
         }
 
         @Test
-        void ifAServerReceivesARequestWithAStaleTermItRejectsIt() {
-            TestReplica replica = new TestReplica(3).holding(new HardState(5, -1, 0));
-            assertThat(one(replica.voteRequest(1, 4, 9, 4, false, false), Sent.VoteReply.class)
+        void serverRejectsRequestWithStaleTerm() {
+            TestReplica replica = new TestReplica(3).withLog(new HardState(5, -1, 0));
+            assertThat(single(replica.voteRequest(1, 4, 9, 4, false, false), SentMessage.VoteReply.class)
                             .granted())
                     .isFalse();
-            assertThat(one(replica.append(1, 4, 0, 0, 0, 4), Sent.AppendReply.class)
+            assertThat(single(replica.append(1, 4, 0, 0, 0, 4), SentMessage.AppendReply.class)
                             .outcome())
                     .isEqualTo(AppendOutcome.STALE_TERM.value());
             assertThat(replica.group.lastIndex()).isZero();
@@ -66,7 +66,7 @@ class RaftPaperTest {
     @DisplayName("5.2 Leader election")
     class Section52 {
         @Test
-        void serversBeginAsFollowersAndStayThatForAsLongAsALeaderSpeaks() {
+        void serverRemainsFollowerWhileReceivingHeartbeats() {
             TestReplica replica = new TestReplica(3);
             assertThat(replica.group.role()).isEqualTo(Role.FOLLOWER);
             for (int i = 0; i < 50; i++) {
@@ -77,22 +77,22 @@ class RaftPaperTest {
         }
 
         @Test
-        void eachServerVotesForAtMostOneCandidateInATermFirstComeFirstServed() {
+        void serverVotesOnlyForFirstCandidateInTerm() {
             TestReplica replica = new TestReplica(3);
-            assertThat(one(replica.voteRequest(2, 1, 0, 0, false, false), Sent.VoteReply.class)
+            assertThat(single(replica.voteRequest(2, 1, 0, 0, false, false), SentMessage.VoteReply.class)
                             .granted())
                     .isTrue();
-            assertThat(one(replica.voteRequest(1, 1, 0, 0, false, false), Sent.VoteReply.class)
+            assertThat(single(replica.voteRequest(1, 1, 0, 0, false, false), SentMessage.VoteReply.class)
                             .granted())
                     .isFalse();
-            assertThat(one(replica.voteRequest(2, 1, 0, 0, false, false), Sent.VoteReply.class)
+            assertThat(single(replica.voteRequest(2, 1, 0, 0, false, false), SentMessage.VoteReply.class)
                             .granted())
                     .as("repeated request")
                     .isTrue();
         }
 
         @Test
-        void aCandidateThatHearsALegitimateLeaderReturnsToFollower() {
+        void candidateRevertsToFollowerOnAppendFromCurrentLeader() {
             TestReplica candidate = new TestReplica(3);
             candidate.awaitElection();
             candidate.voteReply(1, 1, true, true);
@@ -105,8 +105,8 @@ class RaftPaperTest {
         }
 
         @Test
-        void aCandidateThatHearsAnOlderLeaderStaysACandidate() {
-            TestReplica candidate = new TestReplica(3).holding(new HardState(4, -1, 0));
+        void candidateIgnoresLeaderWithStaleTerm() {
+            TestReplica candidate = new TestReplica(3).withLog(new HardState(4, -1, 0));
             candidate.awaitElection();
             candidate.voteReply(1, 5, true, true);
             candidate.append(2, 4, 0, 0, 0);
@@ -114,7 +114,7 @@ class RaftPaperTest {
         }
 
         @Test
-        void aSplitVoteTimesOutAndANewElectionBegins() {
+        void splitVoteTimesOutAndStartsNewElection() {
             TestReplica candidate = new TestReplica(5);
             candidate.awaitElection();
             candidate.voteReply(1, 1, true, true);
@@ -134,12 +134,12 @@ class RaftPaperTest {
     @DisplayName("5.3 Log replication")
     class Section53 {
         @Test
-        void anEntryIsCommittedOnceItIsOnAMajorityAndCommitsAllBeforeIt() {
+        void entryOnMajorityCommitsWithAllPrecedingEntries() {
             TestReplica leader =
-                    new TestReplica(5).holding(new HardState(2, -1, 0), 1, 2).leading();
-            leader.accepted(1, 3, 1);
+                    new TestReplica(5).withLog(new HardState(2, -1, 0), 1, 2).becomeLeader();
+            leader.appendAccepted(1, 3, 1);
             assertThat(leader.group.commitIndex()).isZero();
-            leader.accepted(2, 3, 1);
+            leader.appendAccepted(2, 3, 1);
             assertThat(leader.group.commitIndex()).isEqualTo(3);
         }
 
@@ -152,12 +152,12 @@ class RaftPaperTest {
             "e, '1 1 1 4 4 4 4', 10, 6, 1",
             "f, '1 1 1 2 2 2 3 3 3 3 3', 10, 6, 1",
         })
-        void theConsistencyCheckOfFigure7(String name, String terms, long prev, long prevTerm, int outcome) {
+        void consistencyCheckMatchesFigure7(String name, String terms, long prev, long prevTerm, int outcome) {
             long[] log = java.util.Arrays.stream(terms.split(" "))
                     .mapToLong(Long::parseLong)
                     .toArray();
-            TestReplica follower = new TestReplica(3).holding(new HardState(7, -1, 0), log);
-            Sent.AppendReply reply = one(follower.append(1, 8, prev, prevTerm, 0, 8), Sent.AppendReply.class);
+            TestReplica follower = new TestReplica(3).withLog(new HardState(7, -1, 0), log);
+            SentMessage.AppendReply reply = single(follower.append(1, 8, prev, prevTerm, 0, 8), SentMessage.AppendReply.class);
             assertThat(reply.outcome()).isEqualTo(outcome == 0 ? ACCEPTED : CONFLICT);
             assertThat(follower.group.lastIndex())
                     .as("an accepted append overwrites conflicts; a rejected one removes nothing")
@@ -165,9 +165,9 @@ class RaftPaperTest {
         }
 
         @Test
-        void aLeaderNeverOverwritesOrDeletesEntriesOfItsOwn() {
+        void leaderNeverOverwritesItsLog() {
             TestReplica leader =
-                    new TestReplica(3).holding(new HardState(1, -1, 0), 1, 1).leading();
+                    new TestReplica(3).withLog(new HardState(1, -1, 0), 1, 1).becomeLeader();
             long last = leader.group.lastIndex();
             leader.append(1, leader.group.term(), 0, 0, 0, 2);
             assertThat(leader.group.lastIndex()).isEqualTo(last);
@@ -175,11 +175,11 @@ class RaftPaperTest {
         }
 
         @Test
-        void aRepeatedAppendChangesNothing() {
+        void appendIsIdempotent() {
             TestReplica follower = new TestReplica(3);
             follower.append(1, 1, 0, 0, 0, 1, 1);
             int staged = follower.log.stagedCount();
-            assertThat(one(follower.append(1, 1, 0, 0, 0, 1, 1), Sent.AppendReply.class)
+            assertThat(single(follower.append(1, 1, 0, 0, 0, 1, 1), SentMessage.AppendReply.class)
                             .matchIndex())
                     .isEqualTo(2);
             assertThat(follower.log.stagedCount()).isEqualTo(staged);
@@ -190,14 +190,14 @@ class RaftPaperTest {
     @DisplayName("5.4 Safety")
     class Section54 {
         @Test
-        void figure8AnEntryOfAnOlderTermOnAMajorityIsNotCommittedUntilOneOfThisTermIs() {
+        void figure8OlderTermEntryCommitsOnlyWithCurrentTermEntry() {
             TestReplica leader =
-                    new TestReplica(5).holding(new HardState(3, -1, 1), 1, 2).leading();
-            leader.accepted(1, 2, 1);
-            leader.accepted(2, 2, 1);
+                    new TestReplica(5).withLog(new HardState(3, -1, 1), 1, 2).becomeLeader();
+            leader.appendAccepted(1, 2, 1);
+            leader.appendAccepted(2, 2, 1);
             assertThat(leader.group.commitIndex()).isEqualTo(1);
-            leader.accepted(1, 3, 1);
-            leader.accepted(2, 3, 1);
+            leader.appendAccepted(1, 3, 1);
+            leader.appendAccepted(2, 3, 1);
             assertThat(leader.group.commitIndex()).isEqualTo(3);
         }
     }
@@ -206,37 +206,37 @@ class RaftPaperTest {
     @DisplayName("6 Cluster membership changes")
     class Section6 {
         @Test
-        void agreementNeedsSeparateMajoritiesOfTheOldAndTheNew() {
-            TestReplica leader = new TestReplica(3).leading();
-            leader.accepted(1, 1, 1);
-            leader.accepted(2, 1, 1);
+        void jointConsensusRequiresOldAndNewMajorities() {
+            TestReplica leader = new TestReplica(3).becomeLeader();
+            leader.appendAccepted(1, 1, 1);
+            leader.appendAccepted(2, 1, 1);
             leader.group.changeMembership(Membership.of(List.of(0, 1, 2), List.of(3, 4)), leader.nowNs);
-            leader.durable();
-            leader.accepted(1, 2, 2);
-            leader.accepted(3, 2, 1);
-            leader.accepted(4, 2, 1);
+            leader.sync();
+            leader.appendAccepted(1, 2, 2);
+            leader.appendAccepted(3, 2, 1);
+            leader.appendAccepted(4, 2, 1);
             assertThat(leader.group.changeMembership(Membership.ofVoters(List.of(0, 3, 4)), leader.nowNs))
                     .isEqualTo(3);
-            leader.durable();
-            leader.accepted(3, 3, 2);
-            leader.accepted(4, 3, 2);
+            leader.sync();
+            leader.appendAccepted(3, 3, 2);
+            leader.appendAccepted(4, 3, 2);
             assertThat(leader.group.commitIndex()).as("a majority of the new voters is not enough").isEqualTo(2);
-            leader.accepted(1, 3, 3);
+            leader.appendAccepted(1, 3, 3);
             assertThat(leader.group.commitIndex()).isEqualTo(3);
             assertThat(leader.group.membership()).isEqualTo(Membership.ofVoters(List.of(0, 3, 4)));
         }
 
         @Test
-        void aJointConfigurationThatANewLeaderFindsInItsLogIsLeftByIt() {
-            TestReplica next = new TestReplica(3);
-            next.append(1, 1, 0, 0, 1, 1);
-            Membership joint = Membership.ofVoters(List.of(0, 1, 2)).towards(Membership.ofVoters(List.of(0, 1)));
-            next.appendConfiguration(1, 1, 1, 1, joint);
-            next.durable();
-            next.leading();
-            next.accepted(1, 3, 1);
-            assertThat(next.group.commitIndex()).isEqualTo(3);
-            assertThat(next.group.membership()).isEqualTo(Membership.ofVoters(List.of(0, 1)));
+        void newLeaderLeavesInheritedJointConfiguration() {
+            TestReplica newLeader = new TestReplica(3);
+            newLeader.append(1, 1, 0, 0, 1, 1);
+            Membership joint = Membership.ofVoters(List.of(0, 1, 2)).transitionTo(Membership.ofVoters(List.of(0, 1)));
+            newLeader.appendConfiguration(1, 1, 1, 1, joint);
+            newLeader.sync();
+            newLeader.becomeLeader();
+            newLeader.appendAccepted(1, 3, 1);
+            assertThat(newLeader.group.commitIndex()).isEqualTo(3);
+            assertThat(newLeader.group.membership()).isEqualTo(Membership.ofVoters(List.of(0, 1)));
         }
     }
 
@@ -244,8 +244,8 @@ class RaftPaperTest {
     @DisplayName("7 Log compaction")
     class Section7 {
         @Test
-        void entriesAfterTheSnapshotStayIfTheLogHoldsItsLastEntry() {
-            TestReplica follower = new TestReplica(3).holding(new HardState(1, -1, 0), 1, 1, 1, 1, 1);
+        void snapshotMatchingLogRetainsLaterEntries() {
+            TestReplica follower = new TestReplica(3).withLog(new HardState(1, -1, 0), 1, 1, 1, 1, 1);
             follower.chunk(1, 1, 3, 1, 10, 0, 10);
             assertThat(follower.log.firstIndex()).isEqualTo(4);
             assertThat(follower.group.lastIndex()).isEqualTo(5);
@@ -254,8 +254,8 @@ class RaftPaperTest {
         }
 
         @Test
-        void theWholeLogIsDiscardedIfItDoesNot() {
-            TestReplica follower = new TestReplica(3).holding(new HardState(2, -1, 0), 1, 1, 1, 1, 1);
+        void snapshotConflictingWithLogDiscardsEntireLog() {
+            TestReplica follower = new TestReplica(3).withLog(new HardState(2, -1, 0), 1, 1, 1, 1, 1);
             follower.chunk(1, 2, 3, 2, 10, 0, 10);
             assertThat(follower.log.firstIndex()).isEqualTo(4);
             assertThat(follower.group.lastIndex()).isEqualTo(3);
@@ -266,36 +266,36 @@ class RaftPaperTest {
     @DisplayName("Thesis 3.10 Leadership transfer")
     class Thesis310 {
         @Test
-        void theTargetIsAskedOnceItHasCaughtUpAndStandsAtOnceWithoutAPreVote() {
-            TestReplica leader = new TestReplica(3).leading();
-            leader.accepted(1, 1, 1);
+        void caughtUpTargetReceivesTimeoutNowAndSkipsPreVote() {
+            TestReplica leader = new TestReplica(3).becomeLeader();
+            leader.appendAccepted(1, 1, 1);
             leader.propose(1);
             assertThat(leader.group.transferLeadership(0, leader.nowNs)).isFalse();
             assertThat(leader.group.transferLeadership(9, leader.nowNs)).isFalse();
             assertThat(leader.group.transferLeadership(RaftGroup.NO_NODE, leader.nowNs))
                     .isTrue();
-            assertThat(only(leader.end(), Sent.TimeoutNow.class)).isEmpty();
+            assertThat(ofType(leader.endBatch(), SentMessage.TimeoutNow.class)).isEmpty();
             assertThat(leader.propose(1)).isEqualTo(RaftGroup.NOT_READY);
             assertThat(leader.group.changeMembership(Membership.ofVoters(List.of(0)), 0))
                     .isEqualTo(RaftGroup.NOT_READY);
-            List<Sent> sent = leader.accepted(1, 2, 3);
-            assertThat(one(sent, Sent.TimeoutNow.class)).isEqualTo(new Sent.TimeoutNow(1, false, 1));
+            List<SentMessage> sent = leader.appendAccepted(1, 2, 3);
+            assertThat(single(sent, SentMessage.TimeoutNow.class)).isEqualTo(new SentMessage.TimeoutNow(1, false, 1));
             TestReplica target = new TestReplica(3);
             target.append(1, 1, 0, 0, 0, 1, 1);
             assertThat(target.timeoutNow(2, 1)).as("the sender is not the leader").isEmpty();
-            List<Sent.VoteRequest> requests = only(target.timeoutNow(1, 1), Sent.VoteRequest.class);
+            List<SentMessage.VoteRequest> requests = ofType(target.timeoutNow(1, 1), SentMessage.VoteRequest.class);
             assertThat(requests).hasSize(2).allMatch(r -> r.transfer() && !r.preVote() && r.onceDurable());
             assertThat(target.group.roleReason()).isEqualTo(RoleReason.TRANSFER);
         }
 
         @Test
-        void aTransferThatDoesNotComeToPassIsGivenUpAfterAnElectionTimeout() {
-            TestReplica leader = new TestReplica(3).leading();
-            leader.accepted(1, 1, 1);
+        void transferIsAbortedAfterElectionTimeout() {
+            TestReplica leader = new TestReplica(3).becomeLeader();
+            leader.appendAccepted(1, 1, 1);
             leader.group.transferLeadership(2, leader.nowNs);
-            leader.end();
+            leader.endBatch();
             leader.nowNs += 100 * MS;
-            leader.accepted(1, 1, 1);
+            leader.appendAccepted(1, 1, 1);
             assertThat(leader.propose(1)).isPositive();
         }
     }

@@ -38,7 +38,7 @@ class RandomFaultsScenario {
     @ParameterizedTest(name = "R={0}")
     @ValueSource(ints = {1, 2, 3, 5})
     void safetyHoldsUnderRandomFaultsAndProgressFollowsHealing(int size) {
-        Totals totals = runSeeds(SEEDS, SimFaults.WILD, 1_500, seed -> new SimCluster(size, seed));
+        Totals totals = runSeeds(SEEDS, SimFaults.LOSSY, 1_500, seed -> new SimCluster(size, seed));
 
         assertThat(totals.committed).as("entries committed under faults").isGreaterThan(SEEDS * 50L);
         assertThat(totals.confirmedReads).as("reads are confirmed").isGreaterThan(SEEDS * 10L);
@@ -46,23 +46,23 @@ class RandomFaultsScenario {
 
     @ParameterizedTest(name = "R={0}")
     @ValueSource(ints = {2, 3, 5})
-    void safetyAndProgressHoldWhereTheNewsOfACommitWaits(int size) {
+    void safetyAndProgressHoldWithCommitDelay(int size) {
         RaftTiming timing = SimCluster.LEASES.withCommitDelay(4 * SimCluster.MS);
 
         Totals totals = runSeeds(
-                SEEDS / 2, SimFaults.WILD, 1_500, seed -> new SimCluster(size, size, timing, seed, RaftRules.PAPER));
+                SEEDS / 2, SimFaults.LOSSY, 1_500, seed -> new SimCluster(size, size, timing, seed, RaftRules.PAPER));
 
         assertThat(totals.committed).as("entries committed under faults").isGreaterThan(SEEDS / 2 * 50L);
     }
 
     @ParameterizedTest(name = "nodes={0}, initial voters={1}, leases={2}")
     @CsvSource({"3, 3, false", "5, 3, false", "5, 5, false", "3, 3, true"})
-    void safetyHoldsWhileLivingLeadersAreSaidToHaveStopped(int size, int voters, boolean leases) {
+    void safetyHoldsUnderFalseLeaderFailureReports(int size, int voters, boolean leases) {
         RaftTiming timing = leases ? SimCluster.LEASES : SimCluster.TIMING;
 
         Totals totals = runSeeds(
                 SEEDS / 2,
-                SimFaults.RUMOURS,
+                SimFaults.FALSE_ALARMS,
                 1_500,
                 seed -> new SimCluster(size, voters, timing, seed, RaftRules.PAPER));
 
@@ -71,10 +71,10 @@ class RandomFaultsScenario {
 
     @ParameterizedTest(name = "nodes={0}, initial voters={1}")
     @CsvSource({"4, 1", "5, 3", "7, 3"})
-    void safetyHoldsWhileMembersLeadersAndSnapshotsChange(int size, int voters) {
+    void safetyHoldsUnderMembershipChangesTransfersAndSnapshots(int size, int voters) {
         Totals totals = runSeeds(
                 SEEDS,
-                SimFaults.BUSY,
+                SimFaults.ADMIN_HEAVY,
                 2_000,
                 seed -> new SimCluster(size, voters, SimCluster.LEASES, seed, RaftRules.PAPER));
 
@@ -84,11 +84,11 @@ class RandomFaultsScenario {
     }
 
     @Test
-    void leasesAreSafeWhileTheyAreTurnedOnNodeByNode() {
-        assertThat(withUnequalLeases(RaftRules.PAPER).leaseReads)
+    void leasesAreSafeWhenEnabledByRollingRestart() {
+        assertThat(runWithMixedLeases(RaftRules.PAPER).leaseReads)
                 .as("lease reads served")
                 .isGreaterThan(SEEDS);
-        assertThatThrownBy(() -> withUnequalLeases(InjectedBug.LEASE_TAKES_OWN_TIMEOUT_FOR_THAT_OF_ALL.rules))
+        assertThatThrownBy(() -> runWithMixedLeases(InjectedBug.LEASE_ASSUMES_UNIFORM_TIMEOUTS.rules))
                 .rootCause()
                 .hasMessageContaining("lease");
     }
@@ -97,11 +97,11 @@ class RandomFaultsScenario {
      * Runs with leases enabled on one node and disabled on another. Depending on the seed, the third has no leases,
      * or leases with a longer timeout.
      */
-    private static Totals withUnequalLeases(RaftRules rules) {
-        RaftTiming patient = new RaftTiming(200 * SimCluster.MS, 20 * SimCluster.MS, 10 * SimCluster.MS, 4, 90);
-        return runSeeds(SEEDS, SimFaults.RUMOURS, 1_500, seed -> {
+    private static Totals runWithMixedLeases(RaftRules rules) {
+        RaftTiming longTimeout = new RaftTiming(200 * SimCluster.MS, 20 * SimCluster.MS, 10 * SimCluster.MS, 4, 90);
+        return runSeeds(SEEDS, SimFaults.FALSE_ALARMS, 1_500, seed -> {
             List<RaftTiming> timings =
-                    List.of(SimCluster.LEASES, SimCluster.TIMING, seed % 3 == 0 ? SimCluster.TIMING : patient);
+                    List.of(SimCluster.LEASES, SimCluster.TIMING, seed % 3 == 0 ? SimCluster.TIMING : longTimeout);
             return new SimCluster(3, 3, timings::get, seed, rules, null, false);
         });
     }
@@ -110,10 +110,10 @@ class RandomFaultsScenario {
      * Runs each seed under load and faults, then heals the cluster. A failure reports the seed and the simulated
      * time.
      */
-    private static Totals runSeeds(int seeds, SimFaults faults, int steps, LongFunction<SimCluster> clusterOfSeed) {
+    private static Totals runSeeds(int seeds, SimFaults faults, int steps, LongFunction<SimCluster> clusterFactory) {
         Totals totals = new Totals();
         for (long seed = 1; seed <= seeds; seed++) {
-            SimCluster cluster = clusterOfSeed.apply(seed);
+            SimCluster cluster = clusterFactory.apply(seed);
             try {
                 cluster.faults(faults);
                 cluster.runWithLoad(steps);

@@ -26,21 +26,21 @@ final class SimCluster {
 
     static final RaftLimits LIMITS = new RaftLimits(8, 4096, 4, 8192, 1 << 16, 64);
 
-    private record Delivery(long atNs, long order, SimReplica.Packet packet) implements Comparable<Delivery> {
+    private record Delivery(long atNs, long sequence, SimReplica.Packet packet) implements Comparable<Delivery> {
         @Override
         public int compareTo(Delivery other) {
-            return atNs != other.atNs ? Long.compare(atNs, other.atNs) : Long.compare(order, other.order);
+            return atNs != other.atNs ? Long.compare(atNs, other.atNs) : Long.compare(sequence, other.sequence);
         }
     }
 
     final List<SimReplica> replicas = new ArrayList<>();
     final ClusterChecker checker = new ClusterChecker(replicas);
     private final Random random;
-    private final PriorityQueue<Delivery> wire = new PriorityQueue<>();
+    private final PriorityQueue<Delivery> inFlight = new PriorityQueue<>();
     private final Set<Integer> cutLinks = new HashSet<>();
     private SimFaults faults = SimFaults.NONE;
-    private long order;
-    private long token;
+    private long sequence;
+    private long nextReadToken;
     private long membershipChanges;
     private long wipes;
     private SimReplica replacing;
@@ -64,7 +64,7 @@ final class SimCluster {
      * Creates a cluster with identity tracking, which performs the bootstrap handshake, binds storage ids and rejects
      * wiped nodes.
      */
-    static SimCluster ofDisks(int size, int voters, long seed, RaftRules rules) {
+    static SimCluster withIdentityTracking(int size, int voters, long seed, RaftRules rules) {
         return new SimCluster(size, voters, _ -> TIMING, seed, rules, null, true);
     }
 
@@ -85,14 +85,14 @@ final class SimCluster {
         List<Integer> members = IntStream.range(0, voters).boxed().toList();
         for (int id = 0; id < size; id++) {
             RaftTiming timing = timingOfNode.apply(id);
-            RaftTiming used = seed % 4 == 0 ? timing.withHibernationAfter(HIBERNATE_AFTER_NS) : timing;
-            List<Integer> known = id < voters ? members : List.of();
-            NodeLife life = tracked
-                    ? new NodeLife(id + 1, Incarnation.of(1, id + 1), Formation.ALL_MEMBERS, false)
-                    : NodeLife.ofIncarnation(1);
-            RaftConfig config = new RaftConfig(7, id, known, used, LIMITS, seed, life);
-            boolean inFrames = seed % 2 == 0;
-            SimReplica replica = new SimReplica(config, rules, inFrames, this::send, checker::afterBatch, recorder);
+            RaftTiming effectiveTiming = seed % 4 == 0 ? timing.withHibernationAfter(HIBERNATE_AFTER_NS) : timing;
+            List<Integer> initialMembers = id < voters ? members : List.of();
+            NodeIncarnation identity = tracked
+                    ? new NodeIncarnation(id + 1, Incarnation.of(1, id + 1), BootstrapPolicy.ALL_MEMBERS, false)
+                    : NodeIncarnation.ofIncarnation(1);
+            RaftConfig config = new RaftConfig(7, id, initialMembers, effectiveTiming, LIMITS, seed, identity);
+            boolean coalesceHeartbeats = seed % 2 == 0;
+            SimReplica replica = new SimReplica(config, rules, coalesceHeartbeats, this::send, checker::afterBatch, recorder);
             replicas.add(replica);
             checker.watch(replica);
         }
@@ -111,7 +111,7 @@ final class SimCluster {
         int copies = chance(faults.loss()) ? 0 : chance(faults.duplicate()) ? 2 : 1;
         for (int i = 0; i < copies; i++) {
             long delay = MS + random.nextInt(faults.maxDelayMs()) * MS;
-            wire.add(new Delivery(nowNs + delay, order++, packet));
+            inFlight.add(new Delivery(nowNs + delay, sequence++, packet));
         }
     }
 
@@ -140,7 +140,7 @@ final class SimCluster {
 
     void crash(int nodeId) {
         SimReplica replica = replicas.get(nodeId);
-        replica.crash(random.nextInt(replica.unforcedOperations() + 1));
+        replica.crash(random.nextInt(replica.unsyncedOperations() + 1));
     }
 
     void restart(int nodeId) {
@@ -160,8 +160,8 @@ final class SimCluster {
     void step() {
         nowNs += stepNs;
         injectFaults();
-        while (!wire.isEmpty() && wire.peek().atNs() <= nowNs) {
-            SimReplica.Packet packet = wire.poll().packet();
+        while (!inFlight.isEmpty() && inFlight.peek().atNs() <= nowNs) {
+            SimReplica.Packet packet = inFlight.poll().packet();
             SimReplica target = replicas.get(packet.to());
             if (target.up && !cutLinks.contains(packet.from() * 100 + packet.to())) {
                 target.receive(packet.bytes(), nowNs);
@@ -174,9 +174,9 @@ final class SimCluster {
             if (random.nextInt(3) > 0) {
                 replica.tick(nowNs);
             }
-            if (replica.forcesUnderWay() > 0 && random.nextInt(faults.maxForceMs()) == 0) {
-                for (int i = random.nextInt(replica.forcesUnderWay()) + 1; i > 0; i--) {
-                    replica.completeForce(nowNs);
+            if (replica.pendingSyncCount() > 0 && random.nextInt(faults.maxSyncMs()) == 0) {
+                for (int i = random.nextInt(replica.pendingSyncCount()) + 1; i > 0; i--) {
+                    replica.completeSync(nowNs);
                 }
             }
         }
@@ -201,16 +201,16 @@ final class SimCluster {
                 default -> healNetwork();
             }
         }
-        if (faults.rumour() > 0 && chance(faults.rumour())) {
-            SimReplica told = replicas.get(random.nextInt(replicas.size()));
-            if (told.up) {
-                told.batch(nowNs, g -> g.onNodeStopped(g.leaderNodeId(), nowNs, told.out));
+        if (faults.falseAlarm() > 0 && chance(faults.falseAlarm())) {
+            SimReplica notified = replicas.get(random.nextInt(replicas.size()));
+            if (notified.up) {
+                notified.batch(nowNs, g -> g.onNodeStopped(g.leaderNodeId(), nowNs, notified.out));
             }
         }
     }
 
     /** Triggers a leadership transfer, snapshot or membership change on a random replica. */
-    private void administer() {
+    private void runRandomAdminOperation() {
         SimReplica replica = replicas.get(random.nextInt(replicas.size()));
         if (!replica.up) {
             return;
@@ -218,7 +218,7 @@ final class SimCluster {
         switch (random.nextInt(4)) {
             case 0 -> replica.batch(nowNs, g -> g.transferLeadership(random.nextInt(replicas.size()), nowNs));
             case 1 -> snapshot(replica);
-            default -> changeMembers(replica);
+            default -> proposeRandomMembership(replica);
         }
     }
 
@@ -236,13 +236,13 @@ final class SimCluster {
      * Proposes a random membership. Current members may become voters, and any node may become a learner or be
      * omitted.
      */
-    private void changeMembers(SimReplica replica) {
-        Membership now = replica.group.membership();
+    private void proposeRandomMembership(SimReplica replica) {
+        Membership current = replica.group.membership();
         List<Integer> voters = new ArrayList<>();
         List<Integer> learners = new ArrayList<>();
         for (int id = 0; id < replicas.size(); id++) {
             int choice = random.nextInt(10);
-            if (now.isMember(id) && choice < 7) {
+            if (current.isMember(id) && choice < 7) {
                 voters.add(id);
             } else if (choice < 9) {
                 learners.add(id);
@@ -258,16 +258,16 @@ final class SimCluster {
     }
 
     /** Advances the replacement of the last wiped node, or wipes another voter if that replacement is complete. */
-    private void loseAndReplaceDisks() {
+    private void wipeAndReplaceNodes() {
         SimReplica leader = leader();
         if (leader == null || leader.group.commitIndex() < leader.group.termStartIndex()) {
             return;
         }
-        Membership now = leader.group.membership();
+        Membership current = leader.group.membership();
         if (replacing == null) {
             SimReplica victim = replicas.get(random.nextInt(replicas.size()));
-            if (now.isBound()
-                    && now.isVoter(victim.nodeId)
+            if (current.isBound()
+                    && current.isVoter(victim.nodeId)
                     && !leader.group.state().isChangePending()) {
                 wipes++;
                 crash(victim.nodeId);
@@ -276,18 +276,18 @@ final class SimCluster {
             }
             return;
         }
-        int lost = replacing.nodeId;
+        int wipedNodeId = replacing.nodeId;
         List<Integer> voters = new ArrayList<>();
         replicas.forEach(r -> voters.add(r.nodeId));
-        voters.removeIf(id -> id == lost || !now.isIncoming(id));
-        if (now.isMember(lost)
-                && now.diskId(lost) != 0
-                && now.diskId(lost) != replacing.life().diskId()) {
+        voters.removeIf(id -> id == wipedNodeId || !current.isIncoming(id));
+        if (current.isMember(wipedNodeId)
+                && current.storageId(wipedNodeId) != 0
+                && current.storageId(wipedNodeId) != replacing.identity().storageId()) {
             leader.batch(nowNs, g -> g.changeMembership(Membership.ofVoters(voters), nowNs));
-        } else if (!now.isMember(lost)) {
-            leader.batch(nowNs, g -> g.changeMembership(Membership.of(voters, List.of(lost)), nowNs));
-        } else if (!now.isVoter(lost)) {
-            voters.add(lost);
+        } else if (!current.isMember(wipedNodeId)) {
+            leader.batch(nowNs, g -> g.changeMembership(Membership.of(voters, List.of(wipedNodeId)), nowNs));
+        } else if (!current.isVoter(wipedNodeId)) {
+            voters.add(wipedNodeId);
             leader.batch(nowNs, g -> g.changeMembership(Membership.ofVoters(voters), nowNs));
         } else if (!leader.group.state().isChangePending()) {
             replacing = null;
@@ -299,7 +299,7 @@ final class SimCluster {
     }
 
     /** Retries a membership change on the current leader until it is committed. */
-    void changeTo(Membership target) {
+    void changeMembership(Membership target) {
         for (int i = 0; i < 2_000; i++) {
             SimReplica leader = awaitLeader();
             if (leader.group.membership().equals(target)
@@ -333,13 +333,13 @@ final class SimCluster {
                 random.nextBytes(payload);
                 propose(replica, payload);
                 read(replica);
-                checker.leaseRead(replica, nowNs);
+                checker.checkLeaseRead(replica, nowNs);
             }
             if (chance(faults.admin())) {
-                administer();
+                runRandomAdminOperation();
             }
             if (chance(faults.wipe())) {
-                loseAndReplaceDisks();
+                wipeAndReplaceNodes();
             }
         }
     }
@@ -353,14 +353,14 @@ final class SimCluster {
     }
 
     long read(SimReplica replica) {
-        long asked = token++;
-        checker.readAsked(asked);
+        long readToken = nextReadToken++;
+        checker.onReadStarted(readToken);
         replica.batch(nowNs, g -> {
-            if (!g.readIndex(asked, nowNs, replica.out)) {
-                checker.readForgotten(asked);
+            if (!g.readIndex(readToken, nowNs, replica.out)) {
+                checker.onReadRejected(readToken);
             }
         });
-        return asked;
+        return readToken;
     }
 
     /** Stops all faults and restarts crashed nodes. */
@@ -374,7 +374,7 @@ final class SimCluster {
         }
         for (int i = 0; i < 5_000 && replacing != null; i++) {
             step();
-            loseAndReplaceDisks();
+            wipeAndReplaceNodes();
         }
     }
 
@@ -392,7 +392,7 @@ final class SimCluster {
     }
 
     /** Retries a proposal on the current leader until it is accepted. */
-    long proposeUntilTaken() {
+    long proposeUntilAccepted() {
         for (int i = 0; i < 5_000; i++) {
             SimReplica leader = awaitLeader();
             long index = propose(leader, new byte[] {1});
@@ -407,7 +407,7 @@ final class SimCluster {
     /** Proposes until an entry is committed on all members. An accepted entry can still be lost in a leader change. */
     void makeProgress() {
         for (int attempt = 0; attempt < 10; attempt++) {
-            long index = proposeUntilTaken();
+            long index = proposeUntilAccepted();
             for (int i = 0; i < 500; i++) {
                 if (isCommittedEverywhere(index)) {
                     return;

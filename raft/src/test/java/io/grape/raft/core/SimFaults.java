@@ -7,22 +7,22 @@ record SimFaults(
         int maxDelayMs,
         int crash,
         int partition,
-        int maxForceMs,
+        int maxSyncMs,
         int admin,
         int wipe,
-        int rumour) {
-    SimFaults(int loss, int duplicate, int maxDelayMs, int crash, int partition, int maxForceMs, int admin) {
-        this(loss, duplicate, maxDelayMs, crash, partition, maxForceMs, admin, 0, 0);
+        int falseAlarm) {
+    SimFaults(int loss, int duplicate, int maxDelayMs, int crash, int partition, int maxSyncMs, int admin) {
+        this(loss, duplicate, maxDelayMs, crash, partition, maxSyncMs, admin, 0, 0);
     }
 
     static final SimFaults NONE = new SimFaults(0, 0, 1, 0, 0, 1, 0);
-    static final SimFaults WILD = new SimFaults(80, 50, 15, 3, 6, 8, 0);
+    static final SimFaults LOSSY = new SimFaults(80, 50, 15, 3, 6, 8, 0);
     /** Frequent snapshots, membership changes and transfers, with low enough loss for them to complete. */
-    static final SimFaults BUSY = new SimFaults(20, 20, 8, 2, 3, 5, 40);
+    static final SimFaults ADMIN_HEAVY = new SimFaults(20, 20, 8, 2, 3, 5, 40);
     /** Nodes are wiped and replaced one at a time. */
     static final SimFaults WIPES = new SimFaults(30, 20, 8, 4, 4, 5, 0, 30, 0);
-    /** Like {@link #BUSY}, with frequent and mostly false reports that the leader has stopped. */
-    static final SimFaults RUMOURS = new SimFaults(20, 20, 8, 2, 3, 5, 40, 0, 80);
+    /** Like {@link #ADMIN_HEAVY}, with frequent and mostly false reports that the leader has stopped. */
+    static final SimFaults FALSE_ALARMS = new SimFaults(20, 20, 8, 2, 3, 5, 40, 0, 80);
     /** Frequent crashes and slow disks. */
-    static final SimFaults HARSH = new SimFaults(40, 20, 6, 40, 20, 30, 0);
+    static final SimFaults CRASH_HEAVY = new SimFaults(40, 20, 6, 40, 20, 30, 0);
 }

@@ -1,8 +1,8 @@
 package io.grape.raft.core;
 
 import io.grape.raft.core.identity.Incarnation;
-import io.grape.raft.core.liveness.BeatAdapter;
-import io.grape.raft.core.liveness.BeatPublisher;
+import io.grape.raft.core.liveness.HeartbeatAdapter;
+import io.grape.raft.core.liveness.HeartbeatPublisher;
 import io.grape.raft.core.liveness.FrameSink;
 import io.grape.raft.core.liveness.NodeLiveness;
 import io.grape.raft.spec.TraceRecorder;
@@ -17,64 +17,64 @@ final class SimReplica {
     /** A message in flight. */
     record Packet(int from, int to, byte[] bytes) {}
 
-    private record Force(int operations, long term, long index, List<Packet> released) {}
+    private record PendingSync(int operations, long term, long index, List<Packet> deferredPackets) {}
 
     final int nodeId;
     final MemoryLog log = new MemoryLog();
     final MemorySnapshots snapshots = new MemorySnapshots();
     final RaftOutput out;
-    private final BeatAdapter beat = new BeatAdapter();
+    private final HeartbeatAdapter heartbeat = new HeartbeatAdapter();
     private NodeLiveness liveness;
-    private BeatPublisher beats;
+    private HeartbeatPublisher heartbeatPublisher;
     private RaftConfig config;
     private final RaftRules rules;
     private final Consumer<Packet> network;
     private final Consumer<SimReplica> check;
-    private final ArrayDeque<Force> forces = new ArrayDeque<>();
+    private final ArrayDeque<PendingSync> pendingSyncs = new ArrayDeque<>();
     private final TraceRecorder recorder;
-    private int operationsInForces;
-    private int survivors;
+    private int syncingOperations;
+    private int survivingOperations;
     RaftGroup group;
     /** Log contents before each wipe or rollback. These entries were durable when they counted towards a quorum. */
-    final List<MemoryLog> lostDisks = new ArrayList<>();
+    final List<MemoryLog> lostLogs = new ArrayList<>();
 
-    private int startsEver;
+    private int totalStarts;
     boolean up = true;
     long checkedCommit;
 
     /**
-     * @param inFrames whether heartbeats are coalesced, as in the pipeline
+     * @param coalesceHeartbeats whether heartbeats are coalesced, as in the pipeline
      * @param recorder receives this replica's events; may be null
      */
     SimReplica(
             RaftConfig config,
             RaftRules rules,
-            boolean inFrames,
+            boolean coalesceHeartbeats,
             Consumer<Packet> network,
             Consumer<SimReplica> check,
             TraceRecorder recorder) {
-        this.out = new RaftOutput(inFrames, _ -> 0);
+        this.out = new RaftOutput(coalesceHeartbeats, _ -> 0);
         this.nodeId = config.nodeId();
         this.config = config;
         this.rules = rules;
         this.network = network;
         this.check = check;
         this.recorder = recorder;
-        this.liveness = livenessOf(config);
-        this.beats = beatsOf(config);
+        this.liveness = newLiveness(config);
+        this.heartbeatPublisher = newHeartbeatPublisher(config);
         this.group = newGroup(HardState.NEW, 0);
     }
 
     private RaftGroup newGroup(HardState recovered, long nowNs) {
-        RaftTrace trace = recorder == null ? RaftTrace.NONE : recorder.of(nodeId);
+        RaftTrace trace = recorder == null ? RaftTrace.NONE : recorder.traceFor(nodeId);
         return new RaftGroup(config, log, snapshots, recovered, nowNs, trace, rules);
     }
 
-    private static BeatPublisher beatsOf(RaftConfig config) {
-        return new BeatPublisher(config.nodeId(), config.incarnation(), config.diskId());
+    private static HeartbeatPublisher newHeartbeatPublisher(RaftConfig config) {
+        return new HeartbeatPublisher(config.nodeId(), config.incarnation(), config.storageId());
     }
 
-    private static NodeLiveness livenessOf(RaftConfig config) {
+    private static NodeLiveness newLiveness(RaftConfig config) {
         return new NodeLiveness(
                 config.timing().electionTimeoutNs(), config.timing().livenessIntervalNs());
     }
@@ -87,63 +87,63 @@ final class SimReplica {
         group.endOfBatch(nowNs, out);
         packets(out.sendNow()).forEach(network);
         sendFrames(nowNs);
-        int operations = log.stagedCount() - operationsInForces;
+        int operations = log.stagedCount() - syncingOperations;
         if (operations > 0) {
-            operationsInForces += operations;
-            forces.add(new Force(operations, group.state().lastTerm(), log.lastIndex(), new ArrayList<>()));
+            syncingOperations += operations;
+            pendingSyncs.add(new PendingSync(operations, group.state().lastTerm(), log.lastIndex(), new ArrayList<>()));
         }
         Consumer<Packet> release =
-                forces.isEmpty() ? network : forces.peekLast().released()::add;
+                pendingSyncs.isEmpty() ? network : pendingSyncs.peekLast().deferredPackets()::add;
         packets(out.sendOnceDurable()).forEach(release);
         check.accept(this);
         out.clear();
     }
 
     /** Completes the oldest pending sync. */
-    void completeForce(long nowNs) {
-        Force force = forces.poll();
-        if (force == null) {
+    void completeSync(long nowNs) {
+        PendingSync sync = pendingSyncs.poll();
+        if (sync == null) {
             return;
         }
-        log.force(force.operations());
-        operationsInForces -= force.operations();
+        log.sync(sync.operations());
+        syncingOperations -= sync.operations();
         if (recorder != null) {
-            recorder.forced(nodeId, force.operations());
+            recorder.synced(nodeId, sync.operations());
         }
-        force.released().forEach(network);
-        batch(nowNs, g -> g.onDurable(force.term(), force.index(), nowNs, out));
+        sync.deferredPackets().forEach(network);
+        batch(nowNs, g -> g.onDurable(sync.term(), sync.index(), nowNs, out));
     }
 
-    int forcesUnderWay() {
-        return forces.size();
+    int pendingSyncCount() {
+        return pendingSyncs.size();
     }
 
-    int unforcedOperations() {
+    int unsyncedOperations() {
         return log.stagedCount();
     }
 
-    void crash(int survivors) {
+    void crash(int survivingOperations) {
         up = false;
-        this.survivors = survivors;
-        forces.clear();
-        operationsInForces = 0;
-        log.crash(survivors);
+        this.survivingOperations = survivingOperations;
+        pendingSyncs.clear();
+        syncingOperations = 0;
+        log.crash(survivingOperations);
         out.clear();
     }
 
     void restart(long nowNs) {
-        NodeLife life = config.life();
-        long incarnation = life.isTracked() ? nextIncarnation(life.incarnation()) : life.incarnation() + 1;
-        restartAs(new NodeLife(life.diskId(), incarnation, life.formation(), life.mayForget()), nowNs);
+        NodeIncarnation identity = config.identity();
+        long incarnation = identity.isTracked() ? nextIncarnation(identity.incarnation()) : identity.incarnation() + 1;
+        restartAs(new NodeIncarnation(identity.storageId(), incarnation, identity.bootstrapPolicy(), identity.mayLoseWrites()), nowNs);
     }
 
     private long nextIncarnation(long incarnation) {
-        return Incarnation.of((incarnation & 0xFFFF_FFFFL) + 1, ++startsEver);
+        return Incarnation.of((incarnation & 0xFFFF_FFFFL) + 1, ++totalStarts);
     }
 
-    void restartAs(NodeLife life, long nowNs) {
+    void restartAs(NodeIncarnation identity, long nowNs) {
         up = true;
-        liveness = livenessOf(config);
+        liveness = newLiveness(config);
         checkedCommit = 0;
         config = new RaftConfig(
                 config.groupId(),
@@ -152,62 +152,62 @@ final class SimReplica {
                 config.timing(),
                 config.limits(),
                 config.seed(),
-                life);
-        beats = beatsOf(config);
+                identity);
+        heartbeatPublisher = newHeartbeatPublisher(config);
         if (recorder != null) {
-            recorder.restarting(nodeId, survivors, log);
+            recorder.restarting(nodeId, survivingOperations, log);
         }
         group = newGroup(log.recovered(), nowNs);
     }
 
-    NodeLife life() {
-        return config.life();
+    NodeIncarnation identity() {
+        return config.identity();
     }
 
     /** Restarts with empty storage, and with a new storage id if identity tracking is enabled. */
     void restartWiped(long nowNs) {
-        if (life().isTracked()) {
-            lostDisks.add(log.copyOfDisk());
+        if (identity().isTracked()) {
+            lostLogs.add(log.durableCopy());
         }
         log.wipe();
         snapshots.wipe();
-        if (life().isTracked()) {
-            long disk = life().diskId() + 100;
+        if (identity().isTracked()) {
+            long storageId = identity().storageId() + 100;
             restartAs(
-                    new NodeLife(disk, Incarnation.of(1, ++startsEver), life().formation(), life().mayForget()), nowNs);
+                    new NodeIncarnation(storageId, Incarnation.of(1, ++totalStarts), identity().bootstrapPolicy(), identity().mayLoseWrites()), nowNs);
         } else {
-            restartAs(NodeLife.ofIncarnation(0), nowNs);
+            restartAs(NodeIncarnation.ofIncarnation(0), nowNs);
         }
     }
 
     /** Restarts from an earlier copy of the storage, continuing from that copy's start counter. */
-    void restartFrom(MemoryLog copy, NodeLife lifeOfCopy, long nowNs) {
-        lostDisks.add(log.copyOfDisk());
+    void restartFrom(MemoryLog copy, NodeIncarnation copyIdentity, long nowNs) {
+        lostLogs.add(log.durableCopy());
         log.restore(copy);
-        long incarnation = nextIncarnation(lifeOfCopy.incarnation());
+        long incarnation = nextIncarnation(copyIdentity.incarnation());
         restartAs(
-                new NodeLife(lifeOfCopy.diskId(), incarnation, lifeOfCopy.formation(), lifeOfCopy.mayForget()), nowNs);
+                new NodeIncarnation(copyIdentity.storageId(), incarnation, copyIdentity.bootstrapPolicy(), copyIdentity.mayLoseWrites()), nowNs);
     }
 
     /** Takes a snapshot at the commit index and compacts the log up to {@code compactTo}. */
     void snapshot(byte[] state, long compactTo, long nowNs) {
         long index = group.commitIndex();
-        snapshots.take(new MemorySnapshots.Snapshot(
+        snapshots.save(new MemorySnapshots.Snapshot(
                 index, log.termAt(index), group.state().history.at(index), state));
         batch(nowNs, g -> g.compactTo(compactTo, nowNs));
     }
 
     void receive(byte[] bytes, long nowNs) {
         UnsafeBuffer message = new UnsafeBuffer(bytes);
-        if (beat.wrap(message, 0, bytes.length) == BeatAdapter.MALFORMED) {
+        if (heartbeat.wrap(message, 0, bytes.length) == HeartbeatAdapter.MALFORMED) {
             batch(nowNs, g -> g.step(message, 0, bytes.length, nowNs, out));
             return;
         }
-        if (liveness.heard(beat, nowNs)) {
-            batch(nowNs, g -> g.onNodeGone(beat.sourceNodeId(), nowNs));
+        if (liveness.onFrameReceived(heartbeat, nowNs)) {
+            batch(nowNs, g -> g.onNodeLost(heartbeat.sourceNodeId(), nowNs));
         }
-        while (beat.next()) {
-            batch(nowNs, g -> g.step(beat, nowNs, out));
+        while (heartbeat.next()) {
+            batch(nowNs, g -> g.step(heartbeat, nowNs, out));
         }
         sendFrames(nowNs);
     }
@@ -215,9 +215,9 @@ final class SimReplica {
     /** Runs node failure detection and the group's timers. */
     void tick(long nowNs) {
         for (int i = 0; i < liveness.count(); i++) {
-            int gone = liveness.nodeId(i);
-            if (liveness.takeLost(i, nowNs)) {
-                batch(nowNs, g -> g.onNodeGone(gone, nowNs));
+            int peerNodeId = liveness.nodeId(i);
+            if (liveness.pollLost(i, nowNs)) {
+                batch(nowNs, g -> g.onNodeLost(peerNodeId, nowNs));
             }
         }
         batch(nowNs, g -> g.tick(nowNs, out));
@@ -230,15 +230,15 @@ final class SimReplica {
             network.accept(new Packet(nodeId, to, bytes));
         };
         for (int i = 0; i < out.heartbeats().count(); i++) {
-            liveness.learn(out.heartbeats().nodeId(i));
+            liveness.getOrAddSlot(out.heartbeats().nodeId(i));
         }
-        boolean restsAsLeader = group.isHibernating() && group.role() == Role.LEADER;
+        boolean isHibernatingLeader = group.isHibernating() && group.role() == Role.LEADER;
         for (int i = 0; i < liveness.count(); i++) {
-            boolean due = restsAsLeader && liveness.isFrameDue(i, nowNs);
-            if (beats.heartbeats(out.heartbeats(), liveness.nodeId(i), due, sink) > 0) {
-                liveness.frameSent(i, nowNs);
+            boolean due = isHibernatingLeader && liveness.isFrameDue(i, nowNs);
+            if (heartbeatPublisher.sendHeartbeats(out.heartbeats(), liveness.nodeId(i), due, sink) > 0) {
+                liveness.onFrameSent(i, nowNs);
             }
-            beats.answers(out.answers(), liveness.nodeId(i), liveness.takeAnswerOwed(i), sink);
+            heartbeatPublisher.sendResponses(out.heartbeatResponses(), liveness.nodeId(i), liveness.pollResponsePending(i), sink);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.grape.raft.core;
 
 import static io.grape.raft.core.TestReplica.MS;
-import static io.grape.raft.core.TestReplica.only;
-import static io.grape.raft.core.TestReplica.to;
+import static io.grape.raft.core.TestReplica.ofType;
+import static io.grape.raft.core.TestReplica.singleTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -11,54 +11,54 @@ import org.junit.jupiter.api.Test;
 
 class SnapshotSenderTest {
     private static final int PEER = 2;
-    private static final int CHUNK = SimCluster.LIMITS.maxBytesPerAppend();
+    private static final int CHUNK_BYTES = SimCluster.LIMITS.maxBytesPerAppend();
 
     private final TestReplica leader =
-            new TestReplica(3).holding(new HardState(1, -1, 5), 1, 1, 1, 1, 1).leading();
-    private Sent.Chunk first;
+            new TestReplica(3).withLog(new HardState(1, -1, 5), 1, 1, 1, 1, 1).becomeLeader();
+    private SentMessage.Chunk firstChunk;
 
     @BeforeEach
-    void sendTheFirstChunk() {
-        leader.accepted(1, 6, 1);
-        leader.snapshots.take(new MemorySnapshots.Snapshot(4, 1, leader.group.membership(), new byte[10 * CHUNK]));
+    void sendFirstChunk() {
+        leader.appendAccepted(1, 6, 1);
+        leader.snapshots.save(new MemorySnapshots.Snapshot(4, 1, leader.group.membership(), new byte[10 * CHUNK_BYTES]));
         leader.group.compactTo(4, leader.nowNs);
-        first = chunkIn(leader.conflict(PEER, 1, -1, 1));
-        assertThat(first.length()).isEqualTo(CHUNK);
+        firstChunk = chunkIn(leader.appendConflict(PEER, 1, -1, 1));
+        assertThat(firstChunk.length()).isEqualTo(CHUNK_BYTES);
     }
 
-    private static Sent.Chunk chunkIn(List<Sent> sent) {
-        return to(sent, PEER, Sent.Chunk.class);
+    private static SentMessage.Chunk chunkIn(List<SentMessage> sent) {
+        return singleTo(sent, PEER, SentMessage.Chunk.class);
     }
 
-    private Sent.Chunk heartbeat() {
+    private SentMessage.Chunk heartbeat() {
         return chunkIn(leader.tick(SimCluster.TIMING.heartbeatIntervalNs() + MS));
     }
 
     @Test
-    void readsAndHeartbeatsDoNotRepeatAChunkThatIsOnItsWay() {
+    void readsAndHeartbeatsDoNotResendInflightChunk() {
         leader.group.readIndex(1, leader.nowNs, leader.out);
 
-        assertThat(chunkIn(leader.end()).length()).isZero();
+        assertThat(chunkIn(leader.endBatch()).length()).isZero();
         assertThat(heartbeat().length()).isZero();
     }
 
     @Test
-    void twoAnswersThatAskForTheSameChunkGetItOnce() {
-        Sent.Chunk question = heartbeat();
+    void duplicateResponsesTriggerOnlyOneChunk() {
+        SentMessage.Chunk probe = heartbeat();
 
-        assertThat(chunkIn(leader.chunkStored(first, CHUNK)))
-                .returns((long) CHUNK, Sent.Chunk::chunkOffset)
-                .returns(CHUNK, Sent.Chunk::length);
-        assertThat(only(leader.chunkStored(question, CHUNK), Sent.Chunk.class)).isEmpty();
+        assertThat(chunkIn(leader.chunkStored(firstChunk, CHUNK_BYTES)))
+                .returns((long) CHUNK_BYTES, SentMessage.Chunk::chunkOffset)
+                .returns(CHUNK_BYTES, SentMessage.Chunk::length);
+        assertThat(ofType(leader.chunkStored(probe, CHUNK_BYTES), SentMessage.Chunk.class)).isEmpty();
     }
 
     @Test
-    void aChunkThatWasLostIsSentAgainWhenThePeerSaysSoHoweverLate() {
-        Sent.Chunk question = heartbeat();
+    void lostChunkIsResentEvenAfterLateResponse() {
+        SentMessage.Chunk probe = heartbeat();
         heartbeat();
 
-        assertThat(chunkIn(leader.chunkStored(question, 0)))
-                .returns(0L, Sent.Chunk::chunkOffset)
-                .returns(CHUNK, Sent.Chunk::length);
+        assertThat(chunkIn(leader.chunkStored(probe, 0)))
+                .returns(0L, SentMessage.Chunk::chunkOffset)
+                .returns(CHUNK_BYTES, SentMessage.Chunk::length);
     }
 }

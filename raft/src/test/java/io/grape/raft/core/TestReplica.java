@@ -3,20 +3,20 @@ package io.grape.raft.core;
 import io.grape.codecs.sbe.AppendEntriesEncoder;
 import io.grape.codecs.sbe.AppendOutcome;
 import io.grape.codecs.sbe.AppendReplyEncoder;
-import io.grape.codecs.sbe.BeatState;
+import io.grape.codecs.sbe.HeartbeatState;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.InstallSnapshotEncoder;
 import io.grape.codecs.sbe.InstallSnapshotReplyEncoder;
-import io.grape.codecs.sbe.IntroductionEncoder;
-import io.grape.codecs.sbe.LifeVerdict;
+import io.grape.codecs.sbe.IdentityExchangeEncoder;
+import io.grape.codecs.sbe.IdentityVerdict;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.TimeoutNowEncoder;
 import io.grape.codecs.sbe.VoteReplyEncoder;
 import io.grape.codecs.sbe.VoteRequestEncoder;
-import io.grape.raft.core.liveness.BeatAdapter;
-import io.grape.raft.core.liveness.BeatList;
-import io.grape.raft.core.liveness.BeatPublisher;
+import io.grape.raft.core.liveness.HeartbeatAdapter;
+import io.grape.raft.core.liveness.HeartbeatBatch;
+import io.grape.raft.core.liveness.HeartbeatPublisher;
 import io.grape.raft.core.membership.ConfigurationCodec;
 import io.grape.raft.core.membership.Membership;
 import java.util.ArrayList;
@@ -38,10 +38,10 @@ final class TestReplica {
     final MemoryLog log = new MemoryLog();
     final RaftOutput out;
     final Map<Integer, Long> backlogBytes = new HashMap<>();
-    final List<String> confirmed = new ArrayList<>();
-    private List<String> beats = new ArrayList<>();
-    private List<String> answers = new ArrayList<>();
-    private final BeatAdapter beat = new BeatAdapter();
+    final List<String> confirmedReads = new ArrayList<>();
+    private List<String> sentHeartbeats = new ArrayList<>();
+    private List<String> sentResponses = new ArrayList<>();
+    private final HeartbeatAdapter heartbeatAdapter = new HeartbeatAdapter();
     final MemorySnapshots snapshots = new MemorySnapshots();
     final RaftConfig config;
     final RaftRules rules;
@@ -49,8 +49,8 @@ final class TestReplica {
     long nowNs;
     int groupId = GROUP;
     long incarnation = 1;
-    long diskId;
-    int lossKnown;
+    long storageId;
+    int mayHaveLostEntries;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[64 * 1024]);
 
@@ -70,9 +70,9 @@ final class TestReplica {
         this(config, rules, false);
     }
 
-    /** @param inFrames whether heartbeats are coalesced instead of being sent as empty appends */
-    TestReplica(RaftConfig config, RaftRules rules, boolean inFrames) {
-        this.out = new RaftOutput(inFrames, nodeId -> backlogBytes.getOrDefault(nodeId, 0L));
+    /** @param coalesceHeartbeats whether heartbeats are coalesced instead of being sent as empty appends */
+    TestReplica(RaftConfig config, RaftRules rules, boolean coalesceHeartbeats) {
+        this.out = new RaftOutput(coalesceHeartbeats, nodeId -> backlogBytes.getOrDefault(nodeId, 0L));
         this.config = config;
         this.rules = rules;
         group = new RaftGroup(config, log, snapshots, HardState.NEW, 0, RaftTrace.NONE, rules);
@@ -83,12 +83,12 @@ final class TestReplica {
     }
 
     /** Fills the log with durable entries of the given terms and restarts with the given hard state. */
-    TestReplica holding(HardState hardState, long... terms) {
+    TestReplica withLog(HardState hardState, long... terms) {
         for (int i = 0; i < terms.length; i++) {
             log.append(i + 1, terms[i], (short) 1, new UnsafeBuffer(new byte[8]), 0, 8);
         }
         log.hardState(hardState.term(), hardState.votedFor(), hardState.commitIndex());
-        log.force(log.stagedCount());
+        log.sync(log.stagedCount());
         group = new RaftGroup(config, log, snapshots, hardState, nowNs, RaftTrace.NONE, rules);
         return this;
     }
@@ -100,24 +100,24 @@ final class TestReplica {
     }
 
     /** Makes this replica the leader of the next term, with its vote and no-op durable. */
-    TestReplica leading() {
+    TestReplica becomeLeader() {
         awaitElection();
         int size = config.members().size();
         for (int i = 1; i < size; i++) {
             voteReply(i, group.term() + 1, true, true);
         }
-        durable();
+        sync();
         for (int i = 1; i < size; i++) {
             voteReply(i, group.term(), true, false);
         }
-        durable();
+        sync();
         return this;
     }
 
     /** Advances time until the replica campaigns. */
-    List<Sent> awaitElection() {
+    List<SentMessage> awaitElection() {
         for (int i = 0; i < 1_000; i++) {
-            List<Sent> sent = tick(5 * MS);
+            List<SentMessage> sent = tick(5 * MS);
             if (group.role() != Role.FOLLOWER) {
                 return sent;
             }
@@ -125,17 +125,17 @@ final class TestReplica {
         throw new IllegalStateException("no election within 5 s");
     }
 
-    List<Sent> tick(long passedNs) {
-        nowNs += passedNs;
+    List<SentMessage> tick(long elapsedNs) {
+        nowNs += elapsedNs;
         group.tick(nowNs, out);
-        return end();
+        return endBatch();
     }
 
     /** Makes all staged writes durable and notifies the replica. */
-    List<Sent> durable() {
-        log.force(log.stagedCount());
+    List<SentMessage> sync() {
+        log.sync(log.stagedCount());
         group.onDurable(log.termAt(log.lastIndex()), log.lastIndex(), nowNs, out);
-        return end();
+        return endBatch();
     }
 
     long propose(int length) {
@@ -143,85 +143,85 @@ final class TestReplica {
         return index;
     }
 
-    List<Sent> end() {
+    List<SentMessage> endBatch() {
         group.endOfBatch(nowNs, out);
-        List<Sent> sent = Sent.of(out);
-        BeatList list = out.heartbeats();
+        List<SentMessage> sent = SentMessage.of(out);
+        HeartbeatBatch list = out.heartbeats();
         for (int i = 0; i < list.count(); i++) {
-            beats.add("to " + list.nodeId(i) + " term " + list.term(i) + " " + list.index(i) + "@" + list.indexTerm(i)
-                    + " request " + list.requestId(i) + " read " + list.readId(i) + mark(list.state(i)));
+            sentHeartbeats.add("to " + list.nodeId(i) + " term " + list.term(i) + " " + list.index(i) + "@" + list.indexTerm(i)
+                    + " request " + list.requestId(i) + " read " + list.readId(i) + stateSuffix(list.state(i)));
         }
-        list = out.answers();
+        list = out.heartbeatResponses();
         for (int i = 0; i < list.count(); i++) {
-            answers.add("to " + list.nodeId(i) + " term " + list.term(i) + " request " + list.requestId(i) + " read "
-                    + list.readId(i) + mark(list.state(i)));
+            sentResponses.add("to " + list.nodeId(i) + " term " + list.term(i) + " request " + list.requestId(i) + " read "
+                    + list.readId(i) + stateSuffix(list.state(i)));
         }
         for (int i = 0; i < out.reads().confirmedCount(); i++) {
-            confirmed.add(out.reads().confirmedToken(i) + " at " + out.reads().confirmedIndex(i));
+            confirmedReads.add(out.reads().confirmedToken(i) + " at " + out.reads().confirmedIndex(i));
         }
         out.clear();
         return sent;
     }
 
-    private static String mark(short state) {
-        return state == BeatState.AWAKE.value() ? "" : " " + BeatState.get(state);
+    private static String stateSuffix(short state) {
+        return state == HeartbeatState.AWAKE.value() ? "" : " " + HeartbeatState.get(state);
     }
 
     /** Returns the coalesced heartbeats sent since the last call. */
-    List<String> beats() {
-        List<String> seen = beats;
-        beats = new ArrayList<>();
-        return seen;
+    List<String> drainHeartbeats() {
+        List<String> drained = sentHeartbeats;
+        sentHeartbeats = new ArrayList<>();
+        return drained;
     }
 
     /** Returns the heartbeat responses sent since the last call. */
-    List<String> answers() {
-        List<String> seen = answers;
-        answers = new ArrayList<>();
-        return seen;
+    List<String> drainResponses() {
+        List<String> drained = sentResponses;
+        sentResponses = new ArrayList<>();
+        return drained;
     }
 
     /** Delivers a coalesced heartbeat. */
-    List<Sent> heartbeat(int source, long term, long index, long indexTerm, long requestId, long readId) {
-        return heartbeat(source, term, index, indexTerm, requestId, readId, BeatState.AWAKE);
+    List<SentMessage> heartbeat(int source, long term, long index, long indexTerm, long requestId, long readId) {
+        return heartbeat(source, term, index, indexTerm, requestId, readId, HeartbeatState.AWAKE);
     }
 
-    List<Sent> heartbeat(
-            int source, long term, long index, long indexTerm, long requestId, long readId, BeatState state) {
-        BeatList list = new BeatList();
+    List<SentMessage> heartbeat(
+            int source, long term, long index, long indexTerm, long requestId, long readId, HeartbeatState state) {
+        HeartbeatBatch list = new HeartbeatBatch();
         list.add(config.nodeId(), groupId, term, index, indexTerm, requestId, readId, state.value());
-        new BeatPublisher(source, incarnation, diskId).heartbeats(list, config.nodeId(), false, this::stepFrame);
-        return end();
+        new HeartbeatPublisher(source, incarnation, storageId).sendHeartbeats(list, config.nodeId(), false, this::stepFrame);
+        return endBatch();
     }
 
     /** Delivers a coalesced heartbeat response. */
-    List<Sent> answer(int source, long term, long requestId, long readId) {
-        return answer(source, term, requestId, readId, BeatState.AWAKE);
+    List<SentMessage> heartbeatResponse(int source, long term, long requestId, long readId) {
+        return heartbeatResponse(source, term, requestId, readId, HeartbeatState.AWAKE);
     }
 
-    List<Sent> answer(int source, long term, long requestId, long readId, BeatState state) {
-        BeatList list = new BeatList();
+    List<SentMessage> heartbeatResponse(int source, long term, long requestId, long readId, HeartbeatState state) {
+        HeartbeatBatch list = new HeartbeatBatch();
         list.add(config.nodeId(), groupId, term, 0, 0, requestId, readId, state.value());
-        new BeatPublisher(source, incarnation, diskId).answers(list, config.nodeId(), false, this::stepFrame);
-        return end();
+        new HeartbeatPublisher(source, incarnation, storageId).sendResponses(list, config.nodeId(), false, this::stepFrame);
+        return endBatch();
     }
 
     private void stepFrame(int nodeId, DirectBuffer frame, int offset, int length) {
-        if (beat.wrap(frame, offset, length) == BeatAdapter.MALFORMED) {
+        if (heartbeatAdapter.wrap(frame, offset, length) == HeartbeatAdapter.MALFORMED) {
             throw new AssertionError("malformed heartbeat frame");
         }
-        while (beat.next()) {
-            group.step(beat, nowNs, out);
+        while (heartbeatAdapter.next()) {
+            group.step(heartbeatAdapter, nowNs, out);
         }
     }
 
-    List<Sent> voteRequest(int source, long term, long lastIndex, long lastTerm, boolean preVote, boolean transfer) {
+    List<SentMessage> voteRequest(int source, long term, long lastIndex, long lastTerm, boolean preVote, boolean transfer) {
         new VoteRequestEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .groupId(groupId)
                 .sourceNodeId(source)
                 .incarnation(incarnation)
-                .diskId(diskId)
+                .storageId(storageId)
                 .term(term)
                 .lastLogIndex(lastIndex)
                 .lastLogTerm(lastTerm)
@@ -230,13 +230,13 @@ final class TestReplica {
         return step(MessageHeaderEncoder.ENCODED_LENGTH + VoteRequestEncoder.BLOCK_LENGTH);
     }
 
-    List<Sent> voteReply(int source, long term, boolean granted, boolean preVote) {
+    List<SentMessage> voteReply(int source, long term, boolean granted, boolean preVote) {
         new VoteReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .groupId(groupId)
                 .sourceNodeId(source)
                 .incarnation(incarnation)
-                .diskId(diskId)
+                .storageId(storageId)
                 .term(term)
                 .granted(granted ? BooleanType.TRUE : BooleanType.FALSE)
                 .preVote(preVote ? BooleanType.TRUE : BooleanType.FALSE);
@@ -244,7 +244,7 @@ final class TestReplica {
     }
 
     /** Delivers an AppendEntries request with one entry for each of the given terms. */
-    List<Sent> append(int source, long term, long prevLogIndex, long prevLogTerm, long commit, long... terms) {
+    List<SentMessage> append(int source, long term, long prevLogIndex, long prevLogTerm, long commit, long... terms) {
         return step(encodeAppend(source, term, prevLogIndex, prevLogTerm, commit, terms));
     }
 
@@ -253,7 +253,7 @@ final class TestReplica {
         append.groupId(groupId)
                 .sourceNodeId(source)
                 .incarnation(incarnation)
-                .diskId(diskId)
+                .storageId(storageId)
                 .term(term)
                 .prevLogIndex(prevLogIndex)
                 .prevLogTerm(prevLogTerm)
@@ -268,37 +268,37 @@ final class TestReplica {
         return append.limit();
     }
 
-    List<Sent> introduction(int source, LifeVerdict verdict, long subjectDiskId, long subjectIncarnation) {
-        new IntroductionEncoder()
+    List<SentMessage> identityExchange(int source, IdentityVerdict verdict, long subjectStorageId, long subjectIncarnation) {
+        new IdentityExchangeEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .groupId(groupId)
                 .sourceNodeId(source)
                 .incarnation(incarnation)
-                .diskId(diskId)
+                .storageId(storageId)
                 .verdict(verdict)
-                .subjectDiskId(subjectDiskId)
+                .subjectStorageId(subjectStorageId)
                 .subjectIncarnation(subjectIncarnation);
-        return step(MessageHeaderEncoder.ENCODED_LENGTH + IntroductionEncoder.BLOCK_LENGTH);
+        return step(MessageHeaderEncoder.ENCODED_LENGTH + IdentityExchangeEncoder.BLOCK_LENGTH);
     }
 
-    List<Sent> timeoutNow(int source, long term) {
+    List<SentMessage> timeoutNow(int source, long term) {
         new TimeoutNowEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .groupId(groupId)
                 .sourceNodeId(source)
                 .incarnation(incarnation)
-                .diskId(diskId)
+                .storageId(storageId)
                 .term(term);
         return step(MessageHeaderEncoder.ENCODED_LENGTH + TimeoutNowEncoder.BLOCK_LENGTH);
     }
 
     /** Delivers one chunk of a snapshot of {@code totalLength} bytes. */
-    List<Sent> chunk(int source, long term, long index, long indexTerm, int totalLength, int from, int length) {
+    List<SentMessage> chunk(int source, long term, long index, long indexTerm, int totalLength, int from, int length) {
         InstallSnapshotEncoder chunk = new InstallSnapshotEncoder().wrapAndApplyHeader(buffer, 0, header);
         chunk.groupId(groupId)
                 .sourceNodeId(source)
                 .incarnation(incarnation)
-                .diskId(diskId)
+                .storageId(storageId)
                 .term(term)
                 .requestId(1)
                 .readId(0)
@@ -312,30 +312,30 @@ final class TestReplica {
     }
 
     /** Delivers the response to a non-final snapshot chunk. */
-    List<Sent> chunkStored(Sent.Chunk answered, long nextOffset) {
+    List<SentMessage> chunkStored(SentMessage.Chunk request, long nextOffset) {
         InstallSnapshotReplyEncoder reply = new InstallSnapshotReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .groupId(groupId)
-                .sourceNodeId(answered.to())
+                .sourceNodeId(request.to())
                 .incarnation(incarnation)
-                .diskId(diskId)
+                .storageId(storageId)
                 .term(group.term())
-                .requestId(answered.requestId())
+                .requestId(request.requestId())
                 .readId(0)
-                .snapshotIndex(answered.snapshotIndex())
+                .snapshotIndex(request.snapshotIndex())
                 .nextOffset(nextOffset)
                 .installed(BooleanType.FALSE);
         return step(reply.limit());
     }
 
     /** Delivers an AppendEntries request with one configuration entry. */
-    List<Sent> appendConfiguration(int source, long term, long prevLogIndex, long prevLogTerm, Membership membership) {
+    List<SentMessage> appendConfiguration(int source, long term, long prevLogIndex, long prevLogTerm, Membership membership) {
         DirectBuffer payload = ConfigurationCodec.encode(membership);
         AppendEntriesEncoder append = new AppendEntriesEncoder().wrapAndApplyHeader(buffer, 0, header);
         append.groupId(groupId)
                 .sourceNodeId(source)
                 .incarnation(incarnation)
-                .diskId(diskId)
+                .storageId(storageId)
                 .term(term)
                 .prevLogIndex(prevLogIndex)
                 .prevLogTerm(prevLogTerm)
@@ -355,15 +355,15 @@ final class TestReplica {
         return buffer;
     }
 
-    List<Sent> accepted(int source, long matchIndex, long requestId) {
+    List<SentMessage> appendAccepted(int source, long matchIndex, long requestId) {
         return reply(source, group.term(), AppendOutcome.ACCEPTED, matchIndex, requestId, 0, -1, 0);
     }
 
-    List<Sent> conflict(int source, long requestId, long hintTerm, long hintIndex) {
+    List<SentMessage> appendConflict(int source, long requestId, long hintTerm, long hintIndex) {
         return reply(source, group.term(), AppendOutcome.CONFLICT, 0, requestId, 0, hintTerm, hintIndex);
     }
 
-    List<Sent> reply(
+    List<SentMessage> reply(
             int source,
             long term,
             AppendOutcome outcome,
@@ -377,7 +377,7 @@ final class TestReplica {
                 .groupId(groupId)
                 .sourceNodeId(source)
                 .incarnation(incarnation)
-                .diskId(diskId)
+                .storageId(storageId)
                 .term(term)
                 .outcome(outcome)
                 .matchIndex(matchIndex)
@@ -385,29 +385,29 @@ final class TestReplica {
                 .readId(readId)
                 .hintTerm(hintTerm)
                 .hintIndex(hintIndex)
-                .lossKnown(lossKnown)
+                .mayHaveLostEntries(mayHaveLostEntries)
                 .promiseNs(config.timing().promiseNs());
         return step(MessageHeaderEncoder.ENCODED_LENGTH + AppendReplyEncoder.BLOCK_LENGTH);
     }
 
-    List<Sent> step(int length) {
+    List<SentMessage> step(int length) {
         group.step(buffer, 0, length, nowNs, out);
-        return end();
+        return endBatch();
     }
 
-    static <T extends Sent> List<T> only(List<Sent> sent, Class<T> kind) {
-        return sent.stream().filter(kind::isInstance).map(kind::cast).toList();
+    static <T extends SentMessage> List<T> ofType(List<SentMessage> sent, Class<T> type) {
+        return sent.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    static <T extends Sent> T one(List<Sent> sent, Class<T> kind) {
-        List<T> found = only(sent, kind);
-        if (found.size() != 1) {
-            throw new AssertionError("expected one " + kind.getSimpleName() + " in " + sent);
+    static <T extends SentMessage> T single(List<SentMessage> sent, Class<T> type) {
+        List<T> matches = ofType(sent, type);
+        if (matches.size() != 1) {
+            throw new AssertionError("expected one " + type.getSimpleName() + " in " + sent);
         }
-        return found.getFirst();
+        return matches.getFirst();
     }
 
-    static <T extends Sent> T to(List<Sent> sent, int nodeId, Class<T> kind) {
-        return one(sent.stream().filter(s -> s.to() == nodeId).toList(), kind);
+    static <T extends SentMessage> T singleTo(List<SentMessage> sent, int nodeId, Class<T> type) {
+        return single(sent.stream().filter(s -> s.to() == nodeId).toList(), type);
     }
 }

@@ -3,7 +3,7 @@ package io.grape.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.core.membership.Membership;
-import io.grape.raft.spec.TraceCheck;
+import io.grape.raft.spec.TraceValidator;
 import io.grape.raft.spec.TraceModule;
 import io.grape.raft.spec.TraceRecorder;
 import java.io.IOException;
@@ -35,7 +35,7 @@ class TraceScenario {
     /** A cluster size, fault profile and workload, with the events that its trace must contain. */
     private enum Schedule {
         QUIET(3, 3, SimFaults.NONE, 5, 0, "ask", "heartbeat", "a leader without a quorum"),
-        RESTING(3, 3, new SimFaults(0, 0, 2, 3, 0, 1, 0), 0, 0, "heartbeat", "speakUp"),
+        HIBERNATING(3, 3, new SimFaults(0, 0, 2, 3, 0, 1, 0), 0, 0, "heartbeat", "speakUp"),
         LOSSY(5, 5, new SimFaults(60, 40, 8, 4, 4, 4, 0), 2, 0, "restart", "heartbeat", "a double vote"),
         CRASHING(3, 3, new SimFaults(20, 20, 6, 20, 5, 20, 0), 2, 0, "restart", "cut", "a double vote"),
         MEMBERS(4, 2, new SimFaults(10, 10, 4, 1, 1, 3, 0), 10, 60, "configuration", "ask", "restart"),
@@ -47,47 +47,47 @@ class TraceScenario {
         final int size;
         final int voters;
         final SimFaults faults;
-        final int transfer;
-        final int change;
-        final List<String> mustShow;
+        final int transferPerMille;
+        final int changePerMille;
+        final List<String> requiredEvents;
 
         /**
-         * @param transfer probability of a leadership transfer per step, in thousandths
-         * @param change probability of a membership change per step, in thousandths
+         * @param transferPerMille probability of a leadership transfer per step, in thousandths
+         * @param changePerMille probability of a membership change per step, in thousandths
          */
-        Schedule(int size, int voters, SimFaults faults, int transfer, int change, String... mustShow) {
+        Schedule(int size, int voters, SimFaults faults, int transferPerMille, int changePerMille, String... requiredEvents) {
             this.size = size;
             this.voters = voters;
             this.faults = faults;
-            this.transfer = transfer;
-            this.change = change;
-            this.mustShow = List.of(mustShow);
+            this.transferPerMille = transferPerMille;
+            this.changePerMille = changePerMille;
+            this.requiredEvents = List.of(requiredEvents);
         }
 
         /**
          * Returns the probability of a proposal per step, in thousandths. It must be low for the group to hibernate.
          */
-        int commands() {
-            return this == RESTING ? ALMOST_IDLE : BUSY;
+        int commandsPerMille() {
+            return this == HIBERNATING ? ALMOST_IDLE : BUSY;
         }
     }
 
     @TempDir
-    private Path temporary;
+    private Path tempDir;
 
     @ParameterizedTest
     @EnumSource(Schedule.class)
-    void aRunOfTheCoreIsABehaviourOfTheSpecificationAndFalsifiedOnesAreNot(Schedule schedule) throws IOException {
+    void specificationAcceptsRealTracesAndRejectsMutants(Schedule schedule) throws IOException {
         List<TraceModule> traces = Stream.iterate(1L, seed -> seed + 1)
                 .limit(10_000)
                 .map(seed -> run(schedule, seed))
-                .filter(trace -> trace.contents().keySet().containsAll(schedule.mustShow))
+                .filter(trace -> trace.eventCounts().keySet().containsAll(schedule.requiredEvents))
                 .limit(SEEDS)
                 .toList();
-        assertThat(traces).as("seeds whose trace contains %s", schedule.mustShow).hasSize(SEEDS);
-        TraceCheck check = new TraceCheck(temporary);
+        assertThat(traces).as("seeds whose trace contains %s", schedule.requiredEvents).hasSize(SEEDS);
+        TraceValidator check = new TraceValidator(tempDir);
         for (TraceModule trace : traces) {
-            check.assertIsBehaviour(trace);
+            check.assertAccepted(trace);
         }
     }
 
@@ -101,17 +101,17 @@ class TraceScenario {
                 "APPEND_ACKED_BEFORE_DURABLE",
                 "LEADER_COUNTS_UNSYNCED_ENTRIES"
             })
-    void aRunOfABrokenCoreIsNoBehaviourOfTheSpecification(InjectedBug bug) throws IOException {
+    void specificationRejectsTraceWithInjectedBug(InjectedBug bug) throws IOException {
         TraceRecorder recorder = new TraceRecorder();
         try {
             run(Schedule.CRASHING, 1, bug.rules, recorder);
-        } catch (IllegalStateException noticed) {
+        } catch (IllegalStateException violation) {
             assertThat(recorder.count())
-                    .as("events before: %s", noticed.getMessage())
+                    .as("events before: %s", violation.getMessage())
                     .isPositive();
         }
-        new TraceCheck(temporary)
-                .assertIsNoBehaviour(new TraceModule(
+        new TraceValidator(tempDir)
+                .assertRejected(new TraceModule(
                         "Trace_" + bug,
                         Schedule.CRASHING.size,
                         Schedule.CRASHING.voters,
@@ -137,13 +137,13 @@ class TraceScenario {
                 continue;
             }
             int chance = random.nextInt(1000);
-            if (chance < schedule.change) {
-                Membership target = target(leader.group.membership(), schedule.size, random);
+            if (chance < schedule.changePerMille) {
+                Membership target = randomMembership(leader.group.membership(), schedule.size, random);
                 leader.batch(cluster.nowNs, g -> g.changeMembership(target, cluster.nowNs));
-            } else if (chance < schedule.change + schedule.transfer) {
-                int heir = random.nextInt(schedule.size);
-                leader.batch(cluster.nowNs, g -> g.transferLeadership(heir, cluster.nowNs));
-            } else if (chance >= 1000 - schedule.commands()) {
+            } else if (chance < schedule.changePerMille + schedule.transferPerMille) {
+                int transferee = random.nextInt(schedule.size);
+                leader.batch(cluster.nowNs, g -> g.transferLeadership(transferee, cluster.nowNs));
+            } else if (chance >= 1000 - schedule.commandsPerMille()) {
                 byte[] payload = new byte[8];
                 random.nextBytes(payload);
                 cluster.propose(leader, payload);
@@ -152,16 +152,16 @@ class TraceScenario {
     }
 
     /** Returns a random membership in which most current members are voters and most other nodes are learners. */
-    private static Membership target(Membership now, int size, Random random) {
+    private static Membership randomMembership(Membership current, int size, Random random) {
         List<Integer> voters = new ArrayList<>();
         List<Integer> learners = new ArrayList<>();
         for (int id = 0; id < size; id++) {
-            if (now.isMember(id) && random.nextInt(4) > 0) {
+            if (current.isMember(id) && random.nextInt(4) > 0) {
                 voters.add(id);
             } else if (random.nextInt(3) > 0) {
                 learners.add(id);
             }
         }
-        return voters.isEmpty() ? now.left() : Membership.of(voters, learners);
+        return voters.isEmpty() ? current.leaveJoint() : Membership.of(voters, learners);
     }
 }

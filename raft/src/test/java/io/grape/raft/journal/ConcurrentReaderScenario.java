@@ -21,17 +21,17 @@ class ConcurrentReaderScenario {
 
     @ParameterizedTest(name = "({0})")
     @EnumSource(JournalBackEnd.class)
-    void readerSeesEveryCommittedEntryWhole(JournalBackEnd backEnd) throws Exception {
-        JournalConfig config = Journals.small(DIRECTORY, backEnd).withSizes(1 << 16, 1 << 14, 512);
+    void readerSeesEveryCommittedEntryIntact(JournalBackEnd backEnd) throws Exception {
+        JournalConfig config = Journals.smallConfig(DIRECTORY, backEnd).withSizes(1 << 16, 1 << 14, 512);
         try (Journal journal = Journal.open(config, new VirtualFiles())) {
             GroupLog log = journal.group(1);
-            CompletableFuture<Long> read = CompletableFuture.supplyAsync(() -> readAll(log));
+            CompletableFuture<Long> readCount = CompletableFuture.supplyAsync(() -> readAll(log));
             UnsafeBuffer payload = new UnsafeBuffer(new byte[64]);
             try {
                 for (long index = 1; index <= ENTRIES; index++) {
                     int length = (int) (8 + index % 7 * 8);
-                    for (int at = 0; at < length; at += 8) {
-                        payload.putLong(at, index * 31);
+                    for (int offset = 0; offset < length; offset += 8) {
+                        payload.putLong(offset, index * 31);
                     }
                     log.append(index, 1 + index / 1000, Journals.COMMAND, payload, 0, length);
                     if (index % 37 == 0 || index == ENTRIES) {
@@ -39,10 +39,10 @@ class ConcurrentReaderScenario {
                         commitIndex.setRelease(index);
                     }
                 }
-                assertThat(read.get(60, TimeUnit.SECONDS)).isEqualTo(ENTRIES);
+                assertThat(readCount.get(60, TimeUnit.SECONDS)).isEqualTo(ENTRIES);
             } finally {
                 stopped = true;
-                read.handle((count, failure) -> 0).get(60, TimeUnit.SECONDS);
+                readCount.handle((count, failure) -> 0).get(60, TimeUnit.SECONDS);
             }
         }
     }
@@ -71,9 +71,9 @@ class ConcurrentReaderScenario {
                 || entry.payload().capacity() != length) {
             throw new AssertionError("entry " + index + " reads as " + entry.index() + " of term " + entry.term());
         }
-        for (int at = 0; at < length; at += 8) {
-            if (entry.payload().getLong(at) != index * 31) {
-                throw new AssertionError("entry " + index + " is torn at byte " + at);
+        for (int offset = 0; offset < length; offset += 8) {
+            if (entry.payload().getLong(offset) != index * 31) {
+                throw new AssertionError("entry " + index + " is torn at byte " + offset);
             }
         }
     }

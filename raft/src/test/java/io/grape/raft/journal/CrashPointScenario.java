@@ -22,14 +22,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CrashPointScenario {
     private static final Path DIRECTORY = Path.of("virtual");
     private static final JournalConfig CONFIG =
-            Journals.small(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
+            Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
 
     /** A lower bound on the state that was synced before the crash. */
-    private record Forced(long idleLast, long busyFirst, long busyLast, long busyCommit) {}
+    private record SyncedState(long idleLast, long busyFirst, long busyLast, long busyCommit) {}
 
-    private record Crash(String operation, Forced forced, VirtualFiles disk) {}
+    private record Crash(String operation, SyncedState synced, VirtualFiles disk) {}
 
-    private volatile Forced forced = new Forced(0, 0, 0, 0);
+    private volatile SyncedState synced = new SyncedState(0, 0, 0, 0);
 
     enum Kind {
         KILLED {
@@ -50,7 +50,7 @@ class CrashPointScenario {
 
     @ParameterizedTest(name = "({0})")
     @EnumSource(Kind.class)
-    void everyForcedEntryIsThereAfterACrashAtAnyFileOperation(Kind kind) {
+    void syncedEntriesSurviveCrashAtAnyFileOperation(Kind kind) {
         List<Crash> crashes = crashes(kind, new Random(7));
         assertThat(crashes).hasSizeGreaterThan(300);
         for (int i = 0; i < crashes.size(); i++) {
@@ -62,45 +62,45 @@ class CrashPointScenario {
     private List<Crash> crashes(Kind kind, Random random) {
         VirtualFiles files = new VirtualFiles();
         List<Crash> crashes = new ArrayList<>();
-        files.beforeEach(operation -> crashes.add(new Crash(operation, forced, kind.of(files, random))));
+        files.beforeOperation(operation -> crashes.add(new Crash(operation, synced, kind.of(files, random))));
         try (Journal journal = Journal.open(CONFIG, files)) {
             run(journal);
             assertThat(journal.counters().recycledSegments()).isGreaterThan(5);
             assertThat(journal.counters().movedBytes()).isPositive();
         }
-        files.beforeEach(operation -> {});
+        files.beforeOperation(operation -> {});
         return crashes;
     }
 
     @ParameterizedTest(name = "({0})")
     @EnumSource(Kind.class)
-    void everyForcedEntryIsThereAfterAnotherCrashAtAnyFileOperationOfTheRecovery(Kind kind) {
+    void syncedEntriesSurviveSecondCrashDuringRecovery(Kind kind) {
         Random random = new Random(8);
         List<Crash> crashes = crashes(kind, random);
-        int again = 0;
+        int secondCrashCount = 0;
         for (int i = 0; i < crashes.size(); i += 11) {
             Crash first = crashes.get(i);
             VirtualFiles disk = first.disk().copy();
             List<Crash> second = new ArrayList<>();
-            disk.beforeEach(operation -> second.add(new Crash(operation, first.forced(), kind.of(disk, random))));
+            disk.beforeOperation(operation -> second.add(new Crash(operation, first.synced(), kind.of(disk, random))));
             Journal.open(CONFIG, disk).close();
-            disk.beforeEach(operation -> {});
+            disk.beforeOperation(operation -> {});
             for (Crash crash : second) {
                 check(i, crash);
-                again++;
+                secondCrashCount++;
             }
         }
-        assertThat(again).isGreaterThan(100);
+        assertThat(secondCrashCount).isGreaterThan(100);
     }
 
     @Test
-    void everyForcedEntryIsThereWhateverWriteFindsNoRoom() {
+    void syncedEntriesSurviveDiskFullAtAnyWrite() {
         boolean failed = true;
         int runs = 0;
-        for (int room = 0; failed; room++) {
+        for (int writeLimit = 0; failed; writeLimit++) {
             VirtualFiles files = new VirtualFiles();
-            files.room(room);
-            forced = new Forced(0, 0, 0, 0);
+            files.limitWrites(writeLimit);
+            synced = new SyncedState(0, 0, 0, 0);
             failed = false;
             try (Journal journal = Journal.open(CONFIG, files)) {
                 run(journal);
@@ -109,7 +109,7 @@ class CrashPointScenario {
                 assertThat(ex.code()).isIn(ErrorCode.DISK_SPACE, ErrorCode.STORAGE_FULL, ErrorCode.IO_FAILURE);
                 assertThat(ex).hasMessageContaining(DIRECTORY.toString());
             }
-            check(room, new Crash("disk full after " + room + " writes", forced, files.copy()));
+            check(writeLimit, new Crash("disk full after " + writeLimit + " writes", synced, files.copy()));
             runs++;
         }
         assertThat(runs).isGreaterThan(120);
@@ -134,8 +134,8 @@ class CrashPointScenario {
             busy.appliedThrough(busy.lastIndex());
             journal.maintain();
             journal.flush();
-            journal.force();
-            forced = new Forced(
+            journal.sync();
+            synced = new SyncedState(
                     idle.lastIndex(),
                     busy.firstIndex(),
                     busy.lastIndex(),
@@ -150,16 +150,16 @@ class CrashPointScenario {
             GroupLog busy = journal.group(2);
             assertThat(idle.lastIndex())
                     .as(name)
-                    .isGreaterThanOrEqualTo(crash.forced().idleLast());
+                    .isGreaterThanOrEqualTo(crash.synced().idleLast());
             assertThat(busy.lastIndex())
                     .as(name)
-                    .isGreaterThanOrEqualTo(crash.forced().busyLast());
+                    .isGreaterThanOrEqualTo(crash.synced().busyLast());
             assertThat(busy.firstIndex())
                     .as(name)
-                    .isGreaterThanOrEqualTo(crash.forced().busyFirst());
+                    .isGreaterThanOrEqualTo(crash.synced().busyFirst());
             assertThat(busy.hardState().commitIndex())
                     .as(name)
-                    .isGreaterThanOrEqualTo(crash.forced().busyCommit());
+                    .isGreaterThanOrEqualTo(crash.synced().busyCommit());
             for (long index = 1; index <= idle.lastIndex(); index++) {
                 assertEntry(idle, index, 1, 200);
             }

@@ -12,18 +12,18 @@ import java.util.List;
 public final class FaultyFiles implements FileOps {
     private final PlatformFiles platform = new PlatformFiles();
     public volatile long usableBytes = Long.MAX_VALUE;
-    volatile boolean failForce;
+    volatile boolean failSync;
     volatile boolean failWrite;
 
     /** Whether segment preallocation throws {@link OutOfMemoryError}. */
-    volatile boolean isMemoryUsedUp;
+    volatile boolean failWithOutOfMemory;
 
-    private final Thread test = Thread.currentThread();
+    private final Thread testThread = Thread.currentThread();
 
     /** Number of syncs on the test thread. Excludes the pool's background syncs. */
-    int forces;
+    int syncCount;
     /** File offset at which the test thread's last write ended. */
-    long writtenTo;
+    long lastWriteEnd;
 
     @Override
     public void createDirectories(Path directory) throws IOException {
@@ -51,13 +51,13 @@ public final class FaultyFiles implements FileOps {
     }
 
     @Override
-    public void forceDirectory(Path directory) throws IOException {
-        platform.forceDirectory(directory);
+    public void syncDirectory(Path directory) throws IOException {
+        platform.syncDirectory(directory);
     }
 
     @Override
     public long usableBytes(Path directory) {
-        if (isMemoryUsedUp) {
+        if (failWithOutOfMemory) {
             throw new OutOfMemoryError("injected");
         }
         return usableBytes;
@@ -80,16 +80,16 @@ public final class FaultyFiles implements FileOps {
             if (failWrite) {
                 throw new IOException("Input/output error (injected write)");
             }
-            if (Thread.currentThread() == test) {
-                writtenTo = position + source.remaining();
+            if (Thread.currentThread() == testThread) {
+                lastWriteEnd = position + source.remaining();
             }
             file.write(source, position);
         }
 
         @Override
-        public void force() throws IOException {
+        public void sync() throws IOException {
             failOrCount();
-            file.force();
+            file.sync();
         }
 
         @Override
@@ -103,17 +103,17 @@ public final class FaultyFiles implements FileOps {
         }
 
         @Override
-        public void forceMapped(ByteBuffer mapping, int offset, int lengthBytes) throws IOException {
+        public void syncMapped(ByteBuffer mapping, int offset, int lengthBytes) throws IOException {
             failOrCount();
-            file.forceMapped(mapping, offset, lengthBytes);
+            file.syncMapped(mapping, offset, lengthBytes);
         }
 
         private void failOrCount() throws IOException {
-            if (failForce) {
+            if (failSync) {
                 throw new IOException("Input/output error (injected sync)");
             }
-            if (Thread.currentThread() == test) {
-                forces++;
+            if (Thread.currentThread() == testThread) {
+                syncCount++;
             }
         }
 

@@ -28,7 +28,7 @@ class FreeSegmentsTest {
     private SegmentPool pool;
 
     @BeforeEach
-    void makePool() {
+    void createPool() {
         SegmentPool.Settings settings = new SegmentPool.Settings(directory, Journals.SEGMENT_BYTES, 1, 0, 0, false);
         pool = new SegmentPool(settings, files, 0, () -> 0);
     }
@@ -38,49 +38,49 @@ class FreeSegmentsTest {
         pool.close();
     }
 
-    private List<Segment> take() {
+    private List<Segment> takeSegments() {
         return Stream.generate(pool::take).limit(FREED).toList();
     }
 
     private void useAndFree() {
-        List<Segment> taken = take();
+        List<Segment> segments = takeSegments();
         await(() -> pool.readyCount() == 1);
-        taken.forEach(pool::recycle);
+        segments.forEach(pool::recycle);
     }
 
-    private String[] names() {
+    private String[] fileNames() {
         return directory.toFile().list();
     }
 
     @Test
-    void theLogFillsAllOfThemAgainAndNoFileIsMade() {
+    void freedSegmentsAreReusedWithoutCreatingFiles() {
         pool.start(Thread::new, NEVER);
         useAndFree();
         await(() -> pool.readyCount() == FREED + 1);
-        String[] before = names();
+        String[] before = fileNames();
 
         useAndFree();
 
         await(() -> pool.readyCount() == FREED + 1);
-        assertThat(names()).containsExactlyInAnyOrder(before);
+        assertThat(fileNames()).containsExactlyInAnyOrder(before);
     }
 
     @Test
-    void allButFourGoWhenTheyHaveLainIdle() {
+    void idleSegmentsAreTrimmedToFour() {
         pool.start(Thread::new, Duration.ofMillis(1));
 
         useAndFree();
 
-        await(() -> names().length == 4 && pool.readyCount() == 4);
+        await(() -> fileNames().length == 4 && pool.readyCount() == 4);
     }
 
     @Test
-    void noMoreThanFourAreKeptOfAVolumeThatIsNearlyFull() {
+    void nearlyFullVolumeRetainsAtMostFourSegments() {
         files.usableBytes = 20L * Journals.SEGMENT_BYTES;
         pool.start(Thread::new, NEVER);
 
         useAndFree();
 
-        await(() -> names().length == 4 && pool.readyCount() == 4);
+        await(() -> fileNames().length == 4 && pool.readyCount() == 4);
     }
 }

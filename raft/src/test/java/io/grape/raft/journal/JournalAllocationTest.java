@@ -22,17 +22,17 @@ class JournalAllocationTest {
 
     @ParameterizedTest(name = "({0})")
     @EnumSource(JournalBackEnd.class)
-    void appendFlushForceAndReadAllocateNothing(JournalBackEnd backEnd) {
-        JournalConfig config = Journals.small(directory, backEnd).withSizes(1 << 24, 1 << 20, 512);
+    void appendFlushSyncAndReadDoNotAllocate(JournalBackEnd backEnd) {
+        JournalConfig config = Journals.smallConfig(directory, backEnd).withSizes(1 << 24, 1 << 20, 512);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (Journal journal = Journal.open(config)) {
             GroupLog log = journal.group(1);
             run(journal, log, 1_500);
             long thread = Thread.currentThread().threadId();
-            long empty = threads.getThreadAllocatedBytes(thread);
+            long baseline = threads.getThreadAllocatedBytes(thread);
             long before = threads.getThreadAllocatedBytes(thread);
             run(journal, log, 2_000);
-            long allocated = threads.getThreadAllocatedBytes(thread) - before - (before - empty);
+            long allocated = threads.getThreadAllocatedBytes(thread) - before - (before - baseline);
             assertThat(allocated).as("bytes for %d entries", 2_000 * BATCH).isLessThan(2_000);
         }
     }
@@ -45,11 +45,11 @@ class JournalAllocationTest {
             log.hardState(1, 1, log.lastIndex());
             journal.flush();
             if (b % 16 == 0) {
-                journal.force();
+                journal.sync();
             }
-            for (long at = log.lastIndex() - BATCH + 1; at <= log.lastIndex(); at++) {
-                log.read(at, entry);
-                log.copyPayload(at, target, 0);
+            for (long index = log.lastIndex() - BATCH + 1; index <= log.lastIndex(); index++) {
+                log.read(index, entry);
+                log.copyPayload(index, target, 0);
             }
             if (log.lastIndex() > 3_000) {
                 log.compactTo(log.lastIndex() - 2_000, 1);

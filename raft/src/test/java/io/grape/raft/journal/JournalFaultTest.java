@@ -28,33 +28,33 @@ class JournalFaultTest {
 
     @ParameterizedTest(name = "({0})")
     @EnumSource(JournalBackEnd.class)
-    void failedForcePoisonsTheJournalForEverybodyAndIsNotRetried(JournalBackEnd backEnd) {
-        try (Journal journal = Journal.open(Journals.small(directory, backEnd), files)) {
+    void failedSyncIsPermanentAndNotRetried(JournalBackEnd backEnd) {
+        try (Journal journal = Journal.open(Journals.smallConfig(directory, backEnd), files)) {
             GroupLog log = journal.group(1);
             append(log, 1, 10);
             journal.flush();
-            files.failForce = true;
-            assertFatal(journal::force);
-            files.failForce = false;
-            int forces = files.forces;
-            assertFatal(journal::force);
+            files.failSync = true;
+            assertFatal(journal::sync);
+            files.failSync = false;
+            int syncCount = files.syncCount;
+            assertFatal(journal::sync);
             assertFatal(journal::flush);
             assertFatal(() -> append(log, 1, 10));
             assertFatal(() -> log.hardState(2, 2, 0));
-            assertThat(files.forces).isEqualTo(forces);
-            assertThat(journal.forcedPosition()).isLessThan(journal.writtenPosition());
+            assertThat(files.syncCount).isEqualTo(syncCount);
+            assertThat(journal.syncedPosition()).isLessThan(journal.writtenPosition());
         }
     }
 
     @Test
-    void failedWritePoisonsTheJournal() {
+    void failedWriteIsPermanent() {
         try (Journal journal = Journals.open(directory, files)) {
             append(journal.group(1), 1, 10);
             files.failWrite = true;
             assertFatal(journal::flush);
             files.failWrite = false;
             assertFatal(journal::flush);
-            assertFatal(journal::force);
+            assertFatal(journal::sync);
         }
     }
 
@@ -68,18 +68,18 @@ class JournalFaultTest {
 
     @Test
     @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
-    void fullDiskRefusesTheRollAndSpaceComesBackWithoutAHand() {
+    void fullDiskRejectsRollUntilSpaceIsFreed() {
         try (Journal journal = Journals.open(directory, files)) {
             GroupLog log = journal.group(1);
             // The checks below rely on the spare segment, which is created in the background.
-            while (journal.supply() != SegmentPool.Supply.READY) {
+            while (journal.segmentAvailability() != SegmentPool.Availability.READY) {
                 Thread.onSpinWait();
             }
             files.usableBytes = 1000;
-            FaultException refused = fillUntilRefused(journal, log);
-            assertThat(refused.severity()).isEqualTo(Severity.RETRY);
-            assertThat(refused.code()).isEqualTo(ErrorCode.STORAGE_FULL);
-            assertThat(refused)
+            FaultException rejection = fillUntilRejected(journal, log);
+            assertThat(rejection.severity()).isEqualTo(Severity.RETRY);
+            assertThat(rejection.code()).isEqualTo(ErrorCode.STORAGE_FULL);
+            assertThat(rejection)
                     .hasMessageContaining(directory.toString())
                     .hasMessageContaining("4096")
                     .hasMessageContaining("1000");
@@ -96,7 +96,7 @@ class JournalFaultTest {
         }
     }
 
-    private static FaultException fillUntilRefused(Journal journal, GroupLog log) {
+    private static FaultException fillUntilRejected(Journal journal, GroupLog log) {
         for (int i = 0; i < 100; i++) {
             append(log, 1, 400);
             try {
@@ -110,17 +110,17 @@ class JournalFaultTest {
 
     @Test
     @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
-    void whoNeedsASegmentHearsOfAnErrorThatEndedItsPreparation() {
+    void preallocationErrorIsReportedToWriter() {
         try (Journal journal = Journals.open(directory, files)) {
-            files.isMemoryUsedUp = true;
-            FaultException told = fillUntilRefused(journal, journal.group(1));
-            assertThat(told.severity()).isEqualTo(Severity.FAIL_NODE);
-            assertThat(told).hasMessageContaining("OutOfMemoryError");
+            files.failWithOutOfMemory = true;
+            FaultException failure = fillUntilRejected(journal, journal.group(1));
+            assertThat(failure.severity()).isEqualTo(Severity.FAIL_NODE);
+            assertThat(failure).hasMessageContaining("OutOfMemoryError");
         }
     }
 
     @Test
-    void fullDiskAtTheStartSaysWhatIsNeeded() {
+    void fullDiskAtStartupReportsRequiredSpace() {
         files.usableBytes = 4095;
         assertThatThrownBy(() -> Journals.open(directory, files))
                 .isInstanceOfSatisfying(
@@ -130,7 +130,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void directoryThatCannotBeMadeIsAFault() throws Exception {
+    void failureToCreateDirectoryIsIoFailure() throws Exception {
         java.nio.file.Files.writeString(directory.resolve("file"), "x");
         assertThatThrownBy(() -> Journals.open(directory.resolve("file")))
                 .isInstanceOfSatisfying(
@@ -138,82 +138,82 @@ class JournalFaultTest {
     }
 
     @Test
-    void forceAgentPublishesWhatIsForcedAndNotMore() {
+    void syncAgentPublishesOnlySyncedPositions() {
         try (Journal journal = Journals.open(directory, files)) {
-            Told told = new Told();
-            ForceAgent agent = new ForceAgent(journal, () -> 0, told);
+            RecordingListener listener = new RecordingListener();
+            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> 0, listener);
             assertThat(agent.doWork()).isZero();
             append(journal.group(1), 1, 10);
             long first = journal.flush();
             append(journal.group(1), 1, 10);
             assertThat(agent.durablePosition()).isLessThan(first);
             assertThat(agent.doWork()).isPositive();
-            assertThat(agent.durablePosition()).isEqualTo(first).isEqualTo(journal.forcedPosition());
+            assertThat(agent.durablePosition()).isEqualTo(first).isEqualTo(journal.syncedPosition());
             long second = journal.flush();
             agent.doWork();
             assertThat(agent.doWork()).isZero();
-            assertThat(told.positions).containsExactly(first, second);
+            assertThat(listener.positions).containsExactly(first, second);
             assertThat(agent.roleName()).isEqualTo("grape-sync-0");
             assertThat(agent.failure()).isNull();
         }
     }
 
     @Test
-    void forceAgentTellsOfAFailureAndPublishesNothing() {
+    void syncAgentReportsFailureWithoutAdvancingPosition() {
         try (Journal journal = Journals.open(directory, files)) {
-            Told told = new Told();
-            ForceAgent agent = new ForceAgent(journal, () -> 0, told);
+            RecordingListener listener = new RecordingListener();
+            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> 0, listener);
             append(journal.group(1), 1, 10);
             long position = journal.flush();
-            files.failForce = true;
+            files.failSync = true;
             assertThatThrownBy(agent::doWork).isInstanceOf(AgentTerminationException.class);
             assertThat(agent.failure()).isNotNull();
-            assertThat(told.fault).isSameAs(agent.failure());
-            assertThat(told.positions).isEmpty();
+            assertThat(listener.fault).isSameAs(agent.failure());
+            assertThat(listener.positions).isEmpty();
             assertThat(agent.durablePosition()).isLessThan(position);
         }
     }
 
     @Test
-    void asyncPolicyAnswersAtOnceAndForcesWhenTheIntervalIsOver() {
+    void asyncPolicyAcknowledgesImmediatelyAndSyncsAfterInterval() {
         JournalConfig config =
-                Journals.small(directory, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.ASYNC, 1_000_000);
+                Journals.smallConfig(directory, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.ASYNC, 1_000_000);
         long[] nowNs = {5};
         try (Journal journal = Journal.open(config, files)) {
-            ForceAgent agent = new ForceAgent(journal, () -> nowNs[0], new Told());
+            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> nowNs[0], new RecordingListener());
             agent.doWork();
             append(journal.group(1), 1, 10);
             long position = journal.flush();
             agent.doWork();
             assertThat(agent.durablePosition()).isEqualTo(position);
-            assertThat(journal.forcedPosition()).isLessThan(position);
+            assertThat(journal.syncedPosition()).isLessThan(position);
             nowNs[0] += 999_999;
             agent.doWork();
-            assertThat(journal.forcedPosition()).isLessThan(position);
+            assertThat(journal.syncedPosition()).isLessThan(position);
             nowNs[0]++;
             assertThat(agent.doWork()).isPositive();
-            assertThat(journal.forcedPosition()).isEqualTo(position);
-            int forces = files.forces;
+            assertThat(journal.syncedPosition()).isEqualTo(position);
+            int syncCount = files.syncCount;
             nowNs[0] += 10_000_000;
             assertThat(agent.doWork()).isZero();
-            assertThat(files.forces).isEqualTo(forces);
+            assertThat(files.syncCount).isEqualTo(syncCount);
         }
     }
 
     @Test
-    void nonePolicyNeverForces() {
-        JournalConfig config = Journals.small(directory, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.NONE, 1);
+    void nonePolicyAcknowledgesWithoutSync() {
+        JournalConfig config = Journals.smallConfig(directory, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.NONE, 1);
         try (Journal journal = Journal.open(config, files)) {
-            ForceAgent agent = new ForceAgent(journal, () -> Long.MAX_VALUE, new Told());
+            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> Long.MAX_VALUE, new RecordingListener());
             append(journal.group(1), 1, 10);
             long position = journal.flush();
             assertThat(agent.doWork()).isPositive();
             assertThat(agent.durablePosition()).isEqualTo(position);
-            assertThat(journal.forcedPosition()).isLessThan(position);
+            assertThat(journal.syncedPosition()).isLessThan(position);
         }
     }
 
-    private static final class Told implements ForceAgent.Listener {
+    private static final class RecordingListener implements JournalSyncAgent.Listener {
         private final List<Long> positions = new ArrayList<>();
         private FaultException fault;
 
@@ -223,8 +223,8 @@ class JournalFaultTest {
         }
 
         @Override
-        public void onForceFailed(FaultException failed) {
-            fault = failed;
+        public void onSyncFailed(FaultException failure) {
+            fault = failure;
         }
     }
 }

@@ -23,18 +23,18 @@ import org.junit.jupiter.api.Test;
 @Tag("fuzz")
 class JournalFuzzScenario {
     private static final Path DIRECTORY = Path.of("virtual");
-    private static final JournalConfig CONFIG = Journals.small(DIRECTORY, JournalBackEnd.WRITE);
+    private static final JournalConfig CONFIG = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE);
 
     private final List<Long> batchEnds = new ArrayList<>();
     private final List<Long> lastIndexes = new ArrayList<>();
 
     @Test
-    void mutatedJournalsAreRefusedOrLoseOnlyMutatedTails() {
+    void mutatedJournalsAreRejectedOrLoseOnlyMutatedTails() {
         VirtualFiles original = build();
         int cases = Integer.getInteger("grape.fuzz.cases", 5_000);
         int first = Integer.getInteger("grape.fuzz.first", 0);
-        int refused = 0;
-        int cut = 0;
+        int rejected = 0;
+        int truncated = 0;
         for (int seed = first; seed < first + cases; seed++) {
             Random random = new Random(seed);
             VirtualFiles files = original.copy();
@@ -45,17 +45,17 @@ class JournalFuzzScenario {
                 for (long index = 1; index <= last; index++) {
                     assertEntry(journal.group(1), index, 1, (int) (index * 37 % 300));
                 }
-                cut += last < lastIndexes.getLast() ? 1 : 0;
+                truncated += last < lastIndexes.getLast() ? 1 : 0;
             } catch (GrapeException e) {
                 assertThat(e.code()).as("seed %d: %s", seed, e.getMessage()).isEqualTo(ErrorCode.DATA_CORRUPT);
                 assertThat(e.getMessage()).as("seed %d", seed).contains("journal segment virtual");
-                refused++;
+                rejected++;
             } catch (RuntimeException e) {
                 throw new AssertionError("seed " + seed, e);
             }
         }
-        assertThat(refused).isGreaterThan(cases / 10);
-        assertThat(cut).isGreaterThan(cases / 100);
+        assertThat(rejected).isGreaterThan(cases / 10);
+        assertThat(truncated).isGreaterThan(cases / 100);
     }
 
     private VirtualFiles build() {
@@ -68,7 +68,7 @@ class JournalFuzzScenario {
                     append(log, 1, (int) ((log.lastIndex() + 1) * 37 % 300));
                 }
                 batchEnds.add(journal.flush());
-                journal.force();
+                journal.sync();
                 lastIndexes.add(log.lastIndex());
             }
         }
@@ -82,27 +82,27 @@ class JournalFuzzScenario {
         for (int m = 1 + random.nextInt(2); m > 0; m--) {
             ByteBuffer bytes = files.bytes(paths.get(random.nextInt(paths.size())));
             int length = Math.min(1 << random.nextInt(11), bytes.capacity());
-            int at = random.nextInt(bytes.capacity() - length + 1);
+            int offset = random.nextInt(bytes.capacity() - length + 1);
             long base = sequenceOf(bytes) * Journals.SEGMENT_BYTES;
             switch (random.nextInt(4)) {
-                case 0 -> bytes.put(at, (byte) (bytes.get(at) ^ 1 << random.nextInt(8)));
+                case 0 -> bytes.put(offset, (byte) (bytes.get(offset) ^ 1 << random.nextInt(8)));
                 case 1 -> {
                     for (int i = 0; i < length; i++) {
-                        bytes.put(at + i, (byte) 0);
+                        bytes.put(offset + i, (byte) 0);
                     }
                 }
                 case 2 -> {
                     byte[] noise = new byte[length];
                     random.nextBytes(noise);
-                    bytes.put(at, noise);
+                    bytes.put(offset, noise);
                 }
                 default -> {
                     byte[] other = new byte[length];
                     bytes.get(random.nextInt(bytes.capacity() - length + 1), other);
-                    bytes.put(at, other);
+                    bytes.put(offset, other);
                 }
             }
-            mutated.add(new long[] {base + at, base + at + length});
+            mutated.add(new long[] {base + offset, base + offset + length});
         }
         return mutated;
     }
@@ -113,11 +113,11 @@ class JournalFuzzScenario {
     }
 
     private void check(int seed, long last, List<long[]> mutated) {
-        int kept = last == 0 ? -1 : lastIndexes.indexOf(last);
-        assertThat(last == 0 || kept >= 0)
+        int lastRetainedBatch = last == 0 ? -1 : lastIndexes.indexOf(last);
+        assertThat(last == 0 || lastRetainedBatch >= 0)
                 .as("seed %d: index %d is not a batch boundary", seed, last)
                 .isTrue();
-        for (int batch = kept + 1; batch < batchEnds.size(); batch++) {
+        for (int batch = lastRetainedBatch + 1; batch < batchEnds.size(); batch++) {
             long from = batch == 0 ? 0 : batchEnds.get(batch - 1);
             long to = batchEnds.get(batch);
             assertThat(mutated.stream().anyMatch(range -> range[0] < to && range[1] > from))

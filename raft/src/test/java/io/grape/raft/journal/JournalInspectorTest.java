@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class JournalInspectorTest {
     private static final Path DIRECTORY = Path.of("virtual");
-    private static final JournalConfig CONFIG = Journals.small(DIRECTORY, JournalBackEnd.WRITE);
+    private static final JournalConfig CONFIG = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE);
 
     @TempDir
     Path directory;
@@ -30,7 +30,7 @@ class JournalInspectorTest {
                 append(journal.group(2), 3, 100);
                 journal.group(2).hardState(3, 1, journal.group(2).lastIndex());
                 journal.flush();
-                journal.force();
+                journal.sync();
             }
             journal.group(1).compactTo(4, 2);
             journal.flush();
@@ -58,9 +58,9 @@ class JournalInspectorTest {
     }
 
     @Test
-    void soundJournalIsDescribed() throws IOException {
+    void describesHealthyJournal() throws IOException {
         JournalReport report = inspect();
-        assertThat(report.isSound()).isTrue();
+        assertThat(report.isHealthy()).isTrue();
         assertThat(report.problems()).isEmpty();
         assertThat(report.groups())
                 .containsExactly(
@@ -81,12 +81,12 @@ class JournalInspectorTest {
     }
 
     @Test
-    void damageInTheMiddleIsToldAndTheRestIsStillRead() throws IOException {
+    void reportsCorruptionAndContinuesReading() throws IOException {
         Path second = files.paths().get(1);
         ByteBuffer bytes = files.bytes(second);
         bytes.put(1000, (byte) (bytes.get(1000) ^ 4));
         JournalReport report = inspect();
-        assertThat(report.isSound()).isFalse();
+        assertThat(report.isHealthy()).isFalse();
         assertThat(report.problems()).singleElement().satisfies(problem -> {
             assertThat(problem.severity()).isEqualTo(JournalReport.Severity.DAMAGE);
             assertThat(problem.text())
@@ -99,14 +99,14 @@ class JournalInspectorTest {
     }
 
     @Test
-    void tornTailIsNoDamage() throws IOException {
+    void tornTailIsNotCorruption() throws IOException {
         JournalReport.SegmentFile last = inspect().segments().stream()
                 .filter(file -> file.state() == FileState.LIVE)
                 .reduce((before, after) -> after)
                 .orElseThrow();
         files.bytes(last.path()).put((int) last.usedBytes() - 1, (byte) 1);
         JournalReport report = inspect();
-        assertThat(report.isSound()).isTrue();
+        assertThat(report.isHealthy()).isTrue();
         assertThat(report.problems())
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.severity()).isEqualTo(JournalReport.Severity.TORN));
@@ -114,13 +114,13 @@ class JournalInspectorTest {
     }
 
     @Test
-    void damagedShortAndForeignFilesAreTold() throws IOException {
+    void reportsCorruptShortAndBlankFiles() throws IOException {
         ByteBuffer first = files.bytes(files.paths().getFirst());
         first.put(20, (byte) (first.get(20) ^ 1));
         files.create(DIRECTORY.resolve("00000099.journal")).write(ByteBuffer.allocate(10), 0);
         files.create(DIRECTORY.resolve("00000100.journal")).write(ByteBuffer.allocate(4096), 0);
         JournalReport report = inspect();
-        assertThat(report.isSound()).isFalse();
+        assertThat(report.isHealthy()).isFalse();
         assertThat(report.segments())
                 .extracting(JournalReport.SegmentFile::state)
                 .contains(FileState.DAMAGED, FileState.UNFINISHED, FileState.LIVE);
@@ -129,14 +129,14 @@ class JournalInspectorTest {
     }
 
     @Test
-    void directoryWithoutAJournalIsEmptyAndSound() throws IOException {
+    void emptyDirectoryIsHealthy() throws IOException {
         JournalReport report = JournalInspector.inspect(directory);
         assertThat(report.segments()).isEmpty();
-        assertThat(report.isSound()).isTrue();
+        assertThat(report.isHealthy()).isTrue();
     }
 
     @Test
-    void noMutationMakesTheInspectorThrow() throws IOException {
+    void inspectorDoesNotThrowOnMutatedFiles() throws IOException {
         for (int seed = 0; seed < 2_000; seed++) {
             Random random = new Random(seed);
             VirtualFiles mutated = files.copy();
@@ -154,11 +154,11 @@ class JournalInspectorTest {
             } catch (RuntimeException e) {
                 opens = false;
             }
-            boolean sound = JournalInspector.inspect(DIRECTORY, mutated).isSound();
+            boolean healthy = JournalInspector.inspect(DIRECTORY, mutated).isHealthy();
             if (opens) {
                 continue;
             }
-            assertThat(sound)
+            assertThat(healthy)
                     .as("seed %d: a journal that fails to open must be reported as corrupt", seed)
                     .isFalse();
         }

@@ -31,7 +31,7 @@ class JournalProperty {
         COMPACT(2),
         INSTALL(1),
         FLUSH(6),
-        FORCE(3),
+        SYNC(3),
         MAINTAIN(3),
         RESTART(1);
 
@@ -58,9 +58,9 @@ class JournalProperty {
     }
 
     @SeededTest(cases = 300)
-    void whatWasFlushedComesBackAndNothingElse(JournalBackEnd backEnd, @Range(max = 400) int stepCount, long seed) {
+    void recoversExactlyTheFlushedState(JournalBackEnd backEnd, @Range(max = 400) int stepCount, long seed) {
         VirtualFiles files = new VirtualFiles();
-        JournalConfig config = Journals.small(DIRECTORY, backEnd).withMaxAmplification(2);
+        JournalConfig config = Journals.smallConfig(DIRECTORY, backEnd).withMaxAmplification(2);
         Map<Integer, Model> staged = models();
         Map<Integer, Model> flushed = models();
         Journal journal = Journal.open(config, files);
@@ -72,7 +72,7 @@ class JournalProperty {
                     journal.flush();
                     staged.forEach((group, state) -> flushed.put(group, state.copy()));
                 }
-                case FORCE -> journal.force();
+                case SYNC -> journal.sync();
                 case MAINTAIN -> journal.maintain();
                 case RESTART -> {
                     journal.close();
@@ -154,22 +154,22 @@ class JournalProperty {
                     log.appliedThrough(commit);
                 }
                 case COMPACT -> {
-                    long at = Math.min(commit, last());
-                    if (at > mark) {
-                        long atTerm = entries.get((int) (at - mark) - 1)[0];
-                        log.compactTo(at, atTerm);
-                        entries.subList(0, (int) (at - mark)).clear();
-                        mark = at;
-                        markTerm = atTerm;
+                    long index = Math.min(commit, last());
+                    if (index > mark) {
+                        long indexTerm = entries.get((int) (index - mark) - 1)[0];
+                        log.compactTo(index, indexTerm);
+                        entries.subList(0, (int) (index - mark)).clear();
+                        mark = index;
+                        markTerm = indexTerm;
                     }
                 }
                 case INSTALL -> {
-                    long at = last() + 1 + step.size();
-                    log.compactTo(at, term);
+                    long index = last() + 1 + step.size();
+                    log.compactTo(index, term);
                     entries.clear();
-                    mark = at;
+                    mark = index;
                     markTerm = term;
-                    commit = at;
+                    commit = index;
                     log.hardState(term, votedFor, commit);
                 }
                 default -> throw new AssertionError(step);

@@ -30,7 +30,7 @@ class JournalRecoveryTest {
     Path root;
 
     /** Returns the start offset of each frame in a segment, followed by the end offset of the last frame. */
-    private static int[] frames(byte[] segment) {
+    private static int[] frameOffsets(byte[] segment) {
         UnsafeBuffer buffer = new UnsafeBuffer(segment);
         int[] offsets = new int[64];
         int count = 0;
@@ -54,22 +54,22 @@ class JournalRecoveryTest {
             append(second, 1, 42);
             first.hardState(1, 1, 1);
             journal.flush();
-            journal.force();
+            journal.sync();
             append(first, 1, 43);
             first.truncateFrom(3);
             append(second, 2, 44);
             journal.flush();
-            journal.force();
+            journal.sync();
             second.compactTo(1, 1);
             journal.flush();
-            journal.force();
+            journal.sync();
             append(first, 3, 45);
             second.hardState(3, 2, 2);
             first.truncateFrom(3);
             append(first, 3, 46);
             second.compactTo(2, 2);
             journal.flush();
-            journal.force();
+            journal.sync();
         }
         return directory;
     }
@@ -86,54 +86,54 @@ class JournalRecoveryTest {
     }
 
     @Test
-    void batchTornAtAnyByteIsCutAndTheJournalGoesOn() throws IOException {
+    void batchTornAtAnyByteIsTruncated() throws IOException {
         Path directory = fourBatches();
         Path file = segments(directory).getFirst();
-        byte[] whole = Files.readAllBytes(file);
-        int[] frames = frames(whole);
+        byte[] intact = Files.readAllBytes(file);
+        int[] frames = frameOffsets(intact);
         int start = frames[3];
         int end = frames[4];
         for (int written = start; written < end; written++) {
-            byte[] torn = whole.clone();
+            byte[] torn = intact.clone();
             // Bytes that did not reach the disk keep their preallocated zeros.
             Arrays.fill(torn, written, end, (byte) 0);
-            if (Arrays.equals(torn, whole)) {
+            if (Arrays.equals(torn, intact)) {
                 continue;
             }
             Files.write(file, torn);
-            assertCutAndUsable(directory);
+            assertTruncatedAndUsable(directory);
         }
     }
 
     @Test
-    void batchOfWhichOnlyTheEndReachedTheDiskIsCut() throws IOException {
+    void batchWithOnlyItsSuffixPersistedIsTruncated() throws IOException {
         Path directory = fourBatches();
         Path file = segments(directory).getFirst();
-        byte[] whole = Files.readAllBytes(file);
-        int[] frames = frames(whole);
+        byte[] intact = Files.readAllBytes(file);
+        int[] frames = frameOffsets(intact);
         for (int lost = frames[3] + 1; lost < frames[4]; lost += 8) {
-            byte[] torn = whole.clone();
+            byte[] torn = intact.clone();
             Arrays.fill(torn, frames[3], lost, (byte) 0);
             Files.write(file, torn);
-            assertCutAndUsable(directory);
+            assertTruncatedAndUsable(directory);
         }
     }
 
     @Test
-    void bitFlipAnywhereInTheLastBatchCutsIt() throws IOException {
+    void bitFlipInLastBatchTruncatesIt() throws IOException {
         Path directory = fourBatches();
         Path file = segments(directory).getFirst();
-        byte[] whole = Files.readAllBytes(file);
-        int[] frames = frames(whole);
+        byte[] intact = Files.readAllBytes(file);
+        int[] frames = frameOffsets(intact);
         for (int offset = frames[3]; offset < frames[4]; offset++) {
-            byte[] flipped = whole.clone();
+            byte[] flipped = intact.clone();
             flipped[offset] ^= (byte) (1 << (offset & 7));
             Files.write(file, flipped);
-            assertCutAndUsable(directory);
+            assertTruncatedAndUsable(directory);
         }
     }
 
-    private static void assertCutAndUsable(Path directory) {
+    private static void assertTruncatedAndUsable(Path directory) {
         try (Journal journal = Journals.open(directory)) {
             assertThreeBatches(journal);
             append(journal.group(1), 7, 50);
@@ -147,13 +147,13 @@ class JournalRecoveryTest {
     }
 
     @Test
-    void bitFlipAnywhereBeforeALaterGoodBatchIsRefusedAndNothingIsCut() throws IOException {
+    void bitFlipBeforeIntactBatchIsRejectedWithoutTruncation() throws IOException {
         Path directory = fourBatches();
         Path file = segments(directory).getFirst();
-        byte[] whole = Files.readAllBytes(file);
-        int[] frames = frames(whole);
+        byte[] intact = Files.readAllBytes(file);
+        int[] frames = frameOffsets(intact);
         for (int offset = frames[0]; offset < frames[3]; offset++) {
-            byte[] flipped = whole.clone();
+            byte[] flipped = intact.clone();
             flipped[offset] ^= (byte) (1 << (offset & 7));
             Files.write(file, flipped);
             assertThatThrownBy(() -> Journals.open(directory))
@@ -167,54 +167,54 @@ class JournalRecoveryTest {
                     .hasMessageContaining("group");
             assertThat(Files.readAllBytes(file)).isEqualTo(flipped);
         }
-        Files.write(file, whole);
+        Files.write(file, intact);
         Journals.open(directory).close();
     }
 
     @Test
-    void aBatchWrittenBehindARunningForceProvesNothingOfTheOneInFrontUntilALaterOneDoes() throws IOException {
+    void batchWrittenDuringSyncDoesNotProvePredecessorDurable() throws IOException {
         Path directory = root.resolve("behind");
-        byte[] whole;
+        byte[] intact;
         int[] frames;
         try (Journal journal = Journals.open(directory)) {
             for (int i = 0; i < 3; i++) {
                 append(journal.group(1), 1, 40);
                 journal.flush();
                 if (i != 1) {
-                    journal.force();
+                    journal.sync();
                 }
             }
             Path file = segments(directory).getFirst();
-            whole = Files.readAllBytes(file);
-            frames = frames(whole);
+            intact = Files.readAllBytes(file);
+            frames = frameOffsets(intact);
             append(journal.group(1), 1, 40);
             journal.flush();
         }
         Path file = segments(directory).getFirst();
-        byte[] proven = Files.readAllBytes(file);
+        byte[] withLaterBatch = Files.readAllBytes(file);
         for (int offset = frames[1]; offset < frames[2]; offset++) {
-            byte[] torn = whole.clone();
+            byte[] torn = intact.clone();
             torn[offset] ^= 4;
             Files.write(file, torn);
             try (Journal journal = Journals.open(directory)) {
                 assertThat(journal.group(1).lastIndex()).as("byte %d", offset).isEqualTo(1);
                 assertThat(journal.tornBytes()).isPositive();
             }
-            proven[offset] ^= 4;
-            Files.write(file, proven);
+            withLaterBatch[offset] ^= 4;
+            Files.write(file, withLaterBatch);
             assertThatThrownBy(() -> Journals.open(directory))
                     .as("byte %d", offset)
                     .isInstanceOf(FaultException.class)
                     .hasMessageContaining("records that this offset was synced");
-            proven[offset] ^= 4;
+            withLaterBatch[offset] ^= 4;
         }
     }
 
     @Test
-    void damageNamesTheRecordAndItsGroup() throws IOException {
+    void corruptionErrorNamesRecordAndGroup() throws IOException {
         Path directory = fourBatches();
         Path file = segments(directory).getFirst();
-        int record = frames(Files.readAllBytes(file))[0] + RecordDescriptor.BATCH_HEADER_LENGTH;
+        int record = frameOffsets(Files.readAllBytes(file))[0] + RecordDescriptor.BATCH_HEADER_LENGTH;
         Journals.flipBit(file, record + RecordDescriptor.HEADER_LENGTH + 3L, 5);
         assertThatThrownBy(() -> Journals.open(directory))
                 .hasMessageContaining("offset " + record)
@@ -223,38 +223,38 @@ class JournalRecoveryTest {
     }
 
     @Test
-    void bitFlipInAnEarlierSegmentIsRefusedAlsoInItsLastBatch() throws IOException {
+    void bitFlipInAnyBatchOfEarlierSegmentIsRejected() throws IOException {
         Path directory = root.resolve("rolled");
         try (Journal journal = Journals.open(directory)) {
             for (int i = 0; i < 30; i++) {
                 append(journal.group(1), 1, 400);
                 journal.flush();
-                journal.force();
+                journal.sync();
             }
         }
         List<Path> files = segments(directory);
         assertThat(files.size()).isGreaterThan(2);
-        byte[] whole = Files.readAllBytes(files.get(1));
-        int[] frames = frames(whole);
+        byte[] intact = Files.readAllBytes(files.get(1));
+        int[] frames = frameOffsets(intact);
         for (int frame = 0; frame + 1 < frames.length; frame++) {
             Journals.flipBit(files.get(1), frames[frame] + 60L, 1);
             assertThatThrownBy(() -> Journals.open(directory)).isInstanceOf(FaultException.class);
-            Files.write(files.get(1), whole);
+            Files.write(files.get(1), intact);
         }
     }
 
     @Test
-    void damagedHeaderOfASegmentIsRefused() throws IOException {
+    void corruptSegmentHeaderIsRejected() throws IOException {
         Path directory = root.resolve("headers");
         try (Journal journal = Journals.open(directory)) {
             for (int i = 0; i < 30; i++) {
                 append(journal.group(1), 1, 400);
                 journal.flush();
-                journal.force();
+                journal.sync();
             }
         }
         for (Path file : segments(directory)) {
-            byte[] whole = Files.readAllBytes(file);
+            byte[] intact = Files.readAllBytes(file);
             for (int offset = 0; offset < SegmentDescriptor.HEADER_CRC_OFFSET + 4; offset++) {
                 Journals.flipBit(file, offset, offset & 7);
                 assertThatThrownBy(() -> Journals.open(directory))
@@ -262,33 +262,33 @@ class JournalRecoveryTest {
                         .isInstanceOfSatisfying(
                                 FaultException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DATA_CORRUPT))
                         .hasMessageContaining("journal");
-                Files.write(file, whole);
+                Files.write(file, intact);
             }
         }
         Journals.open(directory).close();
     }
 
     @Test
-    void missingSegmentIsRefused() throws IOException {
+    void missingSegmentIsRejected() throws IOException {
         Path directory = root.resolve("missing");
         try (Journal journal = Journals.open(directory)) {
             for (int i = 0; i < 40; i++) {
                 append(journal.group(1), 1, 400);
                 journal.flush();
-                journal.force();
+                journal.sync();
             }
         }
         List<Path> files = segments(directory);
-        for (int gone = 0; gone < 2; gone++) {
-            Path copy = root.resolve("missing" + gone);
+        for (int missing = 0; missing < 2; missing++) {
+            Path copy = root.resolve("missing" + missing);
             Journals.copy(directory, copy);
-            Files.delete(copy.resolve(String.valueOf(files.get(gone).getFileName())));
+            Files.delete(copy.resolve(String.valueOf(files.get(missing).getFileName())));
             assertThatThrownBy(() -> Journals.open(copy)).isInstanceOf(FaultException.class);
         }
     }
 
     @Test
-    void shortenedSegmentIsRefusedButAnUnfinishedFileIsThrownAway() throws IOException {
+    void shortSegmentIsRejectedButUnfinishedFileIsDeleted() throws IOException {
         Path directory = fourBatches();
         Files.write(directory.resolve("00000077.journal"), new byte[1000]);
         Files.write(directory.resolve("00000078.journal"), new byte[Journals.SEGMENT_BYTES]);
@@ -313,7 +313,7 @@ class JournalRecoveryTest {
         }
         Path file = segments(directory).getFirst();
         byte[] old = Files.readAllBytes(file);
-        int[] frames = frames(old);
+        int[] frames = frameOffsets(old);
         try (Journal journal = Journals.open(directory)) {
             append(journal.group(1), 1, 40);
             journal.flush();
@@ -322,12 +322,12 @@ class JournalRecoveryTest {
         }
         // Make the third frame look like a leftover from an older generation of the file: same content and offset,
         // different salt.
-        byte[] now = Files.readAllBytes(file);
-        int[] all = frames(now);
+        byte[] current = Files.readAllBytes(file);
+        int[] allFrames = frameOffsets(current);
         int otherSalt = SegmentDescriptor.saltOf(1_000, 77);
-        byte[] stale = resalted(now, all[2], all[3], otherSalt);
-        System.arraycopy(stale, 0, now, all[2], stale.length);
-        Files.write(file, now);
+        byte[] stale = resalted(current, allFrames[2], allFrames[3], otherSalt);
+        System.arraycopy(stale, 0, current, allFrames[2], stale.length);
+        Files.write(file, current);
         try (Journal journal = Journals.open(directory)) {
             assertThat(journal.group(1).lastIndex()).isEqualTo(2);
             assertThat(journal.tornBytes()).isZero();
@@ -355,21 +355,21 @@ class JournalRecoveryTest {
 
     @ParameterizedTest(name = "({0})")
     @ValueSource(strings = {"async", "none"})
-    void relaxedPoliciesCutAtTheFirstHoleOfWhatWasNeverForced(String policy) throws IOException {
+    void relaxedPoliciesTruncateAtFirstUnsyncedGap(String policy) throws IOException {
         Path directory = root.resolve(policy);
         JournalConfig config =
-                Journals.small(directory, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.ofConfigName(policy), 1_000);
+                Journals.smallConfig(directory, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.ofConfigName(policy), 1_000);
         try (Journal journal = Journal.open(config)) {
             for (int i = 0; i < 20; i++) {
                 append(journal.group(1), 1, 400);
                 journal.flush();
                 if (i == 2) {
-                    journal.force();
+                    journal.sync();
                 }
             }
         }
         List<Path> files = segments(directory);
-        int[] frames = frames(Files.readAllBytes(files.getFirst()));
+        int[] frames = frameOffsets(Files.readAllBytes(files.getFirst()));
         Journals.flipBit(files.getFirst(), frames[4] + 100L, 3);
         try (Journal journal = Journal.open(config)) {
             assertThat(journal.group(1).lastIndex()).isEqualTo(4);
@@ -388,25 +388,25 @@ class JournalRecoveryTest {
     }
 
     @Test
-    void foreignNewerOrOtherwiseSizedJournalsAreRefused() throws IOException {
+    void rejectsWrongOwnerNewerFormatAndWrongSegmentSize() throws IOException {
         Path directory = fourBatches();
-        JournalConfig config = Journals.small(directory, JournalBackEnd.WRITE);
-        assertRefused(ErrorCode.INVALID_CONFIGURATION, config.withSizes(8192, 2048, 512));
+        JournalConfig config = Journals.smallConfig(directory, JournalBackEnd.WRITE);
+        assertRejected(ErrorCode.INVALID_CONFIGURATION, config.withSizes(8192, 2048, 512));
         JournalConfig foreign = JournalConfig.defaults(directory, 2, 0).withSizes(4096, 2048, 512);
-        assertRefused(ErrorCode.DATA_OWNED_BY_OTHER_NODE, foreign);
+        assertRejected(ErrorCode.DATA_OWNED_BY_OTHER_NODE, foreign);
         Path file = segments(directory).getFirst();
         byte[] bytes = Files.readAllBytes(file);
-        SegmentDescriptor.Header now = SegmentDescriptor.decode(ByteBuffer.wrap(bytes));
-        assertThat(now).isNotNull();
+        SegmentDescriptor.Header current = SegmentDescriptor.decode(ByteBuffer.wrap(bytes));
+        assertThat(current).isNotNull();
         ByteBuffer newer = new SegmentDescriptor.Header(
-                        SegmentDescriptor.FORMAT_VERSION + 1, now.salt(), 0, 4096, 1, 0, 0)
+                        SegmentDescriptor.FORMAT_VERSION + 1, current.salt(), 0, 4096, 1, 0, 0)
                 .encode();
         newer.order(ByteOrder.LITTLE_ENDIAN).get(0, bytes, 0, SegmentDescriptor.HEADER_LENGTH);
         Files.write(file, bytes);
-        assertRefused(ErrorCode.DATA_FORMAT_UNSUPPORTED, config);
+        assertRejected(ErrorCode.DATA_FORMAT_UNSUPPORTED, config);
     }
 
-    private static void assertRefused(ErrorCode code, JournalConfig config) {
+    private static void assertRejected(ErrorCode code, JournalConfig config) {
         assertThatThrownBy(() -> Journal.open(config))
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(code));

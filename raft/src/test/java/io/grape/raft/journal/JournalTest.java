@@ -2,7 +2,7 @@ package io.grape.raft.journal;
 
 import static io.grape.raft.journal.Journals.append;
 import static io.grape.raft.journal.Journals.assertEntry;
-import static io.grape.raft.journal.Journals.small;
+import static io.grape.raft.journal.Journals.smallConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,7 +24,7 @@ class JournalTest {
     @ParameterizedTest(name = "({0})")
     @EnumSource(JournalBackEnd.class)
     void newJournalIsEmpty(JournalBackEnd backEnd) {
-        try (Journal journal = Journal.open(small(directory, backEnd))) {
+        try (Journal journal = Journal.open(smallConfig(directory, backEnd))) {
             GroupLog log = journal.group(3);
             assertThat(log.firstIndex()).isEqualTo(1);
             assertThat(log.lastIndex()).isZero();
@@ -37,8 +37,8 @@ class JournalTest {
     }
 
     @Test
-    void aLogIsMeasuredInBytesOfTheJournalWithWhatOthersWroteBetween() {
-        try (Journal journal = Journal.open(small(directory, JournalBackEnd.WRITE))) {
+    void firstWithinCountsInterleavedRecordsOfOtherGroups() {
+        try (Journal journal = Journal.open(smallConfig(directory, JournalBackEnd.WRITE))) {
             GroupLog log = journal.group(1);
             assertThat(journal.firstWithin(log, 0, 0)).isEqualTo(1);
             for (int i = 0; i < 5; i++) {
@@ -47,44 +47,44 @@ class JournalTest {
                 append(journal.group(2), 1, 32);
                 journal.flush();
             }
-            long anEntry = journal.writtenPosition();
+            long bytesPerEntry = journal.writtenPosition();
             append(log, 1, 32);
             journal.flush();
             append(journal.group(2), 1, 32);
             journal.flush();
-            anEntry = journal.writtenPosition() - anEntry;
+            bytesPerEntry = journal.writtenPosition() - bytesPerEntry;
             assertThat(journal.firstWithin(log, 0, 6)).isEqualTo(6);
-            assertThat(journal.firstWithin(log, 2 * anEntry, 6)).isEqualTo(4);
-            assertThat(journal.firstWithin(log, 3 * anEntry - 1, 6)).isEqualTo(4);
+            assertThat(journal.firstWithin(log, 2 * bytesPerEntry, 6)).isEqualTo(4);
+            assertThat(journal.firstWithin(log, 3 * bytesPerEntry - 1, 6)).isEqualTo(4);
             assertThat(journal.firstWithin(log, 1 << 20, 6)).isEqualTo(1);
         }
     }
 
     @ParameterizedTest(name = "({0})")
     @EnumSource(JournalBackEnd.class)
-    void entriesReadTheSameStagedWrittenAndRecovered(JournalBackEnd backEnd) {
-        try (Journal journal = Journal.open(small(directory, backEnd))) {
+    void entriesAreReadableWhenStagedWrittenAndRecovered(JournalBackEnd backEnd) {
+        try (Journal journal = Journal.open(smallConfig(directory, backEnd))) {
             GroupLog log = journal.group(1);
             for (int length : new int[] {0, 1, 7, 8, 9, 100, 512}) {
                 append(log, 2, length);
             }
             log.hardState(2, 1, 3);
             assertThat(journal.hasStaged()).isTrue();
-            assertSeven(log);
+            assertSevenEntries(log);
             long before = journal.writtenPosition();
             assertThat(journal.flush()).isGreaterThan(before).isEqualTo(journal.writtenPosition());
             assertThat(journal.hasStaged()).isFalse();
-            assertSeven(log);
+            assertSevenEntries(log);
         }
-        try (Journal journal = Journal.open(small(directory, backEnd))) {
-            assertSeven(journal.group(1));
+        try (Journal journal = Journal.open(smallConfig(directory, backEnd))) {
+            assertSevenEntries(journal.group(1));
             assertThat(journal.hardState(1)).isEqualTo(new HardState(2, 1, 3));
             assertThat(journal.recoveredBatches()).isEqualTo(1);
             assertThat(journal.tornBytes()).isZero();
         }
     }
 
-    private static void assertSeven(GroupLog log) {
+    private static void assertSevenEntries(GroupLog log) {
         assertThat(log.lastIndex()).isEqualTo(7);
         int index = 1;
         for (int length : new int[] {0, 1, 7, 8, 9, 100, 512}) {
@@ -95,14 +95,14 @@ class JournalTest {
 
     @ParameterizedTest(name = "({0})")
     @EnumSource(JournalBackEnd.class)
-    void whatWasStagedButNotFlushedIsGone(JournalBackEnd backEnd) {
-        try (Journal journal = Journal.open(small(directory, backEnd))) {
+    void unflushedRecordsAreLostOnClose(JournalBackEnd backEnd) {
+        try (Journal journal = Journal.open(smallConfig(directory, backEnd))) {
             append(journal.group(1), 1, 10);
             journal.flush();
             append(journal.group(1), 1, 10);
             journal.group(1).hardState(9, 9, 1);
         }
-        try (Journal journal = Journal.open(small(directory, backEnd))) {
+        try (Journal journal = Journal.open(smallConfig(directory, backEnd))) {
             assertThat(journal.group(1).lastIndex()).isEqualTo(1);
             assertThat(journal.hardState(1)).isEqualTo(new HardState(0, -1, 0));
         }
@@ -111,27 +111,27 @@ class JournalTest {
     @ParameterizedTest(name = "({0})")
     @EnumSource(JournalBackEnd.class)
     void batchesRollOverManySegments(JournalBackEnd backEnd) throws Exception {
-        try (Journal journal = Journal.open(small(directory, backEnd))) {
+        try (Journal journal = Journal.open(smallConfig(directory, backEnd))) {
             for (int i = 0; i < 200; i++) {
                 append(journal.group(i % 3), 1 + i / 50, 90 + i);
                 journal.group(i % 3).hardState(1 + i / 50, 2, i / 3);
                 journal.flush();
             }
-            assertTwoHundred(journal);
+            assertTwoHundredEntries(journal);
         }
         assertThat(Journals.segments(directory)).hasSizeGreaterThan(10);
-        try (Journal journal = Journal.open(small(directory, backEnd))) {
-            assertTwoHundred(journal);
+        try (Journal journal = Journal.open(smallConfig(directory, backEnd))) {
+            assertTwoHundredEntries(journal);
             append(journal.group(0), 4, 5);
             journal.flush();
         }
-        try (Journal journal = Journal.open(small(directory, backEnd))) {
-            assertTwoHundred(journal);
+        try (Journal journal = Journal.open(smallConfig(directory, backEnd))) {
+            assertTwoHundredEntries(journal);
             assertEntry(journal.group(0), 68, 4, 5);
         }
     }
 
-    private static void assertTwoHundred(Journal journal) {
+    private static void assertTwoHundredEntries(Journal journal) {
         for (int i = 0; i < 200; i++) {
             assertEntry(journal.group(i % 3), i / 3 + 1, 1 + i / 50, 90 + i);
         }
@@ -142,7 +142,7 @@ class JournalTest {
     void backEndsReadEachOthersFiles() {
         for (int i = 0; i < 60; i++) {
             JournalBackEnd backEnd = i % 2 == 0 ? JournalBackEnd.WRITE : JournalBackEnd.MAPPED;
-            try (Journal journal = Journal.open(small(directory, backEnd))) {
+            try (Journal journal = Journal.open(smallConfig(directory, backEnd))) {
                 assertThat(journal.group(5).lastIndex()).isEqualTo(i);
                 for (int index = 1; index <= i; index++) {
                     assertEntry(journal.group(5), index, 1, 300);
@@ -155,8 +155,8 @@ class JournalTest {
 
     @ParameterizedTest(name = "({0})")
     @EnumSource(JournalBackEnd.class)
-    void truncatedEntriesAreReplacedAlsoAfterRecovery(JournalBackEnd backEnd) {
-        try (Journal journal = Journal.open(small(directory, backEnd))) {
+    void truncatedEntriesStayReplacedAfterRecovery(JournalBackEnd backEnd) {
+        try (Journal journal = Journal.open(smallConfig(directory, backEnd))) {
             GroupLog log = journal.group(1);
             for (int i = 0; i < 6; i++) {
                 append(log, 1, 20);
@@ -171,7 +171,7 @@ class JournalTest {
             append(log, 3, 40);
             journal.flush();
         }
-        try (Journal journal = Journal.open(small(directory, backEnd))) {
+        try (Journal journal = Journal.open(smallConfig(directory, backEnd))) {
             GroupLog log = journal.group(1);
             assertThat(log.lastIndex()).isEqualTo(5);
             assertEntry(log, 3, 1, 20);
@@ -197,7 +197,7 @@ class JournalTest {
     }
 
     @Test
-    void truncationNeverTouchesWhatIsCommitted() {
+    void truncatingCommittedEntriesIsRejected() {
         try (Journal journal = Journals.open(directory)) {
             GroupLog log = journal.group(1);
             append(log, 1, 20);
@@ -213,7 +213,7 @@ class JournalTest {
 
     @Test
     void thousandGroupsShareOneJournal() {
-        JournalConfig config = small(directory, JournalBackEnd.WRITE).withSizes(1 << 18, 1 << 17, 512);
+        JournalConfig config = smallConfig(directory, JournalBackEnd.WRITE).withSizes(1 << 18, 1 << 17, 512);
         try (Journal journal = Journal.open(config)) {
             for (int round = 0; round < 4; round++) {
                 for (int group = 0; group < 1000; group++) {
@@ -237,7 +237,7 @@ class JournalTest {
     }
 
     @Test
-    void moreGroupsThanASegmentCanDescribeAreRefused() {
+    void rejectsGroupsWhoseStatesDoNotFitInSegment() {
         try (Journal journal = Journals.open(directory)) {
             assertThatThrownBy(() -> {
                         for (int group = 0; group < 100; group++) {
@@ -250,7 +250,7 @@ class JournalTest {
     }
 
     @Test
-    void entryAboveTheLimitIsRefusedAndNothingIsStaged() {
+    void oversizedEntryIsRejectedWithoutStaging() {
         try (Journal journal = Journals.open(directory)) {
             assertThatThrownBy(() -> append(journal.group(1), 1, 513))
                     .isInstanceOfSatisfying(
@@ -261,7 +261,7 @@ class JournalTest {
     }
 
     @Test
-    void fullBatchRefusesEntriesButStillTakesHardStates() {
+    void fullBatchRejectsEntriesButAcceptsHardState() {
         try (Journal journal = Journals.open(directory)) {
             GroupLog log = journal.group(1);
             int staged = 0;
@@ -281,7 +281,7 @@ class JournalTest {
     }
 
     @Test
-    void appendsOutOfOrderAreBugs() {
+    void outOfOrderOperationsThrow() {
         try (Journal journal = Journals.open(directory)) {
             GroupLog log = journal.group(1);
             UnsafeBuffer empty = new UnsafeBuffer(new byte[0]);
@@ -301,7 +301,7 @@ class JournalTest {
     }
 
     @Test
-    void unchangedHardStateCostsNothing() {
+    void unchangedHardStateIsNotStaged() {
         try (Journal journal = Journals.open(directory)) {
             journal.group(1).hardState(1, 2, 0);
             journal.flush();
@@ -311,7 +311,7 @@ class JournalTest {
     }
 
     @Test
-    void snapshotMarkMovesTheBeginningAndKeepsWhatFollows() {
+    void snapshotMarkAdvancesFirstIndexAndKeepsLaterEntries() {
         try (Journal journal = Journals.open(directory)) {
             GroupLog log = journal.group(1);
             for (int i = 0; i < 10; i++) {
@@ -335,7 +335,7 @@ class JournalTest {
     }
 
     @Test
-    void snapshotThatTheLogDoesNotHoldReplacesIt() {
+    void snapshotBeyondLogReplacesLog() {
         try (Journal journal = Journals.open(directory)) {
             GroupLog log = journal.group(1);
             append(log, 1, 20);
@@ -357,7 +357,7 @@ class JournalTest {
 
     @Test
     void longLogsAreIndexedInManyChunks() {
-        JournalConfig config = small(directory, JournalBackEnd.WRITE).withSizes(1 << 22, 1 << 20, 512);
+        JournalConfig config = smallConfig(directory, JournalBackEnd.WRITE).withSizes(1 << 22, 1 << 20, 512);
         int entries = 50_000;
         try (Journal journal = Journal.open(config)) {
             GroupLog log = journal.group(1);

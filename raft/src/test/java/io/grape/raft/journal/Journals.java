@@ -22,7 +22,7 @@ final class Journals {
 
     private Journals() {}
 
-    static JournalConfig small(Path directory, JournalBackEnd backEnd) {
+    static JournalConfig smallConfig(Path directory, JournalBackEnd backEnd) {
         return JournalConfig.defaults(directory, 1, 0)
                 .withSizes(SEGMENT_BYTES, 2048, 512)
                 .withBackEnd(backEnd)
@@ -30,11 +30,11 @@ final class Journals {
     }
 
     static Journal open(Path directory) {
-        return Journal.open(small(directory, JournalBackEnd.WRITE));
+        return Journal.open(smallConfig(directory, JournalBackEnd.WRITE));
     }
 
     static Journal open(Path directory, FileOps files) {
-        return Journal.open(small(directory, JournalBackEnd.WRITE), files);
+        return Journal.open(smallConfig(directory, JournalBackEnd.WRITE), files);
     }
 
     static byte[] payload(int groupId, long index, long term, int length) {

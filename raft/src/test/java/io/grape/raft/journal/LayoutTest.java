@@ -20,7 +20,7 @@ import org.w3c.dom.NodeList;
 /** Verifies that the offsets in the code match the SBE schema, with no gaps or overlaps. */
 class LayoutTest {
     @Test
-    void recordHeaderHasTheOffsetsOfTheSchema() throws Exception {
+    void recordHeaderOffsetsMatchSchema() throws Exception {
         assertThat(composite("journalRecordHeader"))
                 .containsExactlyEntriesOf(orderedMap(
                         "length", RecordDescriptor.LENGTH_OFFSET,
@@ -35,15 +35,15 @@ class LayoutTest {
     }
 
     @Test
-    void payloadsOfControlRecordsHaveTheOffsetsOfTheSchema() throws Exception {
+    void controlRecordOffsetsMatchSchema() throws Exception {
         int header = RecordDescriptor.HEADER_LENGTH;
         assertThat(composite("journalBatchHeader"))
                 .containsExactlyEntriesOf(orderedMap(
                         "frameLength", RecordDescriptor.FRAME_LENGTH_OFFSET - header,
                         "acknowledged", RecordDescriptor.ACKNOWLEDGED_OFFSET - header,
-                        "forcedPosition", RecordDescriptor.FORCED_POSITION_OFFSET - header,
-                        "reserved", RecordDescriptor.OPENING_OFFSET - 4 - header,
-                        "opening", RecordDescriptor.OPENING_OFFSET - header,
+                        "syncedPosition", RecordDescriptor.SYNCED_POSITION_OFFSET - header,
+                        "reserved", RecordDescriptor.OPEN_ID_OFFSET - 4 - header,
+                        "openId", RecordDescriptor.OPEN_ID_OFFSET - header,
                         "end", RecordDescriptor.BATCH_HEADER_LENGTH - header));
         assertThat(composite("journalBatchTrailer"))
                 .containsExactlyEntriesOf(orderedMap(
@@ -59,12 +59,12 @@ class LayoutTest {
                 .containsExactlyEntriesOf(orderedMap(
                         "lastIndex", RecordDescriptor.MARK_LAST_INDEX_OFFSET - header,
                         "end", RecordDescriptor.SNAPSHOT_MARK_LENGTH - header));
-        assertThat(composite("journalLife"))
+        assertThat(composite("journalIncarnation"))
                 .containsExactlyEntriesOf(orderedMap(
-                        "diskId", RecordDescriptor.LIFE_DISK_OFFSET - header,
-                        "state", RecordDescriptor.LIFE_STATE_OFFSET - header,
-                        "reserved", RecordDescriptor.LIFE_STATE_OFFSET + 4 - header,
-                        "end", RecordDescriptor.LIFE_LENGTH - header));
+                        "storageId", RecordDescriptor.INCARNATION_STORAGE_ID_OFFSET - header,
+                        "state", RecordDescriptor.INCARNATION_STATE_OFFSET - header,
+                        "reserved", RecordDescriptor.INCARNATION_STATE_OFFSET + 4 - header,
+                        "end", RecordDescriptor.INCARNATION_LENGTH - header));
         assertThat(composite("journalGroupState"))
                 .containsExactlyEntriesOf(orderedMap(
                         "votedFor", RecordDescriptor.VOTED_FOR_OFFSET - header,
@@ -78,7 +78,7 @@ class LayoutTest {
     }
 
     @Test
-    void segmentHeaderHasTheOffsetsOfTheSchemaAndFillsOneCacheLine() throws Exception {
+    void segmentHeaderMatchesSchemaAndFillsOneCacheLine() throws Exception {
         assertThat(composite("journalSegmentHeader"))
                 .containsExactlyEntriesOf(orderedMap(
                         "magic", SegmentDescriptor.MAGIC_OFFSET,
@@ -104,8 +104,8 @@ class LayoutTest {
     }
 
     @Test
-    void recordTypesAreThoseOfTheSchema() throws Exception {
-        NodeList values = named("enum", "JournalRecordType").getElementsByTagName("validValue");
+    void recordTypesMatchSchema() throws Exception {
+        NodeList values = findElement("enum", "JournalRecordType").getElementsByTagName("validValue");
         List<String> names = new ArrayList<>();
         for (int i = 0; i < values.getLength(); i++) {
             Element value = (Element) values.item(i);
@@ -137,7 +137,7 @@ class LayoutTest {
     private static Map<String, Integer> composite(String name) throws Exception {
         Map<String, Integer> offsets = new LinkedHashMap<>();
         int offset = 0;
-        NodeList children = named("composite", name).getChildNodes();
+        NodeList children = findElement("composite", name).getChildNodes();
         for (int i = 0; i < children.getLength(); i++) {
             if (children.item(i) instanceof Element field) {
                 offsets.put(field.getAttribute("name"), offset);
@@ -157,14 +157,14 @@ class LayoutTest {
         };
     }
 
-    private static Element named(String tag, String name) throws Exception {
+    private static Element findElement(String tag, String name) throws Exception {
         try (InputStream schema = LayoutTest.class.getResourceAsStream("/io/grape/codecs/grape-codecs.xml")) {
             Document document =
                     DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(schema);
-            NodeList found = document.getElementsByTagName(tag);
-            for (int i = 0; i < found.getLength(); i++) {
-                if (((Element) found.item(i)).getAttribute("name").equals(name)) {
-                    return (Element) found.item(i);
+            NodeList elements = document.getElementsByTagName(tag);
+            for (int i = 0; i < elements.getLength(); i++) {
+                if (((Element) elements.item(i)).getAttribute("name").equals(name)) {
+                    return (Element) elements.item(i);
                 }
             }
         }

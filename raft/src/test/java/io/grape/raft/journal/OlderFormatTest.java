@@ -35,7 +35,7 @@ class OlderFormatTest {
             for (int i = 0; i < entries; i++) {
                 append(journal.group(1), 1, 301);
                 journal.flush();
-                journal.force();
+                journal.sync();
             }
         }
         for (Path file : segments(directory)) {
@@ -45,16 +45,16 @@ class OlderFormatTest {
 
     private static void toVersion1(Path file) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
-        SegmentDescriptor.Header now = SegmentDescriptor.decode(bytes);
-        assertThat(now).isNotNull();
+        SegmentDescriptor.Header current = SegmentDescriptor.decode(bytes);
+        assertThat(current).isNotNull();
         ByteBuffer header = new SegmentDescriptor.Header(
                         1,
-                        now.salt(),
-                        now.sequence(),
-                        now.segmentLength(),
-                        now.nodeId(),
-                        now.pipelineId(),
-                        now.firstOrdinal())
+                        current.salt(),
+                        current.sequence(),
+                        current.segmentLength(),
+                        current.nodeId(),
+                        current.pipelineId(),
+                        current.firstOrdinal())
                 .encode();
         bytes.put(0, header, 0, SegmentDescriptor.HEADER_LENGTH);
         UnsafeBuffer buffer = new UnsafeBuffer(bytes);
@@ -65,15 +65,15 @@ class OlderFormatTest {
             int trailer = frame + length - RecordDescriptor.BATCH_TRAILER_LENGTH;
             bytes.putInt(
                     trailer + RecordDescriptor.FRAME_CRC_OFFSET,
-                    crc.of(bytes.duplicate(), frame, trailer, now.salt(), length));
+                    crc.compute(bytes.duplicate(), frame, trailer, current.salt(), length));
             bytes.putInt(trailer + RecordDescriptor.COVERAGE_OFFSET, RecordDescriptor.COVERS_BYTES);
             bytes.putInt(
                     trailer + RecordDescriptor.CRC_OFFSET,
-                    crc.of(
+                    crc.compute(
                             bytes.duplicate(),
                             trailer + RecordDescriptor.RECORD_TYPE_OFFSET,
                             frame + length,
-                            now.salt(),
+                            current.salt(),
                             RecordDescriptor.BATCH_TRAILER_LENGTH));
             frame += length;
         }
@@ -86,9 +86,9 @@ class OlderFormatTest {
                 .getInt(SegmentDescriptor.FORMAT_VERSION_OFFSET);
     }
 
-    private void assertGoesOn(int entries) throws IOException {
-        List<Path> old = segments(directory);
-        byte[] last = Files.readAllBytes(old.getLast());
+    private void assertContinuesInNewSegment(int entries) throws IOException {
+        List<Path> oldSegments = segments(directory);
+        byte[] last = Files.readAllBytes(oldSegments.getLast());
         for (int restart = 0; restart < 3; restart++) {
             try (Journal journal = Journals.open(directory)) {
                 GroupLog log = journal.group(1);
@@ -98,43 +98,43 @@ class OlderFormatTest {
                 }
                 append(log, 1, 301);
                 journal.flush();
-                journal.force();
+                journal.sync();
             }
         }
-        assertThat(Files.readAllBytes(old.getLast())).isEqualTo(last);
-        List<Path> all = segments(directory);
-        assertThat(all).hasSize(old.size() + 1);
-        assertThat(versionOf(old.getLast())).isEqualTo(1);
-        assertThat(versionOf(all.getLast())).isEqualTo(SegmentDescriptor.FORMAT_VERSION);
+        assertThat(Files.readAllBytes(oldSegments.getLast())).isEqualTo(last);
+        List<Path> allSegments = segments(directory);
+        assertThat(allSegments).hasSize(oldSegments.size() + 1);
+        assertThat(versionOf(oldSegments.getLast())).isEqualTo(1);
+        assertThat(versionOf(allSegments.getLast())).isEqualTo(SegmentDescriptor.FORMAT_VERSION);
     }
 
     @Test
-    void aJournalOfVersion1IsReadAndGoesOnInASegmentOfThisVersion() throws IOException {
+    void version1JournalIsReadAndContinuesInNewSegment() throws IOException {
         writeAsVersion1(ENTRIES);
-        assertGoesOn(ENTRIES);
+        assertContinuesInNewSegment(ENTRIES);
     }
 
     @Test
-    void aJournalOfVersion1WithoutAnyBatchGoesOnToo() throws IOException {
+    void emptyVersion1JournalContinuesInNewSegment() throws IOException {
         writeAsVersion1(0);
-        assertGoesOn(0);
+        assertContinuesInNewSegment(0);
     }
 
     @Test
-    void damageInSegmentsOfVersion1IsFoundAsBefore() throws IOException {
+    void corruptionInVersion1SegmentsIsDetected() throws IOException {
         writeAsVersion1(ENTRIES);
         Path file = segments(directory).getFirst();
-        byte[] whole = Files.readAllBytes(file);
-        for (int at = 0; at < 2_000; at += 13) {
-            byte[] flipped = whole.clone();
-            flipped[SegmentDescriptor.HEADER_LENGTH + at] ^= (byte) (1 << (at & 7));
+        byte[] intact = Files.readAllBytes(file);
+        for (int offset = 0; offset < 2_000; offset += 13) {
+            byte[] flipped = intact.clone();
+            flipped[SegmentDescriptor.HEADER_LENGTH + offset] ^= (byte) (1 << (offset & 7));
             Files.write(file, flipped);
             assertThatThrownBy(() -> Journals.open(directory))
-                    .as("byte %d", at)
+                    .as("byte %d", offset)
                     .isInstanceOf(FaultException.class)
                     .hasMessageContaining(file.toString());
         }
-        Files.write(file, whole);
-        assertGoesOn(ENTRIES);
+        Files.write(file, intact);
+        assertContinuesInNewSegment(ENTRIES);
     }
 }

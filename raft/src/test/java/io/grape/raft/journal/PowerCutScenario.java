@@ -17,30 +17,30 @@ class PowerCutScenario {
 
     @ParameterizedTest(name = "(one batch in flight, {0})")
     @EnumSource(JournalBackEnd.class)
-    void everyForcedBatchIsThereAndTheTornOneIsCut(JournalBackEnd backEnd) {
-        JournalConfig config = Journals.small(DIRECTORY, backEnd);
+    void syncedBatchesSurviveAndTornBatchIsTruncated(JournalBackEnd backEnd) {
+        JournalConfig config = Journals.smallConfig(DIRECTORY, backEnd);
         for (int seed = 0; seed < 400; seed++) {
             Random random = new Random(seed);
             VirtualFiles files = new VirtualFiles();
-            long forced = 0;
+            long synced = 0;
             long written = 0;
-            for (int life = 0; life < 4; life++) {
+            for (int incarnation = 0; incarnation < 4; incarnation++) {
                 try (Journal journal = Journal.open(config, files)) {
-                    forced = Math.max(forced, journal.group(1).lastIndex());
+                    synced = Math.max(synced, journal.group(1).lastIndex());
                     int batches = 1 + random.nextInt(12);
                     for (int i = 0; i < batches; i++) {
                         written = appendBatch(journal, random);
                         if (i < batches - 1 || random.nextInt(3) == 0) {
-                            journal.force();
-                            forced = written;
+                            journal.sync();
+                            synced = written;
                         }
                     }
                     files = files.afterPowerCut(random);
                 }
                 try (Journal journal = Journal.open(config, files.copy())) {
                     assertThat(journal.group(1).lastIndex())
-                            .as("seed %d, incarnation %d", seed, life)
-                            .isIn(forced, written);
+                            .as("seed %d, incarnation %d", seed, incarnation)
+                            .isIn(synced, written);
                     assertLog(journal.group(1));
                 }
             }
@@ -49,39 +49,39 @@ class PowerCutScenario {
 
     @ParameterizedTest(name = "(many batches in flight, {0})")
     @EnumSource(SyncPolicy.class)
-    void nothingForcedIsEverCutAndNothingTakenBackReturns(SyncPolicy policy) {
+    void syncedEntriesSurviveAndLostEntriesNeverReappear(SyncPolicy policy) {
         for (int seed = 0; seed < 900; seed++) {
-            liveFourTimes(policy, seed);
+            runFourIncarnations(policy, seed);
         }
     }
 
-    private static void liveFourTimes(SyncPolicy policy, int seed) {
+    private static void runFourIncarnations(SyncPolicy policy, int seed) {
         // Multi-page segments exercise the zero padding after batches.
         int segmentBytes = seed < 800 ? Journals.SEGMENT_BYTES : 4 * Journals.SEGMENT_BYTES;
-        JournalConfig config = Journals.small(DIRECTORY, JournalBackEnd.WRITE)
+        JournalConfig config = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE)
                 .withSizes(segmentBytes, 2048, 512)
                 .withSyncPolicy(policy, 1_000_000);
         Random random = new Random(seed);
         VirtualFiles files = new VirtualFiles();
         List<Long> terms = new ArrayList<>();
-        int forced = 0;
-        for (long life = 1; life <= 4; life++) {
+        int synced = 0;
+        for (long incarnation = 1; incarnation <= 4; incarnation++) {
             // A node picks a new random salt on every start.
-            JournalConfig drawn = config.withMinFreeAndSalt(0, random.nextInt());
-            try (Journal journal = Journal.open(drawn, files)) {
+            JournalConfig saltedConfig = config.withMinFreeAndSalt(0, random.nextInt());
+            try (Journal journal = Journal.open(saltedConfig, files)) {
                 GroupLog log = journal.group(1);
-                assertThat(log.lastIndex()).as("seed %d", seed).isGreaterThanOrEqualTo(forced);
+                assertThat(log.lastIndex()).as("seed %d", seed).isGreaterThanOrEqualTo(synced);
                 terms.subList((int) log.lastIndex(), terms.size()).clear();
                 for (int index = 1; index <= terms.size(); index++) {
                     assertEntry(log, index, terms.get(index - 1), index * 37 % 500);
                 }
                 for (int batches = random.nextInt(25); batches > 0; batches--) {
-                    append(log, life, (int) ((log.lastIndex() + 1) * 37 % 500));
-                    terms.add(life);
+                    append(log, incarnation, (int) ((log.lastIndex() + 1) * 37 % 500));
+                    terms.add(incarnation);
                     journal.flush();
                     if (random.nextInt(4) == 0) {
-                        journal.force();
-                        forced = terms.size();
+                        journal.sync();
+                        synced = terms.size();
                     }
                 }
                 files = files.afterPowerCut(random);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 class RecordFlipScenario {
     private static final Path DIRECTORY = Path.of("virtual");
-    private static final JournalConfig CONFIG = Journals.small(DIRECTORY, JournalBackEnd.WRITE);
+    private static final JournalConfig CONFIG = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE);
 
     private final VirtualFiles files = new VirtualFiles();
 
@@ -32,13 +32,13 @@ class RecordFlipScenario {
         try (Journal journal = Journal.open(CONFIG, files)) {
             GroupLog first = journal.group(1);
             GroupLog second = journal.group(2);
-            first.life(1, 77, 1, 0);
-            second.life(2, 78, 3, 1);
+            first.recordIncarnation(1, 77, 1, 0);
+            second.recordIncarnation(2, 78, 3, 1);
             append(first, 1, 40);
             append(second, 1, 42);
             first.hardState(1, 1, 1);
             journal.flush();
-            journal.force();
+            journal.sync();
             for (int i = 0; i < 8; i++) {
                 append(first, 1, 300);
                 append(first, 2, 200);
@@ -46,16 +46,16 @@ class RecordFlipScenario {
                 append(second, 2, 300);
                 second.hardState(2 + i, 1, second.lastIndex() - 1);
                 journal.flush();
-                journal.force();
+                journal.sync();
                 second.compactTo(second.lastIndex() - 1, 2);
                 journal.flush();
-                journal.force();
+                journal.sync();
             }
         }
     }
 
     @Test
-    void damageOfAnyRecordIsRefusedWithItsPlaceAndNothingIsCut() {
+    void corruptionOfAnyRecordIsRejectedWithItsLocation() {
         Set<String> types = new TreeSet<>();
         Path last = newest();
         for (Path path : files.paths()) {
@@ -67,8 +67,8 @@ class RecordFlipScenario {
             while (record < segment.capacity() && RecordDescriptor.length(segment, record) > 0) {
                 int length = RecordDescriptor.length(segment, record);
                 types.add(RecordDescriptor.nameOf(RecordDescriptor.recordType(segment, record)));
-                for (int at = record; at < record + length; at += at < record + 24 ? 1 : 37) {
-                    assertRefused(path, at);
+                for (int offset = record; offset < record + length; offset += offset < record + 24 ? 1 : 37) {
+                    assertRejected(path, offset);
                 }
                 record += RecordDescriptor.align(length);
             }
@@ -91,12 +91,12 @@ class RecordFlipScenario {
         return header == null ? SegmentDescriptor.FREE : header.sequence();
     }
 
-    private void assertRefused(Path path, int at) {
-        VirtualFiles damaged = files.copy();
-        ByteBuffer bytes = damaged.bytes(path);
-        bytes.put(at, (byte) (bytes.get(at) ^ 1 << (at & 7)));
-        assertThatThrownBy(() -> Journal.open(CONFIG, damaged).close())
-                .as("byte %d of %s", at, path)
+    private void assertRejected(Path path, int offset) {
+        VirtualFiles corrupted = files.copy();
+        ByteBuffer bytes = corrupted.bytes(path);
+        bytes.put(offset, (byte) (bytes.get(offset) ^ 1 << (offset & 7)));
+        assertThatThrownBy(() -> Journal.open(CONFIG, corrupted).close())
+                .as("byte %d of %s", offset, path)
                 .isInstanceOfSatisfying(
                         FaultException.class, fault -> assertThat(fault.code()).isEqualTo(ErrorCode.DATA_CORRUPT))
                 .hasMessageContaining(path.toString())

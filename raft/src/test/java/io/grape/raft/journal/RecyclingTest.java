@@ -37,19 +37,19 @@ class RecyclingTest {
             journal.flush();
             log.appliedThrough(log.lastIndex());
         }
-        journal.force();
+        journal.sync();
     }
 
     @ParameterizedTest(name = "({0})")
     @EnumSource(JournalBackEnd.class)
-    void compactedJournalUsesAFewFilesForEver(JournalBackEnd backEnd) throws Exception {
-        try (Journal journal = Journal.open(Journals.small(directory, backEnd))) {
+    void compactedJournalUsesBoundedNumberOfFiles(JournalBackEnd backEnd) throws Exception {
+        try (Journal journal = Journal.open(Journals.smallConfig(directory, backEnd))) {
             GroupLog log = journal.group(1);
             for (int round = 0; round < 60; round++) {
                 write(journal, log, 10);
                 log.compactTo(log.lastIndex() - 5, 1);
                 journal.flush();
-                journal.force();
+                journal.sync();
                 journal.maintain();
             }
             assertThat(journal.counters().recycledSegments()).isGreaterThan(50);
@@ -59,7 +59,7 @@ class RecyclingTest {
             assertThat(journal.counters().writeAmplification()).isEqualTo(1);
         }
         assertThat(directory.toFile().list()).hasSizeLessThan(12);
-        try (Journal journal = Journal.open(Journals.small(directory, backEnd))) {
+        try (Journal journal = Journal.open(Journals.smallConfig(directory, backEnd))) {
             GroupLog log = journal.group(1);
             assertThat(log.firstIndex()).isEqualTo(596);
             for (long index = 596; index <= 600; index++) {
@@ -71,9 +71,9 @@ class RecyclingTest {
     }
 
     @Test
-    void segmentIsNotGivenBackBeforeTheMarkThatFreesItIsForced() {
+    void segmentIsNotRecycledBeforeSnapshotMarkIsSynced() {
         VirtualFiles files = new VirtualFiles();
-        JournalConfig config = Journals.small(DIRECTORY, JournalBackEnd.WRITE);
+        JournalConfig config = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE);
         try (Journal journal = Journal.open(config, files)) {
             GroupLog log = journal.group(1);
             write(journal, log, 30);
@@ -81,7 +81,7 @@ class RecyclingTest {
             assertThat(journal.maintain()).isZero();
             journal.flush();
             assertThat(journal.maintain()).isZero();
-            journal.force();
+            journal.sync();
             assertThat(journal.maintain()).isPositive();
             assertThat(journal.maintain()).isZero();
         }
@@ -90,7 +90,7 @@ class RecyclingTest {
     @Test
     void entriesOfAnIdleGroupAreCopiedForward() {
         VirtualFiles files = new VirtualFiles();
-        JournalConfig config = Journals.small(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
+        JournalConfig config = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
         try (Journal journal = Journal.open(config, files)) {
             GroupLog idle = journal.group(1);
             write(journal, idle, 6);
@@ -98,10 +98,10 @@ class RecyclingTest {
             for (int round = 0; round < 60; round++) {
                 write(journal, busy, 5);
                 busy.compactTo(busy.lastIndex() - 1, 1);
-                for (int turn = 0; turn < 4; turn++) {
+                for (int cycle = 0; cycle < 4; cycle++) {
                     journal.maintain();
                     journal.flush();
-                    journal.force();
+                    journal.sync();
                 }
                 for (int index = 1; index <= 6; index++) {
                     assertEntry(idle, index, 1, 400);
@@ -122,8 +122,8 @@ class RecyclingTest {
     }
 
     @Test
-    void aFewEntriesOfAnIdleGroupHoldNoSegmentsBehindThemHoweverMuchABusyOneNeeds() {
-        JournalConfig config = Journals.small(DIRECTORY, JournalBackEnd.WRITE);
+    void sparseSegmentIsCopiedForwardBelowAmplificationLimit() {
+        JournalConfig config = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE);
         try (Journal journal = Journal.open(config, new VirtualFiles())) {
             GroupLog idle = journal.group(1);
             append(idle, 1, 8);
@@ -132,9 +132,9 @@ class RecyclingTest {
             long before = journal.counters().journalBytes();
 
             busy.compactTo(40, 1);
-            for (int turn = 0; turn < 4; turn++) {
+            for (int cycle = 0; cycle < 4; cycle++) {
                 journal.flush();
-                journal.force();
+                journal.sync();
                 journal.maintain();
             }
 
@@ -145,9 +145,9 @@ class RecyclingTest {
     }
 
     @Test
-    void entriesThatTheApplyThreadMayBeReadingStayWhereTheyAre() {
+    void committedButUnappliedEntriesAreNotMoved() {
         VirtualFiles files = new VirtualFiles();
-        JournalConfig config = Journals.small(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
+        JournalConfig config = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
         try (Journal journal = Journal.open(config, files)) {
             GroupLog idle = journal.group(1);
             append(idle, 1, 400);
@@ -157,18 +157,18 @@ class RecyclingTest {
             GroupLog busy = journal.group(2);
             write(journal, busy, 60);
             busy.compactTo(60, 1);
-            for (int turn = 0; turn < 10; turn++) {
+            for (int cycle = 0; cycle < 10; cycle++) {
                 journal.flush();
-                journal.force();
+                journal.sync();
                 journal.maintain();
             }
             assertThat(journal.counters().movedBytes()).isZero();
             assertThat(journal.counters().recycledSegments()).isZero();
             idle.appliedThrough(2);
-            for (int turn = 0; turn < 4; turn++) {
+            for (int cycle = 0; cycle < 4; cycle++) {
                 journal.maintain();
                 journal.flush();
-                journal.force();
+                journal.sync();
             }
             assertThat(journal.counters().movedBytes()).isEqualTo(2 * 432);
             assertThat(journal.counters().recycledSegments()).isPositive();
@@ -176,9 +176,9 @@ class RecyclingTest {
     }
 
     @Test
-    void copyOfAnEntryThatIsReplacedInTheSameBatchDoesNotComeBack() {
+    void copyOfEntryReplacedInSameBatchIsIgnored() {
         VirtualFiles files = new VirtualFiles();
-        JournalConfig config = Journals.small(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
+        JournalConfig config = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
         try (Journal journal = Journal.open(config, files)) {
             GroupLog idle = journal.group(1);
             append(idle, 1, 100);
@@ -189,13 +189,13 @@ class RecyclingTest {
             write(journal, busy, 60);
             busy.compactTo(60, 1);
             journal.flush();
-            journal.force();
+            journal.sync();
             assertThat(journal.maintain()).isPositive();
             assertThat(journal.hasStaged()).isTrue();
             idle.truncateFrom(2);
             append(idle, 2, 50);
             journal.flush();
-            journal.force();
+            journal.sync();
             assertEntry(idle, 1, 1, 100);
             assertEntry(idle, 2, 2, 50);
             assertThat(idle.lastIndex()).isEqualTo(2);
@@ -210,10 +210,10 @@ class RecyclingTest {
     }
 
     @Test
-    void policyNoneForcesOnceASegmentSoThatSegmentsComeBack() {
-        JournalConfig config = Journals.small(DIRECTORY, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.NONE, 1);
+    void nonePolicySyncsOncePerSegmentToAllowRecycling() {
+        JournalConfig config = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.NONE, 1);
         try (Journal journal = Journal.open(config, new VirtualFiles())) {
-            ForceAgent agent = new ForceAgent(journal, () -> 0, new IgnoredForces());
+            JournalSyncAgent agent = new JournalSyncAgent(journal, () -> 0, new NoOpListener());
             GroupLog log = journal.group(1);
             for (int i = 0; i < 200; i++) {
                 append(log, 1, 400);
@@ -227,26 +227,26 @@ class RecyclingTest {
     }
 
     @Test
-    void proposalsAreRefusedBeforeTheDiskIsFullAndTakenAgainWhenThereIsSpace() {
+    void proposalsAreRejectedWhileDiskIsNearlyFull() {
         FaultyFiles files = new FaultyFiles();
         try (Journal journal = Journals.open(directory, files)) {
             GroupLog log = journal.group(1);
             append(log, 1, 400);
             journal.flush();
             files.usableBytes = 5_000;
-            while (journal.admission() == ErrorCode.OK) {
+            while (journal.checkAdmission() == ErrorCode.OK) {
                 append(log, 1, 400);
                 journal.flush();
-                await(() -> journal.supply() != io.grape.raft.journal.segment.SegmentPool.Supply.PREPARING);
+                await(() -> journal.segmentAvailability() != io.grape.raft.journal.segment.SegmentPool.Availability.PREPARING);
                 files.usableBytes = 1_000;
                 assertThat(log.lastIndex()).isLessThan(50);
             }
-            assertThat(journal.admission()).isEqualTo(ErrorCode.STORAGE_FULL);
+            assertThat(journal.checkAdmission()).isEqualTo(ErrorCode.STORAGE_FULL);
             // In-flight records still fit.
             log.hardState(9, 2, 1);
             journal.flush();
             files.usableBytes = Long.MAX_VALUE;
-            await(() -> journal.admission() == ErrorCode.OK);
+            await(() -> journal.checkAdmission() == ErrorCode.OK);
             for (int i = 0; i < 20; i++) {
                 append(log, 9, 400);
                 journal.flush();
@@ -255,12 +255,12 @@ class RecyclingTest {
     }
 
     @Test
-    void diskThatFailsWhileASegmentIsPreparedStopsTheNode() {
+    void diskFailureDuringPreallocationIsFatal() {
         FaultyFiles files = new FaultyFiles();
         try (Journal journal = Journals.open(directory, files)) {
             GroupLog log = journal.group(1);
-            await(() -> journal.supply() == io.grape.raft.journal.segment.SegmentPool.Supply.READY);
-            files.failForce = true;
+            await(() -> journal.segmentAvailability() == io.grape.raft.journal.segment.SegmentPool.Availability.READY);
+            files.failSync = true;
             FaultException fault = null;
             for (int i = 0; i < 100 && fault == null; i++) {
                 append(log, 1, 400);
@@ -276,12 +276,12 @@ class RecyclingTest {
         }
     }
 
-    private static final class IgnoredForces implements ForceAgent.Listener {
+    private static final class NoOpListener implements JournalSyncAgent.Listener {
         @Override
         public void onDurable(long position) {}
 
         @Override
-        public void onForceFailed(FaultException fault) {
+        public void onSyncFailed(FaultException fault) {
             throw fault;
         }
     }

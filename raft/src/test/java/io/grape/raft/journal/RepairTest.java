@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 class RepairTest {
     private static final Path DIRECTORY = Path.of("virtual");
-    private static final JournalConfig CONFIG = Journals.small(DIRECTORY, JournalBackEnd.WRITE);
+    private static final JournalConfig CONFIG = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE);
 
     private final VirtualFiles files = new VirtualFiles();
     private final List<Long> batchEnds = new ArrayList<>();
@@ -37,7 +37,7 @@ class RepairTest {
                 append(log, 1, 200);
                 log.hardState(1, 1, log.lastIndex() - 1);
                 batchEnds.add(journal.flush());
-                journal.force();
+                journal.sync();
             }
         }
     }
@@ -53,11 +53,11 @@ class RepairTest {
         }
     }
 
-    private void damage(long position) {
-        damage(files, position);
+    private void corrupt(long position) {
+        corrupt(files, position);
     }
 
-    private static void damage(VirtualFiles disk, long position) {
+    private static void corrupt(VirtualFiles disk, long position) {
         for (Path path : disk.paths()) {
             ByteBuffer bytes = disk.bytes(path);
             SegmentDescriptor.Header header = SegmentDescriptor.decode(bytes);
@@ -69,13 +69,13 @@ class RepairTest {
     }
 
     @Test
-    void damagedGroupKeepsItsCommittedPrefixAndKnowsWhatItMayHaveAcknowledged() {
+    void corruptGroupKeepsCommittedPrefixAndAcknowledgedIndex() {
         write(9);
-        damage(batchEnds.get(4) - 100);
+        corrupt(batchEnds.get(4) - 100);
         assertThatThrownBy(() -> Journal.open(CONFIG, files.copy())).isInstanceOf(FaultException.class);
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
-            assertThat(journal.damages()).hasSize(1);
+            assertThat(journal.corruptions()).hasSize(1);
             assertThat(log.isUnderRepair()).isTrue();
             assertThat(log.repairThrough()).isEqualTo(9);
             // Batch 4 committed entry 3 and appended entry 4, which the lost batch 5 could have replaced.
@@ -84,14 +84,14 @@ class RepairTest {
             for (int index = 1; index <= 3; index++) {
                 assertEntry(log, index, 1, 200);
             }
-            assertThatThrownBy(log::repaired).isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(log::markRepaired).isInstanceOf(IllegalStateException.class);
         }
     }
 
     @Test
-    void doubtIsClearedByALaterStateOfTheGroup() {
+    void matchingGroupStateClearsSuspectGroup() {
         write(40);
-        damage(batchEnds.get(1) - 100);
+        corrupt(batchEnds.get(1) - 100);
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             assertThat(journal.group(1).isUnderRepair()).isTrue();
             // Group 2 had no records in the corrupt batch, so its state at the start of the next segment matches.
@@ -101,9 +101,9 @@ class RepairTest {
     }
 
     @Test
-    void repairGoesOnOverRestartsAndEndsWhenAllIsBack() {
+    void repairContinuesAcrossRestartsUntilEntriesAreRestored() {
         write(9);
-        damage(batchEnds.get(4) - 100);
+        corrupt(batchEnds.get(4) - 100);
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             append(log, 1, 200);
@@ -122,9 +122,9 @@ class RepairTest {
                 journal.flush();
             }
             log.hardState(2, 3, 9);
-            log.repaired();
+            log.markRepaired();
             journal.flush();
-            journal.force();
+            journal.sync();
             assertThat(log.isUnderRepair()).isFalse();
         }
         for (int restart = 0; restart < 3; restart++) {
@@ -146,9 +146,9 @@ class RepairTest {
     }
 
     @Test
-    void repairIsRememberedAfterTheDamagedSegmentIsGivenBack() {
+    void repairStateSurvivesRecyclingOfCorruptSegment() {
         write(9);
-        damage(batchEnds.get(4) - 100);
+        corrupt(batchEnds.get(4) - 100);
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             log.compactTo(3, 1);
@@ -156,14 +156,14 @@ class RepairTest {
             for (int i = 0; i < 4; i++) {
                 append(log, 1, 200);
                 journal.flush();
-                journal.force();
+                journal.sync();
                 journal.maintain();
             }
             assertThat(journal.counters().recycledSegments()).isPositive();
             awaitNoSegment(0);
         }
         try (Journal journal = Journal.open(CONFIG, files)) {
-            assertThat(journal.damages()).isEmpty();
+            assertThat(journal.corruptions()).isEmpty();
             assertThat(journal.group(1).isUnderRepair()).isTrue();
             assertThat(journal.group(1).repairThrough()).isEqualTo(9);
             assertThat(journal.group(1).lastIndex()).isEqualTo(7);
@@ -171,16 +171,16 @@ class RepairTest {
     }
 
     @Test
-    void damageOfAnyByteOfAnyForcedBatchNeverYieldsAWrongEntry() {
+    void corruptionOfSyncedBatchNeverYieldsWrongEntry() {
         write(25);
         long end = batchEnds.get(23);
         for (long position = SegmentDescriptor.HEADER_LENGTH; position < end; position += 13) {
             if (position % Journals.SEGMENT_BYTES < SegmentDescriptor.HEADER_LENGTH) {
                 continue;
             }
-            VirtualFiles damaged = files.copy();
-            damage(damaged, position);
-            try (Journal journal = Journal.openForRepair(CONFIG, damaged)) {
+            VirtualFiles corrupted = files.copy();
+            corrupt(corrupted, position);
+            try (Journal journal = Journal.openForRepair(CONFIG, corrupted)) {
                 GroupLog log = journal.group(1);
                 for (long index = 1; index <= log.lastIndex(); index++) {
                     assertEntry(log, index, 1, 200);
@@ -195,9 +195,9 @@ class RepairTest {
     }
 
     @Test
-    void voteGivenInTheBatchThatEndsARepairIsNotForgotten() {
+    void voteInBatchThatEndsRepairIsPreserved() {
         write(9);
-        damage(batchEnds.get(4) - 100);
+        corrupt(batchEnds.get(4) - 100);
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             while (log.lastIndex() < 9) {
@@ -205,7 +205,7 @@ class RepairTest {
                 journal.flush();
             }
             log.hardState(2, 3, 9);
-            log.repaired();
+            log.markRepaired();
             log.hardState(3, 2, 9);
             journal.flush();
         }
@@ -216,10 +216,10 @@ class RepairTest {
     }
 
     @Test
-    void groupThatIsFirstSeenBehindTheDamageKnowsItsVoteAndWhatItMayHaveAcknowledged() {
+    void groupFirstSeenAfterCorruptionKeepsVoteAndAcknowledgedIndex() {
         write(15);
         // This batch contains all of group 2's writes; the second segment starts with its state.
-        damage(batchEnds.get(0) - 100);
+        corrupt(batchEnds.get(0) - 100);
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(2);
             assertThat(log.isUnderRepair()).isTrue();
@@ -229,22 +229,22 @@ class RepairTest {
     }
 
     @Test
-    void groupUnderRepairKnowsItsVoteBehindMoreDamage() {
+    void groupUnderRepairKeepsVoteAfterFurtherCorruption() {
         write(9);
-        damage(batchEnds.get(4) - 100);
-        long voted;
+        corrupt(batchEnds.get(4) - 100);
+        long voteBatchEnd;
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             append(log, 2, 200);
             log.hardState(5, 2, 3);
-            voted = journal.flush();
-            while (journal.writtenPosition() / Journals.SEGMENT_BYTES == voted / Journals.SEGMENT_BYTES) {
-                journal.force();
+            voteBatchEnd = journal.flush();
+            while (journal.writtenPosition() / Journals.SEGMENT_BYTES == voteBatchEnd / Journals.SEGMENT_BYTES) {
+                journal.sync();
                 append(journal.group(2), 1, 200);
                 journal.flush();
             }
         }
-        damage(voted - 100);
+        corrupt(voteBatchEnd - 100);
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             assertThat(log.isUnderRepair()).isTrue();
@@ -255,24 +255,24 @@ class RepairTest {
     }
 
     @Test
-    void termOfAGroupUnderRepairIsNotBelowThatOfItsEntries() {
-        long voted;
+    void termUnderRepairIsAtLeastLastEntryTerm() {
+        long voteBatchEnd;
         try (Journal journal = Journal.open(CONFIG, files)) {
             GroupLog log = journal.group(1);
             append(log, 1, 200);
             journal.flush();
-            journal.force();
+            journal.sync();
             log.hardState(2, 1, 1);
             journal.flush();
-            journal.force();
+            journal.sync();
             log.hardState(3, 2, 1);
-            voted = journal.flush();
-            journal.force();
+            voteBatchEnd = journal.flush();
+            journal.sync();
             append(log, 3, 200);
             journal.flush();
-            journal.force();
+            journal.sync();
         }
-        damage(voted - 50);
+        corrupt(voteBatchEnd - 50);
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             assertThat(log.isUnderRepair()).isTrue();
@@ -282,9 +282,9 @@ class RepairTest {
     }
 
     @Test
-    void groupWhoseCopiedEntriesWereDamagedIsRepaired() {
+    void corruptionOfCopiedEntriesPutsGroupUnderRepair() {
         JournalConfig config = CONFIG.withMaxAmplification(2);
-        long copied = 0;
+        long copyBatchEnd = 0;
         try (Journal journal = Journal.openThreadless(config, files)) {
             GroupLog idle = journal.group(1);
             append(idle, 1, 200);
@@ -299,18 +299,18 @@ class RepairTest {
                 long movedBefore = journal.counters().movedBytes();
                 journal.maintain();
                 long position = journal.flush();
-                copied = journal.counters().movedBytes() > movedBefore ? position : copied;
-                journal.force();
+                copyBatchEnd = journal.counters().movedBytes() > movedBefore ? position : copyBatchEnd;
+                journal.sync();
             }
             long sequence = journal.writtenPosition() / Journals.SEGMENT_BYTES;
             while (journal.writtenPosition() / Journals.SEGMENT_BYTES == sequence) {
                 append(busy, 1, 400);
                 busy.compactTo(busy.lastIndex(), 1);
                 journal.flush();
-                journal.force();
+                journal.sync();
             }
         }
-        damage(copied - 100);
+        corrupt(copyBatchEnd - 100);
         try (Journal journal = Journal.openForRepair(config, files)) {
             GroupLog log = journal.group(1);
             assertThat(log.isUnderRepair()).isTrue();
@@ -321,31 +321,31 @@ class RepairTest {
     }
 
     @Test
-    void entryThatWasReplacedInADamagedBatchDoesNotComeBackWithTheEndOfARepair() {
+    void entryReplacedInCorruptBatchDoesNotReappearAfterRepair() {
         write(9);
-        damage(batchEnds.get(4) - 100);
-        long replaced;
+        corrupt(batchEnds.get(4) - 100);
+        long replacementBatchEnd;
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             log.hardState(3, 2, 3);
             append(log, 2, 200);
             journal.flush();
-            journal.force();
+            journal.sync();
             log.truncateFrom(4);
             append(log, 3, 200);
-            replaced = journal.flush();
-            journal.force();
+            replacementBatchEnd = journal.flush();
+            journal.sync();
             while (log.lastIndex() < 9) {
                 append(log, 3, 200);
                 journal.flush();
-                journal.force();
+                journal.sync();
             }
             log.hardState(3, 2, 9);
-            log.repaired();
+            log.markRepaired();
             journal.flush();
-            journal.force();
+            journal.sync();
         }
-        damage(replaced - 100);
+        corrupt(replacementBatchEnd - 100);
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             assertThat(log.isUnderRepair()).isTrue();
@@ -355,9 +355,9 @@ class RepairTest {
     }
 
     @Test
-    void compactionDuringARepairCutsNothingAtTheNextStart() {
+    void compactionDuringRepairKeepsLaterEntriesAfterRestart() {
         write(9);
-        damage(batchEnds.get(4) - 100);
+        corrupt(batchEnds.get(4) - 100);
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
             append(log, 1, 200);
@@ -367,7 +367,7 @@ class RepairTest {
             for (int i = 0; i < 3; i++) {
                 append(log, 1, 200);
                 journal.flush();
-                journal.force();
+                journal.sync();
                 journal.maintain();
             }
             awaitNoSegment(0);
@@ -376,7 +376,7 @@ class RepairTest {
         // retained.
         try (Journal journal = Journal.openForRepair(CONFIG, files)) {
             GroupLog log = journal.group(1);
-            assertThat(journal.damages()).isEmpty();
+            assertThat(journal.corruptions()).isEmpty();
             assertThat(log.firstIndex()).isEqualTo(4);
             assertThat(log.lastIndex()).isEqualTo(7);
             for (int index = 4; index <= 7; index++) {

@@ -24,20 +24,20 @@ final class VirtualFiles implements FileOps {
 
     private final TreeMap<Path, VirtualFile> byPath = new TreeMap<>();
     private final TreeMap<Path, VirtualFile> durableNames = new TreeMap<>();
-    private volatile Consumer<String> beforeEach = operation -> {};
+    private volatile Consumer<String> beforeOperation = operation -> {};
     private final Map<Path, BitSet> unreadable = new HashMap<>();
-    private long room = Long.MAX_VALUE;
+    private long remainingWrites = Long.MAX_VALUE;
 
     /**
      * Sets a callback that runs before each operation that modifies or syncs a file. Calls are serialized and run on
      * the calling thread.
      */
-    void beforeEach(Consumer<String> callback) {
-        beforeEach = callback;
+    void beforeOperation(Consumer<String> callback) {
+        beforeOperation = callback;
     }
 
-    private synchronized void announce(String operation) {
-        beforeEach.accept(operation);
+    private synchronized void notifyBefore(String operation) {
+        beforeOperation.accept(operation);
     }
 
     /** Makes the page at the given offset unreadable. Other pages are unaffected. */
@@ -52,15 +52,15 @@ final class VirtualFiles implements FileOps {
     }
 
     /** Allows the given number of writes and file creations, after which the disk is full. */
-    synchronized void room(long changes) {
-        room = changes;
+    synchronized void limitWrites(long writes) {
+        remainingWrites = writes;
     }
 
-    private synchronized void takeRoom() throws IOException {
-        if (room == 0) {
+    private synchronized void consumeWrite() throws IOException {
+        if (remainingWrites == 0) {
             throw new IOException("No space left on device");
         }
-        room--;
+        remainingWrites--;
     }
 
     @Override
@@ -79,8 +79,8 @@ final class VirtualFiles implements FileOps {
         if (byPath.containsKey(path)) {
             throw new IOException(path + " exists");
         }
-        announce("creating " + path);
-        takeRoom();
+        notifyBefore("creating " + path);
+        consumeWrite();
         VirtualFile file = new VirtualFile(this, path);
         byPath.put(path, file);
         return file;
@@ -97,20 +97,20 @@ final class VirtualFiles implements FileOps {
 
     @Override
     public synchronized void delete(Path path) {
-        announce("deleting " + path);
+        notifyBefore("deleting " + path);
         byPath.remove(path);
     }
 
     @Override
-    public synchronized void forceDirectory(Path directory) {
-        announce("syncing directory " + directory);
+    public synchronized void syncDirectory(Path directory) {
+        notifyBefore("syncing directory " + directory);
         durableNames.clear();
         durableNames.putAll(byPath);
     }
 
     @Override
     public synchronized long usableBytes(Path directory) {
-        return room == 0 ? 0 : Long.MAX_VALUE;
+        return remainingWrites == 0 ? 0 : Long.MAX_VALUE;
     }
 
     /** Returns the disk contents after power loss: all synced data and a random subset of the rest. */
@@ -192,29 +192,29 @@ final class VirtualFiles implements FileOps {
 
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
-            owner.announce("writing " + source.remaining() + " bytes at " + position + " of " + path);
-            owner.takeRoom();
+            owner.notifyBefore("writing " + source.remaining() + " bytes at " + position + " of " + path);
+            owner.consumeWrite();
             store(source, position);
         }
 
         private synchronized void store(ByteBuffer source, long position) {
             int end = (int) position + source.remaining();
             if (end > cache.capacity()) {
-                ByteBuffer longer = ByteBuffer.allocateDirect(end);
-                longer.put(0, cache, 0, cache.capacity());
-                cache = longer;
+                ByteBuffer expanded = ByteBuffer.allocateDirect(end);
+                expanded.put(0, cache, 0, cache.capacity());
+                cache = expanded;
             }
             cache.put((int) position, source, source.position(), source.remaining());
             source.position(source.limit());
         }
 
         @Override
-        public void force() {
-            owner.announce("syncing " + path);
-            keep();
+        public void sync() {
+            owner.notifyBefore("syncing " + path);
+            persist();
         }
 
-        private synchronized void keep() {
+        private synchronized void persist() {
             disk = copyOf(cache);
         }
 
@@ -231,8 +231,8 @@ final class VirtualFiles implements FileOps {
         }
 
         @Override
-        public void forceMapped(ByteBuffer mapping, int offset, int lengthBytes) {
-            force();
+        public void syncMapped(ByteBuffer mapping, int offset, int lengthBytes) {
+            sync();
         }
 
         @Override
@@ -252,9 +252,9 @@ final class VirtualFiles implements FileOps {
             VirtualFile survivor = new VirtualFile(newOwner, path);
             survivor.cache = copyOf(disk);
             int common = Math.min(disk.capacity(), cache.capacity());
-            for (int at = 0; at < common; at += SECTOR_BYTES) {
+            for (int offset = 0; offset < common; offset += SECTOR_BYTES) {
                 if (random.nextBoolean()) {
-                    survivor.cache.put(at, cache, at, Math.min(SECTOR_BYTES, common - at));
+                    survivor.cache.put(offset, cache, offset, Math.min(SECTOR_BYTES, common - offset));
                 }
             }
             survivor.disk = copyOf(survivor.cache);

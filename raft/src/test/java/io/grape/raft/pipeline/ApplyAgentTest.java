@@ -23,22 +23,22 @@ class ApplyAgentTest {
     private long nowNs;
 
     @Test
-    void aTurnEndsWhenItsTimeIsUp() {
-        assertThat(turns(8, 250, 100)).containsExactly(3, 3, 3, 1);
+    void cycleEndsAtTimeLimit() {
+        assertThat(appliedPerCycle(8, 250, 100)).containsExactly(3, 3, 3, 1);
     }
 
     @Test
-    void anEntryThatTakesLongerThanATurnIsAppliedAlone() {
-        assertThat(turns(8, 250, 5_000)).hasSize(ENTRIES).containsOnly(1);
+    void entrySlowerThanTimeLimitIsAppliedAlone() {
+        assertThat(appliedPerCycle(8, 250, 5_000)).hasSize(ENTRIES).containsOnly(1);
     }
 
     @Test
-    void aTurnOfQuickEntriesEndsByTheirNumber() {
-        assertThat(turns(8, 250, 1)).containsExactly(8, 2);
+    void cycleOfFastEntriesEndsAtEntryLimit() {
+        assertThat(appliedPerCycle(8, 250, 1)).containsExactly(8, 2);
     }
 
     /** Returns the number of entries applied in each duty cycle. */
-    private List<Integer> turns(int entries, long turnNs, long entryNs) {
+    private List<Integer> appliedPerCycle(int maxEntries, long budgetNs, long entryNs) {
         try (Journal journal =
                 Journal.open(JournalConfig.defaults(directory, 1, 0).withSizes(1 << 20, 1 << 16, 1 << 10))) {
             GroupLog log = journal.group(1);
@@ -52,12 +52,12 @@ class ApplyAgentTest {
                     new Sequence(ENTRIES),
                     new Sequence(0),
                     (index, type, bytes, offset, length) -> nowNs += entryNs,
-                    new ApplyAgent.Turn(entries, turnNs, () -> nowNs));
-            List<Integer> turns = new ArrayList<>();
+                    new ApplyAgent.Budget(maxEntries, budgetNs, () -> nowNs));
+            List<Integer> counts = new ArrayList<>();
             for (int applied = agent.doWork(); applied > 0; applied = agent.doWork()) {
-                turns.add(applied);
+                counts.add(applied);
             }
-            return turns;
+            return counts;
         }
     }
 }

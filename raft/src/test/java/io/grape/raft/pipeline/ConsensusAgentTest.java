@@ -26,7 +26,7 @@ class ConsensusAgentTest {
     private final List<PipelineNode> nodes = new ArrayList<>();
 
     /** The journal's written position at each call to {@link PeerSender#flush}. */
-    private final List<Long> flushedAt = new ArrayList<>();
+    private final List<Long> positionsAtFlush = new ArrayList<>();
 
     private long nowNs;
 
@@ -36,7 +36,7 @@ class ConsensusAgentTest {
     }
 
     @Test
-    void aSingleNodeAppliesWhatItsOwnDiskHolds() throws Exception {
+    void singleNodeAppliesEntriesAfterSync() throws Exception {
         PipelineNode node = start(1).getFirst();
         awaitLeader();
         propose(node, 1, "hello");
@@ -44,17 +44,17 @@ class ConsensusAgentTest {
         node.step(false);
         assertThat(node.appliedTexts).as("before the sync").isEmpty();
 
-        steps(5, true);
+        runSteps(5, true);
         assertThat(node.appliedTexts).containsExactly("hello");
         assertThat(node.consensus.status().commitIndex())
                 .isEqualTo(node.consensus.status().durableIndex());
     }
 
     @Test
-    void whatArrivesDuringAForceIsWrittenBehindItOnceNothingElseIsToBeDone() throws Exception {
+    void entriesArrivingDuringSyncAreWrittenInNextIdleCycle() throws Exception {
         PipelineNode node = start(1).getFirst();
         awaitLeader();
-        steps(2, true);
+        runSteps(2, true);
         propose(node, 1, "being synced");
         node.step(false);
         long written = node.journal.writtenPosition();
@@ -70,22 +70,22 @@ class ConsensusAgentTest {
                 .isGreaterThan(written);
         assertThat(node.appliedTexts).as("nothing is synced").isEmpty();
 
-        long behind = node.journal.writtenPosition();
+        long secondWriteEnd = node.journal.writtenPosition();
         propose(node, 3, "arrives later");
-        for (int turn = 0; turn < 3; turn++) {
+        for (int cycle = 0; cycle < 3; cycle++) {
             node.step(false);
         }
-        assertThat(node.journal.writtenPosition()).as("only one batch queues behind a sync").isEqualTo(behind);
+        assertThat(node.journal.writtenPosition()).as("only one batch queues behind a sync").isEqualTo(secondWriteEnd);
 
-        steps(5, true);
+        runSteps(5, true);
         assertThat(node.appliedTexts).containsExactly("being synced", "arrives meanwhile", "arrives later");
     }
 
     @Test
-    void noBatchBeginsASegmentBeforeTheLastOfTheOldOneIsForced() throws Exception {
+    void segmentRollWaitsForPreviousSegmentToSync() throws Exception {
         PipelineNode node = start(1).getFirst();
         awaitLeader();
-        steps(2, true);
+        runSteps(2, true);
         String large = "x".repeat(200_000);
         int proposed = 0;
         for (; proposed < 22; proposed++) {
@@ -96,7 +96,7 @@ class ConsensusAgentTest {
         assertThat(node.journal.writtenPosition())
                 .as("almost one 4 MiB segment was written during a single sync")
                 .isBetween(3L << 20, 4L << 20);
-        steps(60, true);
+        runSteps(60, true);
         assertThat(node.appliedTexts).hasSize(proposed);
         assertThat(node.journal.writtenPosition()).isGreaterThan(4L << 20);
     }
@@ -110,159 +110,159 @@ class ConsensusAgentTest {
             sent.add("entry-" + i);
             propose(leader, i, "entry-" + i);
             if (i % 7 == 0) {
-                steps(1, true);
+                runSteps(1, true);
             }
         }
-        steps(60, true);
+        runSteps(60, true);
         for (PipelineNode node : nodes) {
             assertThat(node.appliedTexts).as("node " + node.nodeId).isEqualTo(sent);
         }
     }
 
     @Test
-    void anAppendIsOnTheWireBeforeTheLeaderWritesItsEntry() throws Exception {
+    void leaderSendsAppendBeforeWritingEntry() throws Exception {
         start(3);
         PipelineNode leader = awaitLeader();
-        steps(5, true);
-        flushedAt.clear();
+        runSteps(5, true);
+        positionsAtFlush.clear();
         long before = leader.journal.writtenPosition();
 
         propose(leader, 1, "first");
         leader.step(false);
-        assertThat(flushedAt).containsExactly(before);
+        assertThat(positionsAtFlush).containsExactly(before);
         assertThat(leader.journal.writtenPosition()).isGreaterThan(before);
 
         propose(leader, 2, "during the sync");
         leader.step(false);
-        assertThat(flushedAt)
+        assertThat(positionsAtFlush)
                 .as("no early flush when the write is deferred")
                 .hasSize(1);
     }
 
     @Test
-    void onlyTheLeaderCountsWhatItsClientsWaitFor() throws Exception {
+    void onlyLeaderCountsLeaderPublications() throws Exception {
         start(3);
         PipelineNode leader = awaitLeader();
         propose(leader, 1, "w");
-        steps(30, true);
+        runSteps(30, true);
 
         for (PipelineNode node : nodes) {
             GroupTable groups = node.consensus.groups();
             assertThat(groups.publications()).isPositive();
-            assertThat(groups.ledPublications()).isEqualTo(node == leader ? groups.publications() : 0);
+            assertThat(groups.leaderPublications()).isEqualTo(node == leader ? groups.publications() : 0);
         }
     }
 
     @Test
-    void nothingIsCommittedWhileNoDiskForces() throws Exception {
+    void nothingCommitsWithoutSync() throws Exception {
         start(3);
         PipelineNode leader = awaitLeader();
         long before = leader.consensus.status().commitIndex();
         propose(leader, 1, "waits");
-        steps(30, false);
+        runSteps(30, false);
         assertThat(leader.consensus.status().commitIndex()).isEqualTo(before);
         assertThat(leader.appliedTexts).isEmpty();
 
-        steps(30, true);
+        runSteps(30, true);
         assertThat(leader.appliedTexts).containsExactly("waits");
     }
 
     @Test
-    void aFollowerRefusesProposalsAndLinearizableReads() throws Exception {
+    void followerRejectsProposalsAndLinearizableReads() throws Exception {
         start(3);
         PipelineNode leader = awaitLeader();
         PipelineNode follower =
                 nodes.stream().filter(node -> node != leader).findFirst().orElseThrow();
         propose(follower, 5, "no");
-        read(follower, 6, Freshness.LINEARIZABLE, 0);
-        steps(3, true);
-        assertThat(follower.answers)
+        read(follower, 6, ReadConsistency.LINEARIZABLE, 0);
+        runSteps(3, true);
+        assertThat(follower.responses)
                 .containsExactly("rejected 5 " + RequestSink.NOT_LEADER, "rejected 6 " + RequestSink.NOT_LEADER);
     }
 
     @Test
-    void aLinearizableReadSeesEveryWriteThatWasCommittedBefore() throws Exception {
+    void linearizableReadSeesAllCommittedWrites() throws Exception {
         start(3);
         PipelineNode leader = awaitLeader();
         propose(leader, 1, "w");
-        steps(30, true);
+        runSteps(30, true);
         long committed = leader.consensus.status().commitIndex();
-        read(leader, 2, Freshness.LINEARIZABLE, 0);
-        steps(30, true);
-        assertThat(leader.answers).containsExactly("ready r2 at " + committed);
+        read(leader, 2, ReadConsistency.LINEARIZABLE, 0);
+        runSteps(30, true);
+        assertThat(leader.responses).containsExactly("ready r2 at " + committed);
     }
 
     @Test
-    void aReadWaitsForItsPositionOrIsRefusedInTime() throws Exception {
+    void readWaitsForItsIndexOrTimesOut() throws Exception {
         PipelineNode node = start(1).getFirst();
         awaitLeader();
         long next = node.applied.get() + 1;
-        read(node, 1, Freshness.AT_LEAST_INDEX, next);
-        read(node, 2, Freshness.AT_LEAST_INDEX, next + 1_000);
-        read(node, 3, Freshness.LOCAL, 0);
-        steps(2, true);
-        assertThat(node.answers).containsExactly("ready r3 at " + (next - 1));
+        read(node, 1, ReadConsistency.AT_LEAST_INDEX, next);
+        read(node, 2, ReadConsistency.AT_LEAST_INDEX, next + 1_000);
+        read(node, 3, ReadConsistency.LOCAL, 0);
+        runSteps(2, true);
+        assertThat(node.responses).containsExactly("ready r3 at " + (next - 1));
         propose(node, 9, "w");
-        steps(6, true);
-        assertThat(node.answers).contains("ready r1 at " + next);
-        steps(600, true);
-        assertThat(node.answers).contains("rejected 2 " + RequestSink.INDEX_NOT_REACHED);
+        runSteps(6, true);
+        assertThat(node.responses).contains("ready r1 at " + next);
+        runSteps(600, true);
+        assertThat(node.responses).contains("rejected 2 " + RequestSink.INDEX_NOT_REACHED);
     }
 
     @Test
-    void aRestartedNodeAppliesWhatItHadCommitted() throws Exception {
+    void restartedNodeReappliesCommittedEntries() throws Exception {
         PipelineNode node = start(1).getFirst();
         awaitLeader();
         for (int i = 0; i < 20; i++) {
             propose(node, i, "kept-" + i);
         }
-        steps(10, true);
+        runSteps(10, true);
         List<String> before = List.copyOf(node.appliedTexts);
         assertThat(before).hasSize(20);
         node.close();
         nodes.clear();
 
-        PipelineNode again = start(1).getFirst();
+        PipelineNode restarted = start(1).getFirst();
         awaitLeader();
-        steps(20, true);
-        assertThat(again.appliedTexts).isEqualTo(before);
+        runSteps(20, true);
+        assertThat(restarted.appliedTexts).isEqualTo(before);
     }
 
     @Test
-    void aFullDiskRefusesWritesLosesNoneAndRecoversByItself() throws Exception {
+    void fullDiskRejectsWritesAndRecoversWithoutLoss() throws Exception {
         PipelineNode node = start(1).getFirst();
         awaitLeader();
         node.recordTexts = false;
         UnsafeBuffer body = new UnsafeBuffer(new byte[4096]);
         node.files.usableBytes = 0;
-        String refusal = " " + RequestSink.STORAGE_FULL;
-        long taken = 0;
-        while (node.answers.isEmpty() && taken < 20_000) {
-            assertThat(node.inbound.offerProposal(0, 1, taken, body, 0, body.capacity()))
+        String rejection = " " + RequestSink.STORAGE_FULL;
+        long offered = 0;
+        while (node.responses.isEmpty() && offered < 20_000) {
+            assertThat(node.inbound.offerProposal(0, 1, offered, body, 0, body.capacity()))
                     .isTrue();
-            taken++;
-            steps(2, true);
+            offered++;
+            runSteps(2, true);
         }
-        assertThat(node.answers).as("responses after %d proposals", taken).isNotEmpty();
-        assertThat(node.answers).allMatch(answer -> answer.endsWith(refusal));
-        long accepted = taken - node.answers.size();
+        assertThat(node.responses).as("responses after %d proposals", offered).isNotEmpty();
+        assertThat(node.responses).allMatch(response -> response.endsWith(rejection));
+        long accepted = offered - node.responses.size();
 
         node.files.usableBytes = Long.MAX_VALUE;
         long deadlineNs = System.nanoTime() + 30_000 * MS;
-        while ((node.appliedBytes < accepted * body.capacity() || node.journal.admission() != ErrorCode.OK)
+        while ((node.appliedBytes < accepted * body.capacity() || node.journal.checkAdmission() != ErrorCode.OK)
                 && System.nanoTime() < deadlineNs) {
-            steps(1, true); // the segment pool creates the next segment in the background
+            runSteps(1, true); // the segment pool creates the next segment in the background
         }
         assertThat(node.appliedBytes).isEqualTo(accepted * body.capacity());
-        node.answers.clear();
+        node.responses.clear();
         propose(node, 1, "again");
-        steps(10, true);
-        assertThat(node.answers).isEmpty();
+        runSteps(10, true);
+        assertThat(node.responses).isEmpty();
         assertThat(node.appliedBytes).isEqualTo(accepted * body.capacity() + "again".length());
     }
 
     @Test
-    void fromRingToJournalNothingIsAllocatedInSteadyState() throws Exception {
+    void writePathDoesNotAllocateInSteadyState() throws Exception {
         PipelineNode node = start(1).getFirst();
         awaitLeader();
         node.recordTexts = false;
@@ -273,20 +273,20 @@ class ConsensusAgentTest {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long id = Thread.currentThread().threadId();
         long appliedBefore = node.appliedBytes;
-        int quietWindows = 0;
+        int allocationFreeWindows = 0;
         for (int window = 0; window < WINDOWS; window++) {
             long before = threads.getThreadAllocatedBytes(id);
             for (int i = 0; i < WINDOW_ENTRIES; i++) {
                 proposeAndStep(node, body, i);
             }
             if (threads.getThreadAllocatedBytes(id) == before) {
-                quietWindows++;
+                allocationFreeWindows++;
             }
         }
         assertThat(node.appliedBytes - appliedBefore).isGreaterThanOrEqualTo(WINDOWS * WINDOW_ENTRIES * 512L);
         // An uncompacted log allocates an index chunk every 1,024 entries and occasionally maps a segment. All other
         // windows must not allocate.
-        assertThat(quietWindows)
+        assertThat(allocationFreeWindows)
                 .as("allocation-free windows of " + WINDOW_ENTRIES + " entries")
                 .isGreaterThanOrEqualTo(WINDOWS / 2);
     }
@@ -297,7 +297,7 @@ class ConsensusAgentTest {
         }
         nowNs += MS / 10;
         node.consensus.doWork();
-        node.force.doWork();
+        node.syncAgent.doWork();
         node.consensus.doWork();
         node.apply.doWork();
     }
@@ -313,7 +313,7 @@ class ConsensusAgentTest {
 
                 @Override
                 public void flush() {
-                    flushedAt.add(nodes.get(id).journal.writtenPosition());
+                    positionsAtFlush.add(nodes.get(id).journal.writtenPosition());
                 }
             };
             nodes.add(new PipelineNode(id, members, directory.resolve("n" + id), () -> nowNs, sender));
@@ -323,7 +323,7 @@ class ConsensusAgentTest {
 
     private PipelineNode awaitLeader() throws Exception {
         for (int i = 0; i < 2_000; i++) {
-            steps(1, true);
+            runSteps(1, true);
             for (PipelineNode node : nodes) {
                 if (node.isLeader()
                         && node.applied.get() >= node.consensus.status().readyIndex()) {
@@ -334,11 +334,11 @@ class ConsensusAgentTest {
         throw new AssertionError("no leader within 2,000 ms of virtual time");
     }
 
-    private void steps(int count, boolean withForce) throws Exception {
+    private void runSteps(int count, boolean withSync) throws Exception {
         for (int i = 0; i < count; i++) {
             nowNs += MS;
             for (PipelineNode node : nodes) {
-                node.step(withForce);
+                node.step(withSync);
             }
         }
     }
@@ -350,10 +350,10 @@ class ConsensusAgentTest {
                 .isTrue();
     }
 
-    private static void read(PipelineNode node, long correlationId, int freshness, long minIndex) {
+    private static void read(PipelineNode node, long correlationId, int consistency, long minIndex) {
         UnsafeBuffer body = new UnsafeBuffer(new byte[64]);
         int length = body.putStringWithoutLengthAscii(0, "r" + correlationId);
-        assertThat(node.inbound.offerRead(0, 1, correlationId, freshness, minIndex, body, 0, length))
+        assertThat(node.inbound.offerRead(0, 1, correlationId, consistency, minIndex, body, 0, length))
                 .isTrue();
     }
 }

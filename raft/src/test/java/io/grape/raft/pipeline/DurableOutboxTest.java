@@ -31,7 +31,7 @@ class DurableOutboxTest {
     }
 
     @Test
-    void neverReleasesAMessageBeforeOneThatWasHeldEarlier() {
+    void releasesMessagesInFifoOrder() {
         DurableOutbox outbox = new DurableOutbox(1024);
         hold(outbox, 5, 1, "first");
         hold(outbox, 4, 1, "second");
@@ -43,7 +43,7 @@ class DurableOutboxTest {
     }
 
     @Test
-    void refusesWhatDoesNotFitAndKeepsWhatItHolds() {
+    void fullOutboxRejectsNewMessagesAndKeepsHeldOnes() {
         DurableOutbox outbox = new DurableOutbox(64);
         assertThat(hold(outbox, 1, 1, "0123456789abcdef0123456789abcdef")).isTrue();
         assertThat(hold(outbox, 1, 1, "0123456789abcdef")).isFalse();
@@ -53,7 +53,7 @@ class DurableOutboxTest {
     }
 
     @Test
-    void keepsOrderAndBytesAcrossManyTurnsOfTheCircle() {
+    void preservesOrderAndContentAcrossWraparound() {
         DurableOutbox outbox = new DurableOutbox(256);
         Random random = new Random(42);
         List<String> expected = new ArrayList<>();

@@ -2,7 +2,7 @@ package io.grape.raft.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FrameCheck;
+import io.grape.codecs.FrameValidator;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.core.RaftTiming;
 import java.nio.file.Path;
@@ -23,12 +23,12 @@ final class GroupCluster implements AutoCloseable {
     private final int groupCount;
     private final RaftTiming timing;
     private final Path directory;
-    private final boolean[] cut;
-    private final int[] lives;
+    private final boolean[] linkDown;
+    private final int[] incarnations;
     private final UnsafeBuffer body = new UnsafeBuffer(new byte[512]);
-    private final long[] refusals;
-    private boolean tellsOfClosedPorts;
-    private boolean cutLinksRefuse;
+    private final long[] unreachableCounts;
+    private boolean reportsClosedPorts;
+    private boolean downLinksReportClosed;
     private long frames;
     private long nowNs;
     private long pauseNs;
@@ -38,9 +38,9 @@ final class GroupCluster implements AutoCloseable {
         this.timing = timing;
         this.directory = directory;
         this.members = IntStream.range(0, size).boxed().toList();
-        this.cut = new boolean[size * size];
-        this.refusals = new long[size * size];
-        this.lives = new int[size];
+        this.linkDown = new boolean[size * size];
+        this.unreachableCounts = new long[size * size];
+        this.incarnations = new int[size];
         for (int id : members) {
             nodes.add(null);
             start(id);
@@ -56,30 +56,30 @@ final class GroupCluster implements AutoCloseable {
             }
 
             @Override
-            public long refusals(int to) {
-                return tellsOfClosedPorts ? refusals[id * members.size() + to] : UNTOLD;
+            public long portUnreachableCount(int to) {
+                return reportsClosedPorts ? unreachableCounts[id * members.size() + to] : UNKNOWN;
             }
         };
         nodes.set(
                 id,
                 new GroupNode(
-                        new GroupNode.Life(id, members, ++lives[id]),
+                        new GroupNode.Identity(id, members, ++incarnations[id]),
                         groupCount,
                         timing,
                         directory.resolve("n" + id),
-                        this::look,
+                        this::readClock,
                         sender));
     }
 
-    private long look() {
-        long seenNs = nowNs;
+    private long readClock() {
+        long observedNs = nowNs;
         nowNs += pauseNs;
         pauseNs = 0;
-        return seenNs;
+        return observedNs;
     }
 
     /** Simulates a process pause immediately after the next clock read. */
-    void pauseAfterNextLook(long newPauseNs) {
+    void pauseAfterNextClockRead(long newPauseNs) {
         pauseNs = newPauseNs;
     }
 
@@ -87,11 +87,11 @@ final class GroupCluster implements AutoCloseable {
         frames++;
         GroupNode target = nodes.get(to);
         int link = from * members.size() + to;
-        if (target == null || cut[link]) {
-            refusals[link] += !cut[link] || cutLinksRefuse ? 1 : 0;
+        if (target == null || linkDown[link]) {
+            unreachableCounts[link] += !linkDown[link] || downLinksReportClosed ? 1 : 0;
             return true;
         }
-        if (FrameCheck.check(message, offset, length) != ErrorCode.OK) {
+        if (FrameValidator.validate(message, offset, length) != ErrorCode.OK) {
             throw new AssertionError("node " + from + " sent a malformed frame");
         }
         return target.inbound.offerRaft(0, message, offset, length);
@@ -101,9 +101,9 @@ final class GroupCluster implements AutoCloseable {
      * Enables port-unreachable errors for frames sent to stopped nodes, and optionally for frames sent over links
      * that are down.
      */
-    void tellOfClosedPorts(boolean ofCutLinksToo) {
-        tellsOfClosedPorts = true;
-        cutLinksRefuse = ofCutLinksToo;
+    void reportClosedPorts(boolean includeDownLinks) {
+        reportsClosedPorts = true;
+        downLinksReportClosed = includeDownLinks;
     }
 
     /** Stops a node without syncing its journal. */
@@ -113,15 +113,15 @@ final class GroupCluster implements AutoCloseable {
     }
 
     /** Breaks or restores one direction of a link. */
-    void cut(int from, int to, boolean isCut) {
-        cut[from * members.size() + to] = isCut;
+    void setLinkDown(int from, int to, boolean down) {
+        linkDown[from * members.size() + to] = down;
     }
 
     /** Breaks or restores all links of a node in both directions. */
-    void isolate(int id, boolean isCut) {
+    void isolate(int id, boolean down) {
         for (int other : members) {
-            cut(id, other, isCut);
-            cut(other, id, isCut);
+            setLinkDown(id, other, down);
+            setLinkDown(other, id, down);
         }
     }
 
@@ -129,7 +129,7 @@ final class GroupCluster implements AutoCloseable {
         return Objects.requireNonNull(nodes.get(id));
     }
 
-    List<GroupNode> living() {
+    List<GroupNode> runningNodes() {
         return nodes.stream().filter(Objects::nonNull).toList();
     }
 
@@ -156,18 +156,18 @@ final class GroupCluster implements AutoCloseable {
     /** Returns the group's leader if it has applied the first entry of its term, otherwise null. */
     @Nullable
     GroupNode leaderOf(int slot) {
-        GroupNode found = null;
+        GroupNode leader = null;
         for (GroupNode node : nodes) {
-            if (node != null && node.leads(slot)) {
+            if (node != null && node.isLeader(slot)) {
                 GroupSlot group = node.groups.at(slot);
                 boolean ready = group.applied().get() >= group.status().readyIndex();
-                boolean newer = found == null
+                boolean newer = leader == null
                         || group.status().term()
-                                > found.groups.at(slot).status().term();
-                found = ready && newer ? node : found;
+                                > leader.groups.at(slot).status().term();
+                leader = ready && newer ? node : leader;
             }
         }
-        return found;
+        return leader;
     }
 
     /** Runs until every group has a leader; returns the milliseconds it took. */
@@ -201,7 +201,7 @@ final class GroupCluster implements AutoCloseable {
     void read(GroupNode node, int slot, long correlationId) {
         int length = body.putStringWithoutLengthAscii(0, "r" + correlationId);
         assertThat(node.inbound.offerRead(
-                        GroupNode.groupId(slot), 1, correlationId, Freshness.LINEARIZABLE, 0, body, 0, length))
+                        GroupNode.groupId(slot), 1, correlationId, ReadConsistency.LINEARIZABLE, 0, body, 0, length))
                 .isTrue();
     }
 
@@ -217,6 +217,6 @@ final class GroupCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        living().forEach(GroupNode::close);
+        runningNodes().forEach(GroupNode::close);
     }
 }

@@ -6,7 +6,7 @@ import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftLimits;
 import io.grape.raft.core.RaftTiming;
 import io.grape.raft.journal.FaultyFiles;
-import io.grape.raft.journal.ForceAgent;
+import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
@@ -29,62 +29,62 @@ final class GroupNode implements AutoCloseable, RequestSink {
     final int nodeId;
     final InboundRing inbound = new InboundRing(4096, 4 << 20);
     final Journal journal;
-    final ForceAgent force;
+    final JournalSyncAgent syncAgent;
     final ConsensusAgent consensus;
     final GroupTable groups;
     final ApplyAgent apply;
-    final List<String> answers = new ArrayList<>();
+    final List<String> responses = new ArrayList<>();
     final long[] appliedCommands;
     final long[] appliedBytes;
 
     /** Whether the apply agent runs. */
-    boolean applies = true;
+    boolean applyEnabled = true;
 
     /** The node is not stepped before this time. */
     long pausedUntilNs;
 
     /** A node's id, cluster members and incarnation. */
-    record Life(int nodeId, List<Integer> members, long incarnation) {}
+    record Identity(int nodeId, List<Integer> members, long incarnation) {}
 
-    GroupNode(Life life, int groupCount, RaftTiming timing, Path directory, NanoClock clock, PeerSender peers) {
-        this.nodeId = life.nodeId();
+    GroupNode(Identity identity, int groupCount, RaftTiming timing, Path directory, NanoClock clock, PeerSender peers) {
+        this.nodeId = identity.nodeId();
         journal = Journal.open(
                 JournalConfig.defaults(directory, nodeId, 0)
                         .withSizes(4 << 20, 1 << 20, 256 << 10)
                         .withMinFreeAndSalt(0, 7),
                 new FaultyFiles());
-        force = new ForceAgent(journal, clock::nanoTime, new ForceAgent.Listener() {
+        syncAgent = new JournalSyncAgent(journal, clock::nanoTime, new JournalSyncAgent.Listener() {
             @Override
             public void onDurable(long position) {}
 
             @Override
-            public void onForceFailed(FaultException fault) {
+            public void onSyncFailed(FaultException fault) {
                 throw fault;
             }
         });
-        List<RaftGroup> cores = new ArrayList<>();
+        List<RaftGroup> raftGroups = new ArrayList<>();
         for (int slot = 0; slot < groupCount; slot++) {
             GroupLog log = journal.group(groupId(slot));
             RaftConfig config = new RaftConfig(
-                    groupId(slot), nodeId, life.members(), timing, LIMITS, nodeId * 31L + 5, life.incarnation());
-            cores.add(new RaftGroup(config, log, log.hardState(), clock.nanoTime()));
+                    groupId(slot), nodeId, identity.members(), timing, LIMITS, nodeId * 31L + 5, identity.incarnation());
+            raftGroups.add(new RaftGroup(config, log, log.hardState(), clock.nanoTime()));
         }
-        groups = GroupTable.of(journal, cores);
+        groups = GroupTable.of(journal, raftGroups);
         consensus = new ConsensusAgent(
                 groups,
                 journal,
                 inbound,
-                force::durablePosition,
+                syncAgent::durablePosition,
                 new PipelinePorts(peers, this, clock),
                 new PipelineConfig(MS, 500 * MS, 64, 256 << 10));
         appliedCommands = new long[groupCount];
         appliedBytes = new long[groupCount];
         List<EntryApplier> appliers = new ArrayList<>();
         for (int slot = 0; slot < groupCount; slot++) {
-            int at = slot;
+            int groupSlot = slot;
             appliers.add((index, type, payload, offset, length) -> {
-                appliedBytes[at] += length;
-                appliedCommands[at] += type == 1 ? 1 : 0;
+                appliedBytes[groupSlot] += length;
+                appliedCommands[groupSlot] += type == 1 ? 1 : 0;
             });
         }
         apply = ApplyAgent.of(groups, appliers, 64);
@@ -97,30 +97,30 @@ final class GroupNode implements AutoCloseable, RequestSink {
     /** Runs one duty cycle of every agent. */
     int step() throws Exception {
         int work = consensus.doWork();
-        work += force.doWork();
-        return applies ? work + apply.doWork() : work;
+        work += syncAgent.doWork();
+        return applyEnabled ? work + apply.doWork() : work;
     }
 
-    boolean leads(int slot) {
+    boolean isLeader(int slot) {
         return groups.at(slot).status().isLeader();
     }
 
-    int ledGroups() {
-        int led = 0;
+    int leaderCount() {
+        int count = 0;
         for (int slot = 0; slot < groups.count(); slot++) {
-            led += leads(slot) ? 1 : 0;
+            count += isLeader(slot) ? 1 : 0;
         }
-        return led;
+        return count;
     }
 
     @Override
-    public void refused(long sessionId, long correlationId, int reason, int leaderNodeId) {
-        answers.add("rejected " + correlationId + " " + reason);
+    public void onRejected(long sessionId, long correlationId, int reason, int leaderNodeId) {
+        responses.add("rejected " + correlationId + " " + reason);
     }
 
     @Override
-    public boolean readReady(int groupId, DirectBuffer body, int offset, int length) {
-        answers.add("ready " + body.getStringWithoutLengthAscii(offset, length));
+    public boolean onReadReady(int groupId, DirectBuffer body, int offset, int length) {
+        responses.add("ready " + body.getStringWithoutLengthAscii(offset, length));
         return true;
     }
 

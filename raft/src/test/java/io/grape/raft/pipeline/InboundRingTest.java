@@ -15,7 +15,7 @@ class InboundRingTest {
         UnsafeBuffer body = text("search");
         assertThat(ring.offerRaft(3, text("append"), 0, 6)).isTrue();
         assertThat(ring.offerProposal(3, 10, 11, text("upsert"), 0, 6)).isTrue();
-        assertThat(ring.offerRead(3, 20, 21, Freshness.AT_LEAST_INDEX, 99, body, 0, 6))
+        assertThat(ring.offerRead(3, 20, 21, ReadConsistency.AT_LEAST_INDEX, 99, body, 0, 6))
                 .isTrue();
 
         List<String> seen = new ArrayList<>();
@@ -24,14 +24,14 @@ class InboundRingTest {
                     .buffer()
                     .getStringWithoutLengthAscii(ring.arena().offsetOf(slot.bodyPosition), slot.length);
             seen.add(slot.kind + " " + slot.groupId + " " + slot.sessionId + " " + slot.correlationId + " "
-                    + slot.freshness + " " + slot.minIndex + " " + text);
+                    + slot.consistency + " " + slot.minIndex + " " + text);
             return true;
         });
         assertThat(seen).containsExactly("1 3 0 0 0 0 append", "2 3 10 11 0 0 upsert", "3 3 20 21 1 99 search");
     }
 
     @Test
-    void aFullRingRefusesInsteadOfDropping() throws Exception {
+    void fullRingRejectsInsteadOfDropping() throws Exception {
         InboundRing ring = new InboundRing(2, 1024);
         assertThat(ring.offerRaft(0, text("a"), 0, 1)).isTrue();
         assertThat(ring.offerRaft(0, text("b"), 0, 1)).isTrue();
@@ -43,20 +43,20 @@ class InboundRingTest {
     }
 
     @Test
-    void aFullArenaRefusesAlthoughSlotsAreFree() throws Exception {
+    void fullArenaRejectsEvenWithFreeSlots() throws Exception {
         InboundRing ring = new InboundRing(64, 64);
         UnsafeBuffer body = new UnsafeBuffer(new byte[16]);
-        int taken = 0;
+        int accepted = 0;
         while (ring.offerRaft(0, body, 0, 16)) {
-            taken++;
+            accepted++;
         }
-        assertThat(taken).isEqualTo(4);
+        assertThat(accepted).isEqualTo(4);
         assertThat(drain(ring)).hasSize(4);
         assertThat(ring.offerRaft(0, body, 0, 16)).isTrue();
     }
 
     @Test
-    void keepsEveryByteThroughManyTurns() throws Exception {
+    void preservesPayloadsAcrossWraparound() throws Exception {
         InboundRing ring = new InboundRing(16, 512);
         Random random = new Random(7);
         List<String> sent = new ArrayList<>();

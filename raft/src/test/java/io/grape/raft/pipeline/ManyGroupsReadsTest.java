@@ -18,71 +18,71 @@ class ManyGroupsReadsTest {
     Path directory;
 
     /** A node and the slots of the groups that it leads. */
-    private record Led(GroupNode node, List<Integer> slots) {
-        static Led most(GroupCluster cluster) {
-            GroupNode node = cluster.living().stream()
-                    .max(Comparator.comparingInt(GroupNode::ledGroups))
+    private record LeaderGroups(GroupNode node, List<Integer> slots) {
+        static LeaderGroups ofBusiestNode(GroupCluster cluster) {
+            GroupNode node = cluster.runningNodes().stream()
+                    .max(Comparator.comparingInt(GroupNode::leaderCount))
                     .orElseThrow();
-            return new Led(
-                    node, IntStream.range(0, GROUPS).filter(node::leads).boxed().toList());
+            return new LeaderGroups(
+                    node, IntStream.range(0, GROUPS).filter(node::isLeader).boxed().toList());
         }
 
         void read(GroupCluster cluster) {
             slots.forEach(slot -> cluster.read(node, slot, slot));
         }
 
-        List<String> ready() {
+        List<String> expectedResponses() {
             return slots.stream().map(slot -> "ready r" + slot).toList();
         }
     }
 
     @Test
-    void theReadsOfAllGroupsAreConfirmedByOneFrameAPeerAndOneAnswer() throws Exception {
+    void readsOfAllGroupsAreConfirmedByOneRoundTripPerPeer() throws Exception {
         try (GroupCluster cluster = new GroupCluster(3, GROUPS, GroupNode.TIMING, directory)) {
             cluster.awaitLeaders(3_000);
             cluster.run(500);
-            Led led = Led.most(cluster);
-            assertThat(led.slots()).hasSizeGreaterThan(GROUPS / 4);
-            runToTheQuietPartOfAnInterval(cluster);
+            LeaderGroups leaderGroups = LeaderGroups.ofBusiestNode(cluster);
+            assertThat(leaderGroups.slots()).hasSizeGreaterThan(GROUPS / 4);
+            runUntilBetweenHeartbeats(cluster);
             long before = cluster.frames();
-            led.read(cluster);
+            leaderGroups.read(cluster);
             cluster.run(4);
-            assertThat(led.node().answers).containsExactlyInAnyOrderElementsOf(led.ready());
+            assertThat(leaderGroups.node().responses).containsExactlyInAnyOrderElementsOf(leaderGroups.expectedResponses());
             assertThat(cluster.frames() - before)
                     .as(
                             "a frame to each of two peers, and a reply from each, for %d reads",
-                            led.slots().size())
+                            leaderGroups.slots().size())
                     .isEqualTo(4);
         }
     }
 
     @Test
-    void aLeaseAnswersAtOnceAndAfterAPauseTheLeaderAsksAgain() throws Exception {
+    void leaseServesReadsImmediatelyButNotAfterPause() throws Exception {
         try (GroupCluster cluster = new GroupCluster(3, GROUPS, GroupNode.TIMING.withLease(LEASE_PERCENT), directory)) {
             cluster.awaitLeaders(3_000);
             cluster.run(500);
-            Led led = Led.most(cluster);
-            runToTheQuietPartOfAnInterval(cluster);
+            LeaderGroups leaderGroups = LeaderGroups.ofBusiestNode(cluster);
+            runUntilBetweenHeartbeats(cluster);
             long before = cluster.frames();
-            led.read(cluster);
-            led.node().step();
-            assertThat(led.node().answers).containsExactlyInAnyOrderElementsOf(led.ready());
+            leaderGroups.read(cluster);
+            leaderGroups.node().step();
+            assertThat(leaderGroups.node().responses).containsExactlyInAnyOrderElementsOf(leaderGroups.expectedResponses());
             assertThat(cluster.frames()).as("no frames sent").isEqualTo(before);
 
             // The duty cycle reads the clock, then the process pauses for an election timeout.
-            led.node().answers.clear();
-            cluster.isolate(led.node().nodeId, true);
-            led.read(cluster);
-            cluster.pauseAfterNextLook(GroupNode.TIMING.electionTimeoutNs());
-            led.node().step();
-            assertThat(led.node().answers).as("another node may be leader by now").isEmpty();
+            leaderGroups.node().responses.clear();
+            cluster.isolate(leaderGroups.node().nodeId, true);
+            leaderGroups.read(cluster);
+            cluster.pauseAfterNextClockRead(GroupNode.TIMING.electionTimeoutNs());
+            leaderGroups.node().step();
+            assertThat(leaderGroups.node().responses).as("another node may be leader by now").isEmpty();
             cluster.run(300);
-            assertThat(led.node().answers).hasSameSizeAs(led.slots()).allMatch(answer -> answer.startsWith("rejected "));
+            assertThat(leaderGroups.node().responses).hasSameSizeAs(leaderGroups.slots()).allMatch(response -> response.startsWith("rejected "));
         }
     }
 
     /** Runs to the middle of a heartbeat interval. All groups exchange heartbeats at multiples of the interval. */
-    private static void runToTheQuietPartOfAnInterval(GroupCluster cluster) throws Exception {
+    private static void runUntilBetweenHeartbeats(GroupCluster cluster) throws Exception {
         long intervalNs = GroupNode.TIMING.heartbeatIntervalNs();
         while (cluster.nowNs() % intervalNs != intervalNs / 2) {
             cluster.run(1);

@@ -19,33 +19,33 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Three nodes, each with one pipeline of many groups over a real journal, on virtual time. */
 class ManyGroupsScenario {
     private static final long MS = GroupCluster.MS;
-    private static final RaftTiming RESTING = GroupNode.TIMING.withHibernationAfter(100 * MS);
-    private static final int SIGNS_OF_LIFE_PER_SECOND = 20;
+    private static final RaftTiming HIBERNATING = GroupNode.TIMING.withHibernationAfter(100 * MS);
+    private static final int KEEPALIVES_PER_SECOND = 20;
 
     @TempDir
     Path directory;
 
     @ParameterizedTest(name = "groups={0}")
     @ValueSource(ints = {1, 64, 1024})
-    void allGroupsElectWriteRestLoseANodeRecoverAndRestAgain(int groups) throws Exception {
-        try (GroupCluster cluster = new GroupCluster(3, groups, RESTING, directory)) {
+    void groupsElectWriteHibernateFailOverAndHibernateAgain(int groups) throws Exception {
+        try (GroupCluster cluster = new GroupCluster(3, groups, HIBERNATING, directory)) {
             cluster.awaitLeaders(3_000);
             cluster.proposeToAll();
             cluster.run(50);
             assertApplied(cluster, 1);
 
             cluster.run(600);
-            assertResting(cluster);
+            assertHibernating(cluster);
             // Already scheduled election timers fire once more, within two timeouts.
             cluster.run(400);
             assertIdleCost(cluster, 3);
 
-            GroupNode victim = cluster.living().stream()
-                    .max(Comparator.comparingInt(GroupNode::ledGroups))
+            GroupNode victim = cluster.runningNodes().stream()
+                    .max(Comparator.comparingInt(GroupNode::leaderCount))
                     .orElseThrow();
-            int led = victim.ledGroups();
+            int lostLeaderships = victim.leaderCount();
             cluster.kill(victim.nodeId);
-            assertSpreadRecovery(cluster, groups, led);
+            assertStaggeredElections(cluster, groups, lostLeaderships);
             cluster.proposeToAll();
             cluster.run(50);
             assertApplied(cluster, 2);
@@ -62,19 +62,19 @@ class ManyGroupsScenario {
                             .at(groups - 1)
                             .status()
                             .commitIndex());
-            assertResting(cluster);
+            assertHibernating(cluster);
             assertIdleCost(cluster, 3);
         }
     }
 
     private static void assertApplied(GroupCluster cluster, long commands) {
-        for (GroupNode node : cluster.living()) {
+        for (GroupNode node : cluster.runningNodes()) {
             assertThat(node.appliedCommands).as("node " + node.nodeId).containsOnly(commands);
         }
     }
 
-    private static void assertResting(GroupCluster cluster) {
-        for (GroupNode node : cluster.living()) {
+    private static void assertHibernating(GroupCluster cluster) {
+        for (GroupNode node : cluster.runningNodes()) {
             long awake = IntStream.range(0, node.groups.count())
                     .filter(slot -> !node.groups.at(slot).group.isHibernating())
                     .count();
@@ -91,94 +91,94 @@ class ManyGroupsScenario {
         // One frame per link and interval: nodes that lead a group send keepalives, and the others reply.
         assertThat(cluster.frames() - frames)
                 .as("frames in an idle second")
-                .isBetween(SIGNS_OF_LIFE_PER_SECOND * 4L, (long) links * (SIGNS_OF_LIFE_PER_SECOND + 1));
+                .isBetween(KEEPALIVES_PER_SECOND * 4L, (long) links * (KEEPALIVES_PER_SECOND + 1));
         assertThat(visits(cluster) - visits).as("groups visited").isZero();
-        assertThat(cluster.living()).allMatch(node -> node.consensus.allRest());
-        assertResting(cluster);
+        assertThat(cluster.runningNodes()).allMatch(node -> node.consensus.allIdle());
+        assertHibernating(cluster);
     }
 
     private static long visits(GroupCluster cluster) {
-        return cluster.living().stream()
+        return cluster.runningNodes().stream()
                 .mapToLong(node -> node.consensus.counters().visits())
                 .sum();
     }
 
     /** Asserts that every group soon has a leader again, and that the elections are spread over time. */
-    private static void assertSpreadRecovery(GroupCluster cluster, int groups, int led) throws Exception {
-        boolean[] had = new boolean[groups];
-        Set<Integer> times = new HashSet<>();
-        int orphans = 0;
+    private static void assertStaggeredElections(GroupCluster cluster, int groups, int lostLeaderships) throws Exception {
+        boolean[] hasLeader = new boolean[groups];
+        Set<Integer> electionTimesMs = new HashSet<>();
+        int leaderless = 0;
         for (int slot = 0; slot < groups; slot++) {
-            had[slot] = cluster.leaderOf(slot) != null;
-            orphans += had[slot] ? 0 : 1;
+            hasLeader[slot] = cluster.leaderOf(slot) != null;
+            leaderless += hasLeader[slot] ? 0 : 1;
         }
-        assertThat(orphans).isEqualTo(led);
-        int left = orphans;
-        for (int ms = 0; ms < 3_000 && left > 0; ms++) {
+        assertThat(leaderless).isEqualTo(lostLeaderships);
+        int remaining = leaderless;
+        for (int ms = 0; ms < 3_000 && remaining > 0; ms++) {
             cluster.run(1);
             for (int slot = 0; slot < groups; slot++) {
-                if (!had[slot] && cluster.leaderOf(slot) != null) {
-                    had[slot] = true;
-                    left--;
-                    times.add(ms);
+                if (!hasLeader[slot] && cluster.leaderOf(slot) != null) {
+                    hasLeader[slot] = true;
+                    remaining--;
+                    electionTimesMs.add(ms);
                 }
             }
         }
-        assertThat(left).as("groups without a leader after 3 s").isZero();
-        assertThat(times.size()).as("distinct milliseconds in which leaders were elected").isGreaterThan(Math.min(led / 3, 30));
+        assertThat(remaining).as("groups without a leader after 3 s").isZero();
+        assertThat(electionTimesMs.size()).as("distinct milliseconds in which leaders were elected").isGreaterThan(Math.min(lostLeaderships / 3, 30));
     }
 
     @Test
-    void anIdleTurnAndAProposalOfSixtyFourGroupsAllocateNothing() throws Exception {
-        try (GroupCluster cluster = new GroupCluster(3, 64, RESTING, directory)) {
+    void idleCyclesAndProposalsDoNotAllocateWith64Groups() throws Exception {
+        try (GroupCluster cluster = new GroupCluster(3, 64, HIBERNATING, directory)) {
             cluster.awaitLeaders(3_000);
             for (int i = 0; i < 300; i++) {
                 cluster.proposeToAll();
                 cluster.run(5);
             }
-            assertThat(quietWindows(cluster, 40, true))
+            assertThat(allocationFreeWindows(cluster, 40, true))
                     .as("of 40 windows with proposals")
                     .isGreaterThan(10);
             cluster.run(2_000);
-            assertResting(cluster);
-            assertThat(quietWindows(cluster, 20, false))
+            assertHibernating(cluster);
+            assertThat(allocationFreeWindows(cluster, 20, false))
                     .as("of 20 idle windows")
                     .isGreaterThan(15);
         }
     }
 
-    private static int quietWindows(GroupCluster cluster, int windows, boolean withLoad) throws Exception {
+    private static int allocationFreeWindows(GroupCluster cluster, int windows, boolean withLoad) throws Exception {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         GroupNode[] leaders = new GroupNode[64];
         for (int slot = 0; slot < 64; slot++) {
             leaders[slot] = cluster.leaderOf(slot);
         }
         long id = Thread.currentThread().threadId();
-        int quiet = 0;
+        int count = 0;
         for (int window = 0; window < windows; window++) {
             long before = threads.getThreadAllocatedBytes(id);
-            for (int turn = 0; turn < 5; turn++) {
+            for (int round = 0; round < 5; round++) {
                 for (int slot = 0; slot < 64 && withLoad; slot++) {
                     cluster.propose(leaders[slot], slot, 64);
                 }
                 cluster.run(20);
             }
-            quiet += threads.getThreadAllocatedBytes(id) == before ? 1 : 0;
+            count += threads.getThreadAllocatedBytes(id) == before ? 1 : 0;
         }
-        return quiet;
+        return count;
     }
 
     @Test
-    void aReadWakesItsGroupAndIsConfirmedByAQuorum() throws Exception {
-        try (GroupCluster cluster = new GroupCluster(3, 8, RESTING, directory)) {
+    void readWakesItsGroupAndIsConfirmedByQuorum() throws Exception {
+        try (GroupCluster cluster = new GroupCluster(3, 8, HIBERNATING, directory)) {
             cluster.awaitLeaders(3_000);
             cluster.run(1_000);
-            assertResting(cluster);
+            assertHibernating(cluster);
             GroupNode leader = cluster.leaderOf(5);
             cluster.read(leader, 5, 77);
             cluster.run(5);
-            assertThat(leader.answers).containsExactly("ready r77");
-            assertThat(leader.consensus.allRest()).isFalse();
+            assertThat(leader.responses).containsExactly("ready r77");
+            assertThat(leader.consensus.allIdle()).isFalse();
             assertThat(leader.groups.at(5).group.isHibernating()).isFalse();
             assertThat(leader.groups.at(4).group.isHibernating())
                     .as("another group")
@@ -187,29 +187,29 @@ class ManyGroupsScenario {
     }
 
     @Test
-    void aRestingLeaderThatIsCutOffConfirmsNoReadAndLosesItsOffice() throws Exception {
-        try (GroupCluster cluster = new GroupCluster(3, 8, RESTING, directory)) {
+    void isolatedHibernatingLeaderRejectsReadAndStepsDown() throws Exception {
+        try (GroupCluster cluster = new GroupCluster(3, 8, HIBERNATING, directory)) {
             cluster.awaitLeaders(3_000);
             cluster.run(1_000);
-            assertResting(cluster);
-            GroupNode old = cluster.leaderOf(3);
-            cluster.isolate(old.nodeId, true);
-            cluster.read(old, 3, 78);
+            assertHibernating(cluster);
+            GroupNode oldLeader = cluster.leaderOf(3);
+            cluster.isolate(oldLeader.nodeId, true);
+            cluster.read(oldLeader, 3, 78);
             cluster.run(150);
-            assertThat(old.answers).as("no response without a quorum").isEmpty();
+            assertThat(oldLeader.responses).as("no response without a quorum").isEmpty();
             cluster.run(1_500);
-            assertThat(old.answers).hasSize(1).allMatch(answer -> answer.startsWith("rejected 78"));
-            assertThat(old.ledGroups())
+            assertThat(oldLeader.responses).hasSize(1).allMatch(response -> response.startsWith("rejected 78"));
+            assertThat(oldLeader.leaderCount())
                     .as("check-quorum made it step down in every group")
                     .isZero();
             cluster.awaitLeaders(1_000);
-            cluster.isolate(old.nodeId, false);
+            cluster.isolate(oldLeader.nodeId, false);
             cluster.run(1_500);
-            assertResting(cluster);
+            assertHibernating(cluster);
             for (int slot = 0; slot < 8; slot++) {
-                int at = slot;
-                List<Long> terms = cluster.living().stream()
-                        .map(node -> node.groups.at(at).status().term())
+                int groupSlot = slot;
+                List<Long> terms = cluster.runningNodes().stream()
+                        .map(node -> node.groups.at(groupSlot).status().term())
                         .distinct()
                         .toList();
                 assertThat(terms).as("slot %d", slot).hasSize(1);
@@ -218,34 +218,34 @@ class ManyGroupsScenario {
     }
 
     @Test
-    void aFollowerThatRestartsQuicklyWakesItsLeadersAndDisturbsNone() throws Exception {
-        try (GroupCluster cluster = new GroupCluster(3, 64, RESTING, directory)) {
+    void quickFollowerRestartWakesLeadersWithoutElections() throws Exception {
+        try (GroupCluster cluster = new GroupCluster(3, 64, HIBERNATING, directory)) {
             cluster.awaitLeaders(3_000);
             cluster.run(1_000);
-            assertResting(cluster);
-            GroupNode victim = cluster.living().stream()
-                    .min(Comparator.comparingInt(GroupNode::ledGroups))
+            assertHibernating(cluster);
+            GroupNode victim = cluster.runningNodes().stream()
+                    .min(Comparator.comparingInt(GroupNode::leaderCount))
                     .orElseThrow();
             long[] terms = new long[64];
-            boolean[] own = new boolean[64];
+            boolean[] wasLeader = new boolean[64];
             for (int slot = 0; slot < 64; slot++) {
                 terms[slot] = victim.groups.at(slot).status().term();
-                own[slot] = victim.leads(slot);
+                wasLeader[slot] = victim.isLeader(slot);
             }
             cluster.kill(victim.nodeId);
             cluster.start(victim.nodeId);
             cluster.run(80);
-            GroupNode again = cluster.node(victim.nodeId);
+            GroupNode restarted = cluster.node(victim.nodeId);
             for (int slot = 0; slot < 64; slot++) {
-                assertThat(own[slot] || again.groups.at(slot).status().leaderNodeId() >= 0)
+                assertThat(wasLeader[slot] || restarted.groups.at(slot).status().leaderNodeId() >= 0)
                         .as("slot %d has a known leader well before the election timeout", slot)
                         .isTrue();
             }
             cluster.run(1_500);
             cluster.awaitLeaders(500);
-            assertResting(cluster);
+            assertHibernating(cluster);
             for (int slot = 0; slot < 64; slot++) {
-                if (!own[slot]) {
+                if (!wasLeader[slot]) {
                     assertThat(cluster.leaderOf(slot).groups.at(slot).status().term())
                             .as("slot %d keeps its leader", slot)
                             .isEqualTo(terms[slot]);

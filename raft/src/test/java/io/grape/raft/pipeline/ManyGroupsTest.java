@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ManyGroupsTest {
     private static final int WINDOWS = 60;
-    private static final int WINDOW_TURNS = 10;
+    private static final int WINDOW_CYCLES = 10;
 
     @TempDir
     Path directory;
@@ -44,41 +44,41 @@ class ManyGroupsTest {
     }
 
     @Test
-    void whatAllGroupsStageInATurnIsOneWrite() throws Exception {
-        GroupCluster one = start(1, 64);
-        one.awaitLeaders(1_000);
-        GroupNode node = one.node(0);
+    void recordsOfAllGroupsInOneCycleShareOneWrite() throws Exception {
+        GroupCluster singleNode = start(1, 64);
+        singleNode.awaitLeaders(1_000);
+        GroupNode node = singleNode.node(0);
         long before = node.consensus.counters().flushes();
         for (int slot = 0; slot < 64; slot++) {
-            one.propose(slot, 100);
+            singleNode.propose(slot, 100);
         }
         node.consensus.doWork();
         assertThat(node.consensus.counters().flushes() - before).isEqualTo(1);
         assertThat(node.appliedCommands).as("before the sync").containsOnly(0);
-        one.run(3);
+        singleNode.run(3);
         assertThat(node.appliedCommands).as("after the sync").containsOnly(1);
         assertThat(node.consensus.counters().flushes() - before).isEqualTo(1);
     }
 
     @Test
-    void threeNodesApplyWhatEveryGroupWasTold() throws Exception {
-        GroupCluster three = start(3, 64);
-        three.awaitLeaders(3_000);
+    void threeNodesApplyProposalsOfEveryGroup() throws Exception {
+        GroupCluster threeNodes = start(3, 64);
+        threeNodes.awaitLeaders(3_000);
         for (int round = 0; round < 5; round++) {
-            three.proposeToAll();
-            three.run(2);
+            threeNodes.proposeToAll();
+            threeNodes.run(2);
         }
-        three.run(100);
-        for (GroupNode node : three.living()) {
+        threeNodes.run(100);
+        for (GroupNode node : threeNodes.runningNodes()) {
             assertThat(node.appliedCommands).as("node " + node.nodeId).containsOnly(5);
         }
     }
 
     @Test
-    void anUnknownGroupIsCountedAndItsClientsAreRefused() throws Exception {
-        GroupCluster one = start(1, 3);
-        one.awaitLeaders(1_000);
-        GroupNode node = one.node(0);
+    void unknownGroupIsCountedAndItsRequestsAreRejected() throws Exception {
+        GroupCluster singleNode = start(1, 3);
+        singleNode.awaitLeaders(1_000);
+        GroupNode node = singleNode.node(0);
         UnsafeBuffer message = new UnsafeBuffer(new byte[64]);
         new TimeoutNowEncoder()
                 .wrapAndApplyHeader(message, 0, new MessageHeaderEncoder())
@@ -90,42 +90,42 @@ class ManyGroupsTest {
         node.inbound.offerRaft(GroupNode.FIRST_GROUP, message, 0, length);
         node.inbound.offerRaft(GroupNode.FIRST_GROUP, message, 0, 11);
         node.inbound.offerProposal(101, 1, 8, message, 0, 4);
-        node.inbound.offerRead(101, 1, 9, Freshness.LOCAL, 0, message, 0, 4);
-        one.run(1);
+        node.inbound.offerRead(101, 1, 9, ReadConsistency.LOCAL, 0, message, 0, 4);
+        singleNode.run(1);
         assertThat(node.consensus.counters().unknownGroups()).isEqualTo(4);
-        assertThat(node.answers)
+        assertThat(node.responses)
                 .containsExactly("rejected 8 " + RequestSink.NOT_LEADER, "rejected 9 " + RequestSink.NOT_LEADER);
     }
 
     @Test
-    void aTurnLooksOnlyAtGroupsThatSomethingHappenedTo() throws Exception {
-        GroupCluster one = start(1, 1024);
-        one.awaitLeaders(1_000);
-        one.run(50);
-        GroupNode node = one.node(0);
+    void dutyCycleVisitsOnlyActiveGroups() throws Exception {
+        GroupCluster singleNode = start(1, 1024);
+        singleNode.awaitLeaders(1_000);
+        singleNode.run(50);
+        GroupNode node = singleNode.node(0);
         long before = node.consensus.counters().visits();
-        one.run(100);
+        singleNode.run(100);
         assertThat(node.consensus.counters().visits() - before)
                 .as("a single voter has no timers")
                 .isZero();
-        one.propose(700, 100);
-        one.run(5);
+        singleNode.propose(700, 100);
+        singleNode.run(5);
         assertThat(node.consensus.counters().visits() - before)
                 .as("one visit for the proposal and one for its sync")
                 .isEqualTo(2);
     }
 
     @Test
-    void groupsTakeTurnsAtBeingApplied() throws Exception {
-        GroupCluster one = start(1, 2);
-        one.awaitLeaders(1_000);
-        GroupNode node = one.node(0);
+    void groupsAreAppliedRoundRobin() throws Exception {
+        GroupCluster singleNode = start(1, 2);
+        singleNode.awaitLeaders(1_000);
+        GroupNode node = singleNode.node(0);
         for (int i = 0; i < 200; i++) {
-            one.propose(0, 10);
+            singleNode.propose(0, 10);
         }
-        one.propose(1, 10);
+        singleNode.propose(1, 10);
         node.consensus.doWork();
-        node.force.doWork();
+        node.syncAgent.doWork();
         node.consensus.doWork();
         node.apply.doWork();
         assertThat(node.appliedCommands).as("one batch of each").containsExactly(64, 1);
@@ -136,7 +136,7 @@ class ManyGroupsTest {
     }
 
     @Test
-    void aPipelineNeedsGroupsWithDifferentIds() {
+    void groupTableRejectsEmptyListAndDuplicateIds() {
         GroupNode node = start(1, 1).node(0);
         assertThatThrownBy(() -> GroupTable.of(node.journal, List.of())).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> GroupTable.of(node.journal, List.of(node.groups.at(0).group, node.groups.at(0).group)))
@@ -144,7 +144,7 @@ class ManyGroupsTest {
     }
 
     @Test
-    void everyMessageOfAGroupBeginsWithItsId() {
+    void everyGroupMessageStartsWithGroupId() {
         assertThat(new int[] {
                     VoteRequestDecoder.groupIdEncodingOffset(),
                     VoteReplyDecoder.groupIdEncodingOffset(),
@@ -165,34 +165,34 @@ class ManyGroupsTest {
     }
 
     @Test
-    void fromRingToJournalNothingIsAllocatedForSixtyFourGroups() throws Exception {
-        GroupCluster one = start(1, 64);
-        one.awaitLeaders(1_000);
-        GroupNode node = one.node(0);
+    void writePathDoesNotAllocateWith64Groups() throws Exception {
+        GroupCluster singleNode = start(1, 64);
+        singleNode.awaitLeaders(1_000);
+        GroupNode node = singleNode.node(0);
         UnsafeBuffer body = new UnsafeBuffer(new byte[512]);
         for (int i = 0; i < 400; i++) {
-            turn(one, body);
+            proposeAndStep(singleNode, body);
         }
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long id = Thread.currentThread().threadId();
         long appliedBefore = node.appliedBytes[63];
-        int quietWindows = 0;
+        int allocationFreeWindows = 0;
         for (int window = 0; window < WINDOWS; window++) {
             long before = threads.getThreadAllocatedBytes(id);
-            for (int i = 0; i < WINDOW_TURNS; i++) {
-                turn(one, body);
+            for (int i = 0; i < WINDOW_CYCLES; i++) {
+                proposeAndStep(singleNode, body);
             }
-            quietWindows += threads.getThreadAllocatedBytes(id) == before ? 1 : 0;
+            allocationFreeWindows += threads.getThreadAllocatedBytes(id) == before ? 1 : 0;
         }
-        assertThat(node.appliedBytes[63] - appliedBefore).isGreaterThanOrEqualTo((WINDOWS * WINDOW_TURNS - 1) * 512L);
+        assertThat(node.appliedBytes[63] - appliedBefore).isGreaterThanOrEqualTo((WINDOWS * WINDOW_CYCLES - 1) * 512L);
         // An uncompacted log allocates an index chunk every 1,024 entries and occasionally maps a segment. All other
         // windows must not allocate.
-        assertThat(quietWindows)
-                .as("allocation-free windows of " + WINDOW_TURNS * 64 + " entries")
+        assertThat(allocationFreeWindows)
+                .as("allocation-free windows of " + WINDOW_CYCLES * 64 + " entries")
                 .isGreaterThanOrEqualTo(WINDOWS / 3);
     }
 
-    private static void turn(GroupCluster cluster, UnsafeBuffer body) throws Exception {
+    private static void proposeAndStep(GroupCluster cluster, UnsafeBuffer body) throws Exception {
         GroupNode node = cluster.node(0);
         for (int slot = 0; slot < 64; slot++) {
             if (!node.inbound.offerProposal(GroupNode.groupId(slot), 1, slot, body, 0, 512)) {

@@ -13,12 +13,12 @@ class PendingReadsTest {
     private boolean sinkIsFull;
     private final RequestSink sink = new RequestSink() {
         @Override
-        public void refused(long sessionId, long correlationId, int reason, int leaderNodeId) {
+        public void onRejected(long sessionId, long correlationId, int reason, int leaderNodeId) {
             events.add("rejected " + sessionId + "/" + correlationId + " " + reason + " " + leaderNodeId);
         }
 
         @Override
-        public boolean readReady(int groupId, DirectBuffer body, int offset, int length) {
+        public boolean onReadReady(int groupId, DirectBuffer body, int offset, int length) {
             if (sinkIsFull) {
                 return false;
             }
@@ -57,27 +57,27 @@ class PendingReadsTest {
     }
 
     @Test
-    void aReadWithoutAnIndexWaitsForItsConfirmation() {
+    void readWithoutIndexWaitsForConfirmation() {
         long token = add(1, "q", -1, 100);
         assertThat(poll(1_000, 0)).isZero();
-        reads.confirmed(token, 1_001);
+        reads.confirm(token, 1_001);
         assertThat(poll(1_000, 0)).isZero();
         assertThat(poll(1_001, 0)).isEqualTo(1);
     }
 
     @Test
-    void refusesAReadThatWaitedTooLong() {
+    void rejectsReadAfterTimeout() {
         add(1, "q", 10, 100);
         assertThat(poll(9, 100)).isEqualTo(1);
         assertThat(events).containsExactly("rejected 1/101 " + RequestSink.INDEX_NOT_REACHED + " -1");
     }
 
     @Test
-    void aLateConfirmationDoesNotTouchTheReadThatTookThePlace() {
-        long old = add(1, "old", -1, 100);
+    void lateConfirmationDoesNotAffectReusedSlot() {
+        long staleToken = add(1, "old", -1, 100);
         poll(0, 100);
         add(2, "new", -1, 1_000);
-        reads.confirmed(old, 0);
+        reads.confirm(staleToken, 0);
         assertThat(poll(50, 200)).isZero();
         assertThat(events).hasSize(1);
     }
@@ -92,12 +92,12 @@ class PendingReadsTest {
     }
 
     @Test
-    void refusesAFailedReadOnceAndFreesItsPlace() {
+    void rejectsFailedReadOnceAndFreesItsSlot() {
         long token = add(1, "q", -1, 100);
         add(2, "r", -1, 100);
         assertThat(add(3, "s", -1, 100)).isEqualTo(-1);
-        reads.failed(token, sink, RequestSink.NOT_LEADER);
-        reads.failed(token, sink, RequestSink.NOT_LEADER);
+        reads.fail(token, sink, RequestSink.NOT_LEADER);
+        reads.fail(token, sink, RequestSink.NOT_LEADER);
         assertThat(events).containsExactly("rejected 1/101 " + RequestSink.NOT_LEADER + " 2");
         poll(0, 0);
         assertThat(add(3, "s", -1, 100)).isNotEqualTo(-1);
@@ -112,8 +112,8 @@ class PendingReadsTest {
         return reads.add(slot, gate, body, 0, requiredIndex, deadlineNs);
     }
 
-    private int poll(long nowApplied, long nowNs) {
-        appliedIndex = nowApplied;
+    private int poll(long newAppliedIndex, long nowNs) {
+        appliedIndex = newAppliedIndex;
         return reads.poll(nowNs, sink);
     }
 }

@@ -3,13 +3,13 @@ package io.grape.raft.pipeline;
 import com.lmax.disruptor.Sequence;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.EntryType;
-import io.grape.raft.core.NodeLife;
+import io.grape.raft.core.NodeIncarnation;
 import io.grape.raft.core.RaftConfig;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftLimits;
 import io.grape.raft.core.RaftTiming;
 import io.grape.raft.journal.FaultyFiles;
-import io.grape.raft.journal.ForceAgent;
+import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
@@ -27,21 +27,21 @@ final class PipelineNode implements AutoCloseable, RequestSink, EntryApplier {
     final int nodeId;
     final InboundRing inbound = new InboundRing(1024, 4 << 20);
     final Journal journal;
-    final ForceAgent force;
+    final JournalSyncAgent syncAgent;
     final ConsensusAgent consensus;
     final ApplyAgent apply;
     final Sequence applied = new Sequence(0);
     final List<String> appliedTexts = new ArrayList<>();
-    final List<String> answers = new ArrayList<>();
+    final List<String> responses = new ArrayList<>();
     final FaultyFiles files = new FaultyFiles();
     boolean recordTexts = true;
     long appliedBytes;
 
     PipelineNode(int nodeId, List<Integer> members, Path directory, NanoClock clock, PeerSender peers) {
-        this(nodeId, members, directory, clock, peers, NodeLife.ofIncarnation(1));
+        this(nodeId, members, directory, clock, peers, NodeIncarnation.ofIncarnation(1));
     }
 
-    PipelineNode(int nodeId, List<Integer> members, Path directory, NanoClock clock, PeerSender peers, NodeLife life) {
+    PipelineNode(int nodeId, List<Integer> members, Path directory, NanoClock clock, PeerSender peers, NodeIncarnation incarnation) {
         this.nodeId = nodeId;
         JournalConfig journalConfig = JournalConfig.defaults(directory, nodeId, 0)
                 .withSizes(4 << 20, 1 << 20, 256 << 10)
@@ -49,12 +49,12 @@ final class PipelineNode implements AutoCloseable, RequestSink, EntryApplier {
         journal =
                 members.size() == 1 ? Journal.open(journalConfig, files) : Journal.openForRepair(journalConfig, files);
         GroupLog log = journal.group(GROUP);
-        force = new ForceAgent(journal, clock::nanoTime, new ForceAgent.Listener() {
+        syncAgent = new JournalSyncAgent(journal, clock::nanoTime, new JournalSyncAgent.Listener() {
             @Override
             public void onDurable(long position) {}
 
             @Override
-            public void onForceFailed(FaultException fault) {
+            public void onSyncFailed(FaultException fault) {
                 throw fault;
             }
         });
@@ -65,24 +65,24 @@ final class PipelineNode implements AutoCloseable, RequestSink, EntryApplier {
                 new RaftTiming(100 * MS, 20 * MS, 5 * MS, 4),
                 RaftLimits.DEFAULT,
                 nodeId * 31L + 5,
-                life);
+                incarnation);
         RaftGroup group = new RaftGroup(config, log, log.hardState(), clock.nanoTime());
         consensus = new ConsensusAgent(
                 group,
                 journal,
                 inbound,
-                force::durablePosition,
+                syncAgent::durablePosition,
                 applied,
                 new PipelinePorts(peers, this, clock),
                 new PipelineConfig(MS, 500 * MS, 64, 256 << 10));
-        apply = new ApplyAgent(log, consensus.published(), applied, this, ApplyAgent.Turn.of(64));
+        apply = new ApplyAgent(log, consensus.published(), applied, this, ApplyAgent.Budget.of(64));
     }
 
     /** Runs one duty cycle of every agent, optionally including the sync agent. */
-    void step(boolean withForce) throws Exception {
+    void step(boolean withSync) throws Exception {
         consensus.doWork();
-        if (withForce) {
-            force.doWork();
+        if (withSync) {
+            syncAgent.doWork();
         }
         apply.doWork();
     }
@@ -92,13 +92,13 @@ final class PipelineNode implements AutoCloseable, RequestSink, EntryApplier {
     }
 
     @Override
-    public void refused(long sessionId, long correlationId, int reason, int leaderNodeId) {
-        answers.add("rejected " + correlationId + " " + reason);
+    public void onRejected(long sessionId, long correlationId, int reason, int leaderNodeId) {
+        responses.add("rejected " + correlationId + " " + reason);
     }
 
     @Override
-    public boolean readReady(int groupId, DirectBuffer body, int offset, int length) {
-        answers.add("ready " + body.getStringWithoutLengthAscii(offset, length) + " at " + applied.get());
+    public boolean onReadReady(int groupId, DirectBuffer body, int offset, int length) {
+        responses.add("ready " + body.getStringWithoutLengthAscii(offset, length) + " at " + applied.get());
         return true;
     }
 

@@ -12,25 +12,25 @@ class ReadySlotsTest {
     private static final int PUBLICATIONS = 100_000;
 
     @Test
-    void slotsAreTakenInOrderAndOneThatIsPutBackWaitsForTheNextPass() {
+    void slotsArePolledInOrderAndReaddedSlotWaitsForNextPass() {
         ReadySlots ready = new ReadySlots(192);
         List.of(191, 0, 63, 64, 70, 129).forEach(ready::add);
-        List<Integer> taken = new ArrayList<>();
+        List<Integer> polled = new ArrayList<>();
 
         for (int slot = ready.takeFrom(0); slot != ReadySlots.NONE; slot = ready.takeFrom(slot + 1)) {
-            taken.add(slot);
+            polled.add(slot);
             if (slot == 64) {
                 ready.add(slot);
             }
         }
 
-        assertThat(taken).containsExactly(0, 63, 64, 70, 129, 191);
+        assertThat(polled).containsExactly(0, 63, 64, 70, 129, 191);
         assertThat(ready.takeFrom(0)).isEqualTo(64);
         assertThat(ready.takeFrom(0)).isEqualTo(ReadySlots.NONE);
     }
 
     @Test
-    void aSlotIsTakenOnceAndWithItsNeighboursOfTheWord() {
+    void takeReturnsAndClearsWholeWord() {
         ReadySlots ready = new ReadySlots(SLOTS);
         assertThat(ready.wordCount()).isEqualTo(3);
         ready.add(0);
@@ -45,7 +45,7 @@ class ReadySlotsTest {
 
     /** The consumer reads only the slots whose bits it cleared, and must still see the final index of every slot. */
     @Test
-    void noPublishedIndexIsMissedByTheOtherThread() throws Exception {
+    void consumerMissesNoPublishedIndex() throws Exception {
         ReadySlots ready = new ReadySlots(SLOTS);
         Sequence[] published = new Sequence[SLOTS];
         long[] last = new long[SLOTS];
@@ -64,9 +64,9 @@ class ReadySlotsTest {
         });
         long[] seen = new long[SLOTS];
         publisher.start();
-        boolean ended = false;
-        while (!ended) {
-            ended = !publisher.isAlive();
+        boolean finished = false;
+        while (!finished) {
+            finished = !publisher.isAlive();
             for (int word = 0; word < ready.wordCount(); word++) {
                 for (long bits = ready.take(word); bits != 0; bits &= bits - 1) {
                     int slot = word * Long.SIZE + Long.numberOfTrailingZeros(bits);

@@ -3,8 +3,8 @@ package io.grape.raft.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.FaultException;
-import io.grape.raft.core.Formation;
-import io.grape.raft.core.NodeLife;
+import io.grape.raft.core.BootstrapPolicy;
+import io.grape.raft.core.NodeIncarnation;
 import io.grape.raft.core.identity.Incarnation;
 import io.grape.raft.journal.GroupLog;
 import java.io.IOException;
@@ -41,11 +41,11 @@ class StopAndRepairTest {
         PeerSender sender = (to, message, offset, length) ->
                 to >= nodes.size() || nodes.get(to).inbound.offerRaft(PipelineNode.GROUP, message, offset, length);
         starts[id]++;
-        NodeLife life = new NodeLife(id + 1, Incarnation.of(starts[id], id), Formation.ALL_MEMBERS, false);
-        return new PipelineNode(id, MEMBERS, directory.resolve("n" + id), () -> nowNs, sender, life);
+        NodeIncarnation incarnation = new NodeIncarnation(id + 1, Incarnation.of(starts[id], id), BootstrapPolicy.ALL_MEMBERS, false);
+        return new PipelineNode(id, MEMBERS, directory.resolve("n" + id), () -> nowNs, sender, incarnation);
     }
 
-    private PipelineNode started() throws Exception {
+    private PipelineNode startCluster() throws Exception {
         for (int id : MEMBERS) {
             nodes.add(open(id));
         }
@@ -54,7 +54,7 @@ class StopAndRepairTest {
 
     private PipelineNode awaitLeader() throws Exception {
         for (int i = 0; i < 2_000; i++) {
-            steps(1);
+            runSteps(1);
             for (PipelineNode node : nodes) {
                 if (node.isLeader()
                         && node.applied.get() >= node.consensus.status().readyIndex()) {
@@ -65,7 +65,7 @@ class StopAndRepairTest {
         throw new AssertionError("no leader within 2,000 ms of virtual time");
     }
 
-    private void steps(int count) throws Exception {
+    private void runSteps(int count) throws Exception {
         for (int i = 0; i < count; i++) {
             nowNs += MS;
             for (PipelineNode node : nodes) {
@@ -81,92 +81,92 @@ class StopAndRepairTest {
     }
 
     @Test
-    void aLeaderThatIsToStopHandsOverAndTheSuccessorLeadsLongBeforeAnElectionTimeout() throws Exception {
-        PipelineNode leader = started();
+    void stoppingLeaderTransfersLeadershipBeforeElectionTimeout() throws Exception {
+        PipelineNode leader = startCluster();
         propose(leader, "before");
-        steps(20);
+        runSteps(20);
         long term = leader.consensus.status().term();
-        assertThat(leader.consensus.handover().isDone()).isFalse();
-        leader.consensus.handover().request();
-        long asked = nowNs;
-        while (!leader.consensus.handover().isDone()) {
-            steps(1);
+        assertThat(leader.consensus.shutdownTransfer().isDone()).isFalse();
+        leader.consensus.shutdownTransfer().request();
+        long requestedAtNs = nowNs;
+        while (!leader.consensus.shutdownTransfer().isDone()) {
+            runSteps(1);
         }
         PipelineNode successor = awaitLeader();
-        assertThat(nowNs - asked).as("the election timeout is at least 100 ms").isLessThan(50 * MS);
+        assertThat(nowNs - requestedAtNs).as("the election timeout is at least 100 ms").isLessThan(50 * MS);
         assertThat(successor).isNotSameAs(leader);
         assertThat(successor.consensus.status().term()).as("one election").isEqualTo(term + 1);
         propose(successor, "after");
-        steps(20);
+        runSteps(20);
         assertThat(leader.appliedTexts).containsExactly("before", "after");
     }
 
     @Test
-    void theMemberThatIsGoneIsNotChosenAsSuccessor() throws Exception {
-        PipelineNode leader = started();
+    void unreachableMemberIsNotChosenAsSuccessor() throws Exception {
+        PipelineNode leader = startCluster();
         propose(leader, "before");
-        steps(20);
-        int dead = leader.nodeId == 0 ? 1 : 0;
-        PipelineNode gone = nodes.get(dead);
+        runSteps(20);
+        int stoppedId = leader.nodeId == 0 ? 1 : 0;
+        PipelineNode stoppedNode = nodes.get(stoppedId);
         for (int i = 0; i < 150; i++) {
             nowNs += MS;
             for (PipelineNode node : nodes) {
-                if (node != gone) {
+                if (node != stoppedNode) {
                     node.step(true);
                 }
             }
         }
-        leader.consensus.handover().request();
+        leader.consensus.shutdownTransfer().request();
         for (int i = 0; i < 50; i++) {
             nowNs += MS;
             for (PipelineNode node : nodes) {
-                if (node != gone) {
+                if (node != stoppedNode) {
                     node.step(true);
                 }
             }
         }
-        assertThat(leader.consensus.handover().isDone()).isTrue();
-        assertThat(nodes.get(3 - dead - leader.nodeId).isLeader()).isTrue();
+        assertThat(leader.consensus.shutdownTransfer().isDone()).isTrue();
+        assertThat(nodes.get(3 - stoppedId - leader.nodeId).isLeader()).isTrue();
     }
 
     @Test
-    void aSingleMemberHasNobodyToHandOverTo() throws Exception {
-        PeerSender nobody = (to, message, offset, length) -> false;
-        nodes.add(new PipelineNode(0, List.of(0), directory.resolve("alone"), () -> nowNs, nobody));
-        PipelineNode alone = awaitLeader();
-        alone.consensus.handover().request();
-        steps(1);
-        assertThat(alone.consensus.handover().isDone()).isTrue();
-        assertThat(alone.isLeader()).isTrue();
+    void singleMemberCompletesShutdownTransferImmediately() throws Exception {
+        PeerSender noPeers = (to, message, offset, length) -> false;
+        nodes.add(new PipelineNode(0, List.of(0), directory.resolve("alone"), () -> nowNs, noPeers));
+        PipelineNode singleNode = awaitLeader();
+        singleNode.consensus.shutdownTransfer().request();
+        runSteps(1);
+        assertThat(singleNode.consensus.shutdownTransfer().isDone()).isTrue();
+        assertThat(singleNode.isLeader()).isTrue();
     }
 
     @Test
-    void aMemberWhoseJournalIsDamagedDoesNotVoteUntilTheLeaderHasRepairedItAndThenCountsAgain() throws Exception {
-        PipelineNode leader = started();
-        List<String> all = new ArrayList<>();
+    void memberWithCorruptJournalIsRepairedAndRejoinsQuorum() throws Exception {
+        PipelineNode leader = startCluster();
+        List<String> proposals = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
-            all.add("entry-" + (1000 + i));
-            propose(leader, all.getLast());
-            steps(4);
+            proposals.add("entry-" + (1000 + i));
+            propose(leader, proposals.getLast());
+            runSteps(4);
         }
-        steps(30);
+        runSteps(30);
         int id = (leader.nodeId + 1) % 3;
         nodes.get(id).close();
-        damage(directory.resolve("n" + id), "entry-1030");
-        PipelineNode damaged = open(id);
-        nodes.set(id, damaged);
+        corrupt(directory.resolve("n" + id), "entry-1030");
+        PipelineNode corruptedNode = open(id);
+        nodes.set(id, corruptedNode);
 
-        assertThat(damaged.journal.damages()).hasSize(1);
-        FaultException damage = damaged.journal.damages().getFirst();
-        assertThat(damage).as("segment, offset and group").hasMessageContainingAll("segment", "offset", "group");
-        GroupLog log = damaged.journal.group(PipelineNode.GROUP);
+        assertThat(corruptedNode.journal.corruptions()).hasSize(1);
+        FaultException corruption = corruptedNode.journal.corruptions().getFirst();
+        assertThat(corruption).as("segment, offset and group").hasMessageContainingAll("segment", "offset", "group");
+        GroupLog log = corruptedNode.journal.group(PipelineNode.GROUP);
         assertThat(log.isUnderRepair()).isTrue();
         assertThat(log.lastIndex())
                 .isLessThan(leader.journal.group(PipelineNode.GROUP).lastIndex());
 
-        steps(200);
+        runSteps(200);
         assertThat(log.isUnderRepair()).as("repaired by the leader").isFalse();
-        assertThat(damaged.appliedTexts).isEqualTo(all);
+        assertThat(corruptedNode.appliedTexts).isEqualTo(proposals);
 
         int third = 3 - id - leader.nodeId;
         PipelineNode other = nodes.get(third);
@@ -174,24 +174,24 @@ class StopAndRepairTest {
         for (int i = 0; i < 50; i++) {
             nowNs += MS;
             leader.step(true);
-            damaged.step(true);
+            corruptedNode.step(true);
         }
         assertThat(other.appliedTexts).doesNotContain("with two");
         assertThat(leader.appliedTexts).as("the repaired member counts towards the quorum").contains("with two");
     }
 
     /** Flips a bit in the already synced entry that contains {@code text}. */
-    private static void damage(Path node, String text) throws IOException {
-        byte[] wanted = text.getBytes(StandardCharsets.US_ASCII);
+    private static void corrupt(Path node, String text) throws IOException {
+        byte[] pattern = text.getBytes(StandardCharsets.US_ASCII);
         try (Stream<Path> files = Files.walk(node)) {
             for (Path file :
                     files.filter(f -> f.toString().endsWith(".journal")).toList()) {
                 byte[] bytes = Files.readAllBytes(file);
-                int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(text);
-                if (at >= 0) {
-                    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-                        open.seek(at + wanted.length - 1);
-                        open.write(bytes[at + wanted.length - 1] ^ 1);
+                int offset = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(text);
+                if (offset >= 0) {
+                    try (RandomAccessFile segmentFile = new RandomAccessFile(file.toFile(), "rw")) {
+                        segmentFile.seek(offset + pattern.length - 1);
+                        segmentFile.write(bytes[offset + pattern.length - 1] ^ 1);
                     }
                     return;
                 }

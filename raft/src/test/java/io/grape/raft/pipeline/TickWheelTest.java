@@ -10,7 +10,7 @@ class TickWheelTest {
     private static final long TICK = 1_000;
 
     @Test
-    void tellsOfASlotWithinATickOfItsTimeAndNotBefore() {
+    void firesWithinOneTickAfterDeadline() {
         TickWheel wheel = new TickWheel(2, TICK, 50);
         wheel.schedule(0, 50 + 10 * TICK - 1);
         wheel.schedule(1, Long.MAX_VALUE);
@@ -23,7 +23,7 @@ class TickWheelTest {
     }
 
     @Test
-    void whatIsDueAlreadyComesWithTheNextTick() {
+    void overdueSlotFiresOnNextTick() {
         TickWheel wheel = new TickWheel(1, TICK, -7_000_000);
         wheel.schedule(0, Long.MIN_VALUE);
         SlotSet due = new SlotSet(1);
@@ -34,7 +34,7 @@ class TickWheelTest {
     }
 
     @Test
-    void anEarlierTimeReplacesALaterOne() {
+    void earlierDeadlineReplacesLaterOne() {
         TickWheel wheel = new TickWheel(3, TICK, 0);
         wheel.schedule(0, 100 * TICK);
         wheel.schedule(1, 100 * TICK);
@@ -50,7 +50,7 @@ class TickWheelTest {
 
     /** Checks against a model that a slot which is rescheduled after each early expiry fires on time. */
     @Test
-    void noSlotIsEverForgottenWhateverTheOrderAndThePauses() {
+    void noDeadlineIsMissedUnderRandomSchedulesAndPauses() {
         for (int seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);
             int slots = 1 + random.nextInt(200);

@@ -18,15 +18,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class SpecificationScenario {
     @TempDir
-    private Path temporary;
+    private Path tempDir;
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"MCElection, 10000", "MCReplication, 8000", "MCContested, 5000", "MCMembership, 7000"})
-    void everyStateOfASmallModelIsSafe(String model, long leastStates) throws IOException {
-        TlcRun run = TlcRun.of(temporary, "MCRaft", configuration(model), TlcRun.LONG);
+    void smallModelSatisfiesAllInvariants(String model, long minStates) throws IOException {
+        TlcRun run = TlcRun.of(tempDir, "MCRaft", configuration(model), TlcRun.LONG);
         System.out.printf(Locale.ROOT, "%s: %d distinct states, depth %d%n", model, run.distinctStates(), run.depth());
         assertThat(run.passed()).as(run.output()).isTrue();
-        assertThat(run.distinctStates()).isGreaterThan(leastStates);
+        assertThat(run.distinctStates()).isGreaterThan(minStates);
     }
 
     @ParameterizedTest(name = "{0} violates {2}")
@@ -42,11 +42,11 @@ class SpecificationScenario {
         "noJoint, MCHandOver, ElectionSafety",
         "soleVoterSendsEarly, MCSoleVoter, LogMatching",
     })
-    void aBrokenRuleIsNoticed(String bug, String model, String property) throws IOException {
+    void injectedBugViolatesInvariant(String bug, String model, String property) throws IOException {
         String configuration = configuration(model).replace("Bug = {}", "Bug = {\"" + bug + "\"}");
-        TlcRun run = TlcRun.of(temporary, "MCRaft", configuration, TlcRun.SHORT);
-        System.out.printf(Locale.ROOT, "%s: %s is violated%n", bug, run.violated());
-        assertThat(run.violated()).as(run.output()).isEqualTo(property);
+        TlcRun run = TlcRun.of(tempDir, "MCRaft", configuration, TlcRun.SHORT);
+        System.out.printf(Locale.ROOT, "%s: %s is violated%n", bug, run.violatedProperty());
+        assertThat(run.violatedProperty()).as(run.output()).isEqualTo(property);
     }
 
     private static String configuration(String model) throws IOException {

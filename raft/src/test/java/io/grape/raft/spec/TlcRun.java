@@ -35,16 +35,16 @@ public record TlcRun(String output) {
     private static final Pattern VIOLATED =
             Pattern.compile("(?:Invariant|Action property|Temporal property|Property) (\\w+) is violated");
     private static final Pattern REACHED = Pattern.compile("<<\"REACHED\", (\\d+), (\\d+)>>");
-    private static final long LIMIT_SECONDS = 300;
+    private static final long TIMEOUT_SECONDS = 300;
 
     /**
      * Copies the specification into the directory and runs TLC there.
      *
      * @param module name of a module in the directory or in the specification
      * @param configuration contents of the TLC configuration file
-     * @param compiler {@link #SHORT} or {@link #LONG}
+     * @param jitFlag {@link #SHORT} or {@link #LONG}
      */
-    public static TlcRun of(Path directory, String module, String configuration, String compiler) {
+    public static TlcRun of(Path directory, String module, String configuration, String jitFlag) {
         try {
             try (Stream<Path> files = Files.list(SPECIFICATION)) {
                 for (Path file :
@@ -57,14 +57,14 @@ public record TlcRun(String output) {
             }
             Files.writeString(directory.resolve(module + ".cfg"), configuration);
             Path log = directory.resolve(module + ".out");
-            Process process = new ProcessBuilder(command(directory, module, compiler))
+            Process process = new ProcessBuilder(command(directory, module, jitFlag))
                     .directory(directory.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile())
                     .start();
             try {
-                if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-                    throw new IllegalStateException("TLC timed out after " + LIMIT_SECONDS + " s on module " + module);
+                if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                    throw new IllegalStateException("TLC timed out after " + TIMEOUT_SECONDS + " s on module " + module);
                 }
             } finally {
                 process.destroyForcibly();
@@ -78,7 +78,7 @@ public record TlcRun(String output) {
         }
     }
 
-    private static List<String> command(Path directory, String module, String compiler) {
+    private static List<String> command(Path directory, String module, String jitFlag) {
         String tools = tlc2.TLC
                 .class
                 .getProtectionDomain()
@@ -90,13 +90,13 @@ public record TlcRun(String output) {
                 "-Xmx1g",
                 "-Xss16m",
                 "-XX:+UseSerialGC",
-                compiler,
+                jitFlag,
                 "-Djava.io.tmpdir=" + directory,
                 "-cp",
                 tools,
                 "tlc2.TLC",
                 "-workers",
-                compiler.equals(LONG) ? "2" : "1",
+                jitFlag.equals(LONG) ? "2" : "1",
                 "-nowarning",
                 "-metadir",
                 directory.resolve("states").toString(),
@@ -110,7 +110,7 @@ public record TlcRun(String output) {
     }
 
     /** Returns the name of the violated property, or an empty string. */
-    public String violated() {
+    public String violatedProperty() {
         Matcher matcher = VIOLATED.matcher(output);
         return matcher.find() ? matcher.group(1) : "";
     }
@@ -133,7 +133,7 @@ public record TlcRun(String output) {
     }
 
     /** Returns the output without progress and parser messages. */
-    public String withoutProgress() {
+    public String filteredOutput() {
         return output.lines()
                 .filter(l -> !REACHED.matcher(l).find() && !l.startsWith("Parsing") && !l.startsWith("Semantic"))
                 .collect(Collectors.joining("\n"));

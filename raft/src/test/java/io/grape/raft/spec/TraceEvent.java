@@ -19,21 +19,21 @@ import java.util.stream.Collectors;
 public record TraceEvent(
         String action, int node, Map<String, String> fields, TraceMessage message, List<TraceMessage> sent, View view) {
     /** The part of a replica's state that the specification models. {@code vote} is -1 if no vote was cast. */
-    public record View(String role, long term, int vote, long commit, long last, long lastTerm, long durable) {
+    public record View(String role, long term, int vote, long commit, long lastIndex, long lastTerm, long durable) {
         @Override
         public String toString() {
-            return "<<\"" + role + "\", " + term + ", " + (vote < 0 ? "Nil" : vote) + ", " + commit + ", " + last + ", "
+            return "<<\"" + role + "\", " + term + ", " + (vote < 0 ? "Nil" : vote) + ", " + commit + ", " + lastIndex + ", "
                     + lastTerm + ", " + durable + ">>";
         }
 
         /** Returns a copy with the given commit index. */
         public View withCommit(long newCommit) {
-            return new View(role, term, vote, newCommit, last, lastTerm, durable);
+            return new View(role, term, vote, newCommit, lastIndex, lastTerm, durable);
         }
 
         /** Returns a copy with the given vote. */
         public View withVote(int newVote) {
-            return new View(role, term, newVote, commit, last, lastTerm, durable);
+            return new View(role, term, newVote, commit, lastIndex, lastTerm, durable);
         }
     }
 
@@ -44,13 +44,13 @@ public record TraceEvent(
     }
 
     /** Returns whether this event has the given action. */
-    public boolean is(String wanted) {
-        return action.equals(wanted);
+    public boolean is(String expectedAction) {
+        return action.equals(expectedAction);
     }
 
     /** Returns whether this event receives a message of the given type. */
     public boolean receives(String operator) {
-        return is("receive") && message.isA(operator);
+        return is("receive") && message.hasOperator(operator);
     }
 
     /** Returns a copy with the given resulting state. */

@@ -4,7 +4,7 @@ import io.grape.codecs.sbe.AppendEntriesDecoder;
 import io.grape.codecs.sbe.AppendOutcome;
 import io.grape.codecs.sbe.AppendReplyDecoder;
 import io.grape.codecs.sbe.EntryType;
-import io.grape.codecs.sbe.IntroductionDecoder;
+import io.grape.codecs.sbe.IdentityExchangeDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.TimeoutNowDecoder;
 import io.grape.codecs.sbe.VoteReplyDecoder;
@@ -36,8 +36,8 @@ public record TraceMessage(String operator, List<String> arguments) {
     }
 
     /** Returns whether this message uses the given operator. */
-    public boolean isA(String wanted) {
-        return operator.equals(wanted);
+    public boolean hasOperator(String expectedOperator) {
+        return operator.equals(expectedOperator);
     }
 
     /** Returns an argument. */
@@ -56,7 +56,7 @@ public record TraceMessage(String operator, List<String> arguments) {
     }
 
     /** Returns a copy with one argument replaced. */
-    public TraceMessage with(int i, String value) {
+    public TraceMessage withArgument(int i, String value) {
         List<String> changed = new ArrayList<>(arguments);
         changed.set(i, value);
         return new TraceMessage(operator, changed);
@@ -68,15 +68,15 @@ public record TraceMessage(String operator, List<String> arguments) {
     }
 
     /** Creates a coalesced heartbeat or heartbeat response. */
-    static TraceMessage beat(boolean isAnswer, int from, int to, long term, long index, long indexTerm) {
-        return isAnswer
+    static TraceMessage heartbeat(boolean isResponse, int from, int to, long term, long index, long indexTerm) {
+        return isResponse
                 ? new TraceMessage("HeartbeatAnswer", from, to, term)
                 : new TraceMessage("Heartbeat", from, to, term, index, indexTerm);
     }
 
     /** Returns whether the message belongs to the identity handshake, which the specification does not model. */
-    static boolean isIntroduction(DirectBuffer buffer, int offset) {
-        return new MessageHeaderDecoder().wrap(buffer, offset).templateId() == IntroductionDecoder.TEMPLATE_ID;
+    static boolean isIdentityExchange(DirectBuffer buffer, int offset) {
+        return new MessageHeaderDecoder().wrap(buffer, offset).templateId() == IdentityExchangeDecoder.TEMPLATE_ID;
     }
 
     /** Decodes a message, or returns null if the specification does not model its type. */
@@ -132,9 +132,9 @@ public record TraceMessage(String operator, List<String> arguments) {
             lengths.add(entries.length());
         }
         int position = m.limit() + AppendEntriesDecoder.payloadsHeaderLength();
-        List<String> texts = new ArrayList<>();
+        List<String> expressions = new ArrayList<>();
         for (int i = 0; i < terms.size(); i++) {
-            texts.add(entry(terms.get(i), types.get(i), buffer, position, lengths.get(i)));
+            expressions.add(entry(terms.get(i), types.get(i), buffer, position, lengths.get(i)));
             position += lengths.get(i);
         }
         return new TraceMessage(
@@ -144,7 +144,7 @@ public record TraceMessage(String operator, List<String> arguments) {
                 m.term(),
                 m.prevLogIndex(),
                 m.prevLogTerm(),
-                "<<" + String.join(", ", texts) + ">>",
+                "<<" + String.join(", ", expressions) + ">>",
                 m.leaderCommit());
     }
 

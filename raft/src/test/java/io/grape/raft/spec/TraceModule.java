@@ -11,29 +11,29 @@ import java.util.stream.IntStream;
  *
  * @param name module name
  * @param nodes number of nodes, with ids starting at 0
- * @param firstVoters number of initial voters
+ * @param initialVoters number of initial voters
  */
-public record TraceModule(String name, int nodes, int firstVoters, List<TraceEvent> events, List<TraceMutant> mutants) {
+public record TraceModule(String name, int nodes, int initialVoters, List<TraceEvent> events, List<TraceMutant> mutants) {
     private static final int MUTANTS_PER_KIND = 4;
 
     /** Creates a module with the trace and all applicable kinds of mutant. */
-    public static TraceModule of(String name, int nodes, int firstVoters, List<TraceEvent> events) {
-        return new TraceModule(name, nodes, firstVoters, events, new Falsifications(events, MUTANTS_PER_KIND).all());
+    public static TraceModule of(String name, int nodes, int initialVoters, List<TraceEvent> events) {
+        return new TraceModule(name, nodes, initialVoters, events, new TraceMutator(events, MUTANTS_PER_KIND).generate());
     }
 
     /** Counts the occurrences of each action, each kind of mutant, and log truncations (key {@code cut}). */
-    public Map<String, Integer> contents() {
-        Map<String, Integer> contents = new TreeMap<>();
-        events.forEach(e -> contents.merge(e.action(), 1, Integer::sum));
-        mutants.forEach(m -> contents.merge(m.name(), 1, Integer::sum));
+    public Map<String, Integer> eventCounts() {
+        Map<String, Integer> eventCounts = new TreeMap<>();
+        events.forEach(e -> eventCounts.merge(e.action(), 1, Integer::sum));
+        mutants.forEach(m -> eventCounts.merge(m.name(), 1, Integer::sum));
         Map<Integer, Long> lengths = new TreeMap<>();
         for (TraceEvent event : events) {
-            Long before = lengths.put(event.node(), event.view().last());
-            if (event.is("receive") && before != null && before > event.view().last()) {
-                contents.merge("cut", 1, Integer::sum);
+            Long before = lengths.put(event.node(), event.view().lastIndex());
+            if (event.is("receive") && before != null && before > event.view().lastIndex()) {
+                eventCounts.merge("cut", 1, Integer::sum);
             }
         }
-        return contents;
+        return eventCounts;
     }
 
     /** Returns the module's text. */
@@ -48,7 +48,7 @@ public record TraceModule(String name, int nodes, int firstVoters, List<TraceEve
     private static String mutant(TraceMutant mutant) {
         // TLA+ sequences are indexed from 1.
         return "[from |-> " + (mutant.from() + 1) + ", to |-> " + (mutant.to() + 1) + ", by |-> "
-                + sequence(mutant.by()) + "]";
+                + sequence(mutant.replacement()) + "]";
     }
 
     private static String sequence(List<TraceEvent> sequence) {
@@ -72,7 +72,7 @@ public record TraceModule(String name, int nodes, int firstVoters, List<TraceEve
                 NEXT TraceNext
                 INVARIANTS ElectionSafety OneVotePerTerm StateMachineSafety LeaderCompleteness Progress Accepted
                 CHECK_DEADLOCK FALSE
-                """.formatted(numbers(nodes), numbers(firstVoters));
+                """.formatted(numbers(nodes), numbers(initialVoters));
     }
 
     private static String numbers(int count) {

@@ -20,13 +20,13 @@ import org.agrona.DirectBuffer;
 public final class TraceRecorder {
     private final List<TraceEvent> events = new ArrayList<>();
     private final Map<Integer, Replica> replicas = new HashMap<>();
-    private boolean beyondSpecification;
+    private boolean hasUnmodeledEvents;
 
     /** Creates an empty recorder. */
     public TraceRecorder() {}
 
     /** Returns the trace listener for a node, shared by all of its incarnations. */
-    public RaftTrace of(int nodeId) {
+    public RaftTrace traceFor(int nodeId) {
         return replica(nodeId);
     }
 
@@ -35,7 +35,7 @@ public final class TraceRecorder {
     }
 
     /** Records that a sync made the given number of operations durable. Call this before notifying the replica. */
-    public void forced(int nodeId, int operations) {
+    public void synced(int nodeId, int operations) {
         replica(nodeId).open("force", Map.of("count", Integer.toString(operations)), null);
     }
 
@@ -54,7 +54,7 @@ public final class TraceRecorder {
 
     /** Closes all open events and returns the trace. */
     public List<TraceEvent> finish() {
-        if (beyondSpecification) {
+        if (hasUnmodeledEvents) {
             throw new IllegalStateException("trace contains snapshots, which the specification does not model");
         }
         replicas.values().forEach(Replica::close);
@@ -70,7 +70,7 @@ public final class TraceRecorder {
         private int vote = -1;
         private long commit;
         private long durable;
-        private int openAt = -1;
+        private int openEventIndex = -1;
         private int survivors = -1;
 
         Replica(int nodeId) {
@@ -79,14 +79,14 @@ public final class TraceRecorder {
 
         private void open(String action, Map<String, String> fields, TraceMessage message) {
             close();
-            openAt = events.size();
+            openEventIndex = events.size();
             events.add(new TraceEvent(action, nodeId, fields, message, List.of(), view()));
         }
 
         private void close() {
-            if (openAt >= 0) {
-                events.set(openAt, events.get(openAt).withView(view()));
-                openAt = -1;
+            if (openEventIndex >= 0) {
+                events.set(openEventIndex, events.get(openEventIndex).withView(view()));
+                openEventIndex = -1;
             }
         }
 
@@ -95,9 +95,9 @@ public final class TraceRecorder {
             return new TraceEvent.View(role, term, vote, commit, terms.size(), lastTerm, durable);
         }
 
-        void restarting(int kept, RaftLog recovered) {
+        void restarting(int survivingOperations, RaftLog recovered) {
             close();
-            survivors = kept;
+            survivors = survivingOperations;
             terms.clear();
             for (long i = 1; i <= recovered.lastIndex(); i++) {
                 terms.add(recovered.termAt(i));
@@ -121,54 +121,54 @@ public final class TraceRecorder {
 
         @Override
         public void received(DirectBuffer message, int offset, int length) {
-            if (TraceMessage.isIntroduction(message, offset)) {
+            if (TraceMessage.isIdentityExchange(message, offset)) {
                 return;
             }
             TraceMessage decoded = TraceMessage.decode(nodeId, message, offset);
-            beyondSpecification |= decoded == null;
+            hasUnmodeledEvents |= decoded == null;
             open("receive", Map.of(), decoded);
         }
 
         @Override
         public void sent(int toNodeId, DirectBuffer message, int offset, int length) {
-            if (TraceMessage.isIntroduction(message, offset)) {
+            if (TraceMessage.isIdentityExchange(message, offset)) {
                 return;
             }
             TraceMessage decoded = TraceMessage.decode(toNodeId, message, offset);
             if (decoded == null) {
-                beyondSpecification = true;
-            } else if (decoded.isA("AppendRequest")) {
+                hasUnmodeledEvents = true;
+            } else if (decoded.hasOperator("AppendRequest")) {
                 open("append", Map.of(), decoded);
-                events.get(openAt).sent().add(decoded);
-            } else if (decoded.isA("TimeoutNow")) {
+                events.get(openEventIndex).sent().add(decoded);
+            } else if (decoded.hasOperator("TimeoutNow")) {
                 open("ask", Map.of(), decoded);
-                events.get(openAt).sent().add(decoded);
+                events.get(openEventIndex).sent().add(decoded);
             } else {
-                events.get(openAt).sent().add(decoded);
+                events.get(openEventIndex).sent().add(decoded);
             }
         }
 
         @Override
-        public void beatReceived(boolean isAnswer, int fromNodeId, long beatTerm, long index, long indexTerm) {
-            open("receive", Map.of(), TraceMessage.beat(isAnswer, fromNodeId, nodeId, beatTerm, index, indexTerm));
+        public void heartbeatReceived(boolean isResponse, int fromNodeId, long heartbeatTerm, long index, long indexTerm) {
+            open("receive", Map.of(), TraceMessage.heartbeat(isResponse, fromNodeId, nodeId, heartbeatTerm, index, indexTerm));
         }
 
         @Override
-        public void beatSent(boolean isAnswer, int toNodeId, long beatTerm, long index, long indexTerm) {
-            TraceMessage beat = TraceMessage.beat(isAnswer, nodeId, toNodeId, beatTerm, index, indexTerm);
-            if (!isAnswer) {
-                open("heartbeat", Map.of(), beat);
-            } else if (!events.get(openAt).receives("Heartbeat")) {
+        public void heartbeatSent(boolean isResponse, int toNodeId, long heartbeatTerm, long index, long indexTerm) {
+            TraceMessage heartbeat = TraceMessage.heartbeat(isResponse, nodeId, toNodeId, heartbeatTerm, index, indexTerm);
+            if (!isResponse) {
+                open("heartbeat", Map.of(), heartbeat);
+            } else if (!events.get(openEventIndex).receives("Heartbeat")) {
                 // This is a wake-up rather than a response. The specification orders it before the message that woke
                 // the follower.
-                events.add(openAt++, new TraceEvent("speakUp", nodeId, Map.of(), beat, List.of(beat), view()));
+                events.add(openEventIndex++, new TraceEvent("speakUp", nodeId, Map.of(), heartbeat, List.of(heartbeat), view()));
                 return;
             }
-            events.get(openAt).sent().add(beat);
+            events.get(openEventIndex).sent().add(heartbeat);
         }
 
         @Override
-        public void roleTaken(Role newRole, long newTerm, int leaderNodeId, RoleReason reason) {
+        public void roleChanged(Role newRole, long newTerm, int leaderNodeId, RoleReason reason) {
             switch (newRole) {
                 case PRE_CANDIDATE -> open("preCandidate", Map.of(), null);
                 case CANDIDATE ->
@@ -177,7 +177,7 @@ public final class TraceRecorder {
                 case FOLLOWER -> {
                     // The specification does not model a follower's current leader.
                     if (reason != RoleReason.NEWER_TERM
-                            && reason != RoleReason.LEADER_HEARD
+                            && reason != RoleReason.LEADER_DISCOVERED
                             && reason != RoleReason.LEADER_STOPPED) {
                         open("stepDown", Map.of(), null);
                     }
@@ -206,7 +206,7 @@ public final class TraceRecorder {
             if (role.equals("leader") && type == EntryType.CONFIGURATION.value()) {
                 String members = "Members(" + TraceMessage.members(payload, offset, length) + ")";
                 open("configuration", Map.of("members", members), null);
-            } else if (role.equals("leader") && !(isNoOp && events.get(openAt).is("leader"))) {
+            } else if (role.equals("leader") && !(isNoOp && events.get(openEventIndex).is("leader"))) {
                 String command = Integer.toString(TraceMessage.command(payload, offset, length));
                 open("command", Map.of("command", command), null);
             }
@@ -237,12 +237,12 @@ public final class TraceRecorder {
 
         @Override
         public void snapshotInstalled(long index, long snapshotTerm) {
-            beyondSpecification = true;
+            hasUnmodeledEvents = true;
         }
 
         @Override
         public void compactedTo(long index) {
-            beyondSpecification = true;
+            hasUnmodeledEvents = true;
         }
     }
 }

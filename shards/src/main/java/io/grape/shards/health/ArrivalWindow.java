@@ -12,27 +12,27 @@ import io.grape.platform.HotPath;
  * <p>Not thread-safe.
  */
 final class ArrivalWindow {
-    private final DetectorConfig config;
-    private final long[] intervals;
+    private final FailureDetectorConfig config;
+    private final long[] intervalsNs;
     private int count;
-    private int next;
-    private long lastNs;
+    private int nextIndex;
+    private long lastArrivalNs;
     private double sum;
     private double sumOfSquares;
 
-    ArrivalWindow(DetectorConfig config, long nowNs) {
+    ArrivalWindow(FailureDetectorConfig config, long nowNs) {
         this.config = config;
-        this.intervals = new long[config.window()];
-        this.lastNs = nowNs;
+        this.intervalsNs = new long[config.windowSize()];
+        this.lastArrivalNs = nowNs;
         // Seed the window with two samples around the expected interval.
-        add(config.expectedNs() - config.minDeviationNs());
-        add(config.expectedNs() + config.minDeviationNs());
+        add(config.expectedIntervalNs() - config.minDeviationNs());
+        add(config.expectedIntervalNs() + config.minDeviationNs());
     }
 
     @HotPath
-    void heartbeat(long nowNs) {
-        add(nowNs - lastNs);
-        lastNs = nowNs;
+    void recordArrival(long nowNs) {
+        add(nowNs - lastArrivalNs);
+        lastArrivalNs = nowNs;
     }
 
     @HotPath
@@ -40,9 +40,9 @@ final class ArrivalWindow {
         double mean = sum / count;
         double variance = Math.max(0, sumOfSquares / count - mean * mean);
         double deviation = Math.max((double) config.minDeviationNs(), Math.sqrt(variance));
-        double late = ((double) (nowNs - lastNs - config.toleratedPauseNs()) - mean) / deviation;
-        double exponent = -late * (1.5976 + 0.070566 * late * late);
-        if (late > 0) {
+        double zScore = ((double) (nowNs - lastArrivalNs - config.acceptablePauseNs()) - mean) / deviation;
+        double exponent = -zScore * (1.5976 + 0.070566 * zScore * zScore);
+        if (zScore > 0) {
             double e = Math.exp(exponent);
             // After a long gap, e underflows to 0. Use the asymptotic form to avoid log10(0).
             return e == 0 ? -exponent / Math.log(10) : -Math.log10(e / (1 + e));
@@ -50,17 +50,17 @@ final class ArrivalWindow {
         return -Math.log10(1 - 1 / (1 + Math.exp(exponent)));
     }
 
-    private void add(long interval) {
-        if (count == intervals.length) {
-            double oldest = (double) intervals[next];
+    private void add(long intervalNs) {
+        if (count == intervalsNs.length) {
+            double oldest = (double) intervalsNs[nextIndex];
             sum -= oldest;
             sumOfSquares -= oldest * oldest;
         } else {
             count++;
         }
-        intervals[next] = interval;
-        next = next + 1 == intervals.length ? 0 : next + 1;
-        sum += interval;
-        sumOfSquares += (double) interval * interval;
+        intervalsNs[nextIndex] = intervalNs;
+        nextIndex = nextIndex + 1 == intervalsNs.length ? 0 : nextIndex + 1;
+        sum += intervalNs;
+        sumOfSquares += (double) intervalNs * intervalNs;
     }
 }

@@ -13,7 +13,7 @@ public enum ClusterHealth {
     public static ClusterHealth of(Iterable<ShardHealth> shards) {
         ClusterHealth worst = GREEN;
         for (ShardHealth shard : shards) {
-            ClusterHealth health = shard.ofCluster();
+            ClusterHealth health = shard.toClusterHealth();
             worst = health.compareTo(worst) > 0 ? health : worst;
         }
         return worst;

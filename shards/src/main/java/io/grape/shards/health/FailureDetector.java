@@ -9,11 +9,11 @@ import org.agrona.collections.Int2ObjectHashMap;
  * <p>Suspicion is a hint for routing and planning. Safety must not depend on it, since a suspected node may be alive
  * and still be a leader. Pauses of the local process are excluded from elapsed time.
  *
- * <p>Not thread-safe. The owning thread must call {@link #tick} at least once per {@link DetectorConfig#maxStepNs()}.
+ * <p>Not thread-safe. The owning thread must call {@link #tick} at least once per {@link FailureDetectorConfig#maxStepNs()}.
  */
 public final class FailureDetector {
-    private final DetectorConfig config;
-    private final RunningClock clock;
+    private final FailureDetectorConfig config;
+    private final PauseAwareClock clock;
     private final Int2ObjectHashMap<ArrivalWindow> windows = new Int2ObjectHashMap<>();
 
     /**
@@ -22,9 +22,9 @@ public final class FailureDetector {
      * @param config detector settings
      * @param nowNs current monotonic time
      */
-    public FailureDetector(DetectorConfig config, long nowNs) {
+    public FailureDetector(FailureDetectorConfig config, long nowNs) {
         this.config = config;
-        this.clock = new RunningClock(nowNs, config.maxStepNs());
+        this.clock = new PauseAwareClock(nowNs, config.maxStepNs());
     }
 
     /** Starts monitoring a node as if a heartbeat had just arrived. */
@@ -33,7 +33,7 @@ public final class FailureDetector {
     }
 
     /** Stops monitoring a node. */
-    public void forget(int nodeId) {
+    public void unwatch(int nodeId) {
         windows.remove(nodeId);
     }
 
@@ -45,11 +45,11 @@ public final class FailureDetector {
 
     /** Records a heartbeat. Any message counts as one. Unmonitored nodes are ignored. */
     @HotPath
-    public void heard(int nodeId, long nowNs) {
+    public void onHeartbeat(int nodeId, long nowNs) {
         ArrivalWindow window = windows.get(nodeId);
         long runningNs = clock.advance(nowNs);
         if (window != null) {
-            window.heartbeat(runningNs);
+            window.recordArrival(runningNs);
         }
     }
 

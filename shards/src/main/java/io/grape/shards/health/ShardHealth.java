@@ -21,7 +21,7 @@ public enum ShardHealth {
     }
 
     /** Returns the cluster status that this shard status implies. */
-    public ClusterHealth ofCluster() {
+    public ClusterHealth toClusterHealth() {
         return switch (this) {
             case OK, MIGRATING, SEALED -> ClusterHealth.GREEN;
             case DEGRADED -> ClusterHealth.YELLOW;

@@ -16,12 +16,12 @@ public final class ShardCounters {
     private final AtomicLongArray reads;
     private final AtomicLongArray writes;
     private final AtomicLongArray bytes;
-    private final int all;
+    private final int totalIndex;
     private volatile long searches;
 
     /** Creates zeroed counters for {@code shardCount} shards. */
     public ShardCounters(int shardCount) {
-        all = shardCount;
+        totalIndex = shardCount;
         reads = new AtomicLongArray(shardCount + 1);
         writes = new AtomicLongArray(shardCount + 1);
         bytes = new AtomicLongArray(shardCount);
@@ -29,15 +29,15 @@ public final class ShardCounters {
 
     /** Records a lookup by id. Call from the reader thread. */
     @HotPath
-    public void read(int shard) {
+    public void recordRead(int shard) {
         reads.setRelease(shard, reads.getPlain(shard) + 1);
-        reads.setRelease(all, reads.getPlain(all) + 1);
+        reads.setRelease(totalIndex, reads.getPlain(totalIndex) + 1);
     }
 
     /** Records searches, each of which covers all the group's shards. Call from the reader thread. */
     @HotPath
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    public void searched(int count) {
+    public void recordSearches(int count) {
         searches += count;
     }
 
@@ -47,10 +47,10 @@ public final class ShardCounters {
      * @param length size of the vector and payload in bytes, or 0 for a deletion
      */
     @HotPath
-    public void wrote(int shard, int length) {
+    public void recordWrite(int shard, int length) {
         writes.setRelease(shard, writes.getPlain(shard) + 1);
         bytes.setRelease(shard, bytes.getPlain(shard) + length);
-        writes.setRelease(all, writes.getPlain(all) + 1);
+        writes.setRelease(totalIndex, writes.getPlain(totalIndex) + 1);
     }
 
     /** Returns the number of lookups by id in a shard. */
@@ -60,7 +60,7 @@ public final class ShardCounters {
 
     /** Returns the sum of all reads, searches and writes. The total is updated after the per-shard counters. */
     public long total() {
-        return reads.getAcquire(all) + writes.getAcquire(all) + searches;
+        return reads.getAcquire(totalIndex) + writes.getAcquire(totalIndex) + searches;
     }
 
     /** Returns the number of searches in the group. */

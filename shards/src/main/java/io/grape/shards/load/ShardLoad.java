@@ -5,18 +5,18 @@ package io.grape.shards.load;
  *
  * @param shard shard number
  * @param groupId owning group
- * @param now rates averaged over about ten seconds
- * @param usual rates averaged over about five minutes, used for planning
+ * @param shortTerm rates averaged over about ten seconds
+ * @param longTerm rates averaged over about five minutes, used for planning
  * @param rows live points at the last count
  * @param deletedRows deleted or overwritten rows awaiting compaction at the last count
- * @param heldBytes size of vectors and payloads at the last count
+ * @param storedBytes size of vectors and payloads at the last count
  */
-public record ShardLoad(int shard, int groupId, Rates now, Rates usual, long rows, long deletedRows, long heldBytes) {
-    private static final double LEAST_PART = 0.1;
-    private static final double LEAST = 0.01;
+public record ShardLoad(int shard, int groupId, Rates shortTerm, Rates longTerm, long rows, long deletedRows, long storedBytes) {
+    private static final double RELATIVE_TOLERANCE = 0.1;
+    private static final double ABSOLUTE_TOLERANCE = 0.01;
 
     /** Rate changes below these values are too small to affect planning and are not reported. */
-    private static final Rates LEAST_WORK = new Rates(1, 1, 4096, 100_000);
+    private static final Rates NOISE_FLOOR = new Rates(1, 1, 4096, 100_000);
 
     /**
      * Per-second rates.
@@ -44,7 +44,7 @@ public record ShardLoad(int shard, int groupId, Rates now, Rates usual, long row
     }
 
     /** Returns a zero load for a shard with no measurements. */
-    public static ShardLoad none(int shard, int groupId) {
+    public static ShardLoad empty(int shard, int groupId) {
         return new ShardLoad(shard, groupId, Rates.NONE, Rates.NONE, 0, 0, 0);
     }
 
@@ -53,43 +53,43 @@ public record ShardLoad(int shard, int groupId, Rates now, Rates usual, long row
         return new ShardLoad(
                 shard,
                 groupId,
-                now.plus(other.now),
-                usual.plus(other.usual),
+                shortTerm.plus(other.shortTerm),
+                longTerm.plus(other.longTerm),
                 Math.max(rows, other.rows),
                 Math.max(deletedRows, other.deletedRows),
-                Math.max(heldBytes, other.heldBytes));
+                Math.max(storedBytes, other.storedBytes));
     }
 
     /**
      * Returns whether this load should be reported again: the owner changed, or a rate or size changed by more than
      * 10% plus a noise floor.
      */
-    public boolean isNewsAfter(ShardLoad told) {
-        return groupId != told.groupId
-                || differ((double) rows, (double) told.rows)
-                || differ((double) deletedRows, (double) told.deletedRows)
-                || differ((double) heldBytes, (double) told.heldBytes)
-                || isNews(now, told.now)
-                || isNews(usual, told.usual);
+    public boolean differsSignificantlyFrom(ShardLoad reported) {
+        return groupId != reported.groupId
+                || differ((double) rows, (double) reported.rows)
+                || differ((double) deletedRows, (double) reported.deletedRows)
+                || differ((double) storedBytes, (double) reported.storedBytes)
+                || ratesDiffer(shortTerm, reported.shortTerm)
+                || ratesDiffer(longTerm, reported.longTerm);
     }
 
-    private static boolean isNews(Rates now, Rates told) {
-        return differ(now.reads, told.reads, LEAST_WORK.reads)
-                || differ(now.writes, told.writes, LEAST_WORK.writes)
-                || differ(now.bytes, told.bytes, LEAST_WORK.bytes)
-                || differ(now.cpuNs, told.cpuNs, LEAST_WORK.cpuNs);
+    private static boolean ratesDiffer(Rates current, Rates reported) {
+        return differ(current.reads, reported.reads, NOISE_FLOOR.reads)
+                || differ(current.writes, reported.writes, NOISE_FLOOR.writes)
+                || differ(current.bytes, reported.bytes, NOISE_FLOOR.bytes)
+                || differ(current.cpuNs, reported.cpuNs, NOISE_FLOOR.cpuNs);
     }
 
-    private static boolean differ(double now, double told) {
-        return differ(now, told, LEAST);
+    private static boolean differ(double current, double reported) {
+        return differ(current, reported, ABSOLUTE_TOLERANCE);
     }
 
-    private static boolean differ(double now, double told, double least) {
-        return Math.abs(now - told) > LEAST_PART * Math.max(Math.abs(now), Math.abs(told)) + least;
+    private static boolean differ(double current, double reported, double tolerance) {
+        return Math.abs(current - reported) > RELATIVE_TOLERANCE * Math.max(Math.abs(current), Math.abs(reported)) + tolerance;
     }
 
     /** Returns whether all rates and sizes are zero. */
-    public boolean isNone() {
-        return rows == 0 && deletedRows == 0 && heldBytes == 0 && now.equals(Rates.NONE) && usual.equals(Rates.NONE);
+    public boolean isEmpty() {
+        return rows == 0 && deletedRows == 0 && storedBytes == 0 && shortTerm.equals(Rates.NONE) && longTerm.equals(Rates.NONE);
     }
 }

@@ -24,26 +24,26 @@ public final class ShardLoadTracker {
 
     private static final double NS_PER_S = 1e9;
 
-    private final @Nullable Work[] shards;
+    private final @Nullable ShardRates[] shards;
 
     /** The non-null elements of {@code shards}, for fast iteration. */
-    private final List<Work> working = new ArrayList<>();
+    private final List<ShardRates> activeShards = new ArrayList<>();
 
-    private long sampledNs;
-    private boolean sampled;
+    private long lastSampleNs;
+    private boolean hasSample;
 
     /** One shard's moving averages and its counts since the last sample, indexed by metric. */
-    private static final class Work {
-        private final long[] counted = new long[LoadMeasure.COUNT];
-        private final double[] shortRates = new double[LoadMeasure.COUNT];
-        private final double[] longRates = new double[LoadMeasure.COUNT];
+    private static final class ShardRates {
+        private final long[] pendingCounts = new long[LoadMetric.COUNT];
+        private final double[] shortRates = new double[LoadMetric.COUNT];
+        private final double[] longRates = new double[LoadMetric.COUNT];
 
-        private void sample(double seconds, double shortPart, double longPart) {
-            for (int row = 0; row < LoadMeasure.COUNT; row++) {
-                double rate = counted[row] / seconds;
-                shortRates[row] += shortPart * (rate - shortRates[row]);
-                longRates[row] += longPart * (rate - longRates[row]);
-                counted[row] = 0;
+        private void sample(double seconds, double shortAlpha, double longAlpha) {
+            for (int i = 0; i < LoadMetric.COUNT; i++) {
+                double rate = pendingCounts[i] / seconds;
+                shortRates[i] += shortAlpha * (rate - shortRates[i]);
+                longRates[i] += longAlpha * (rate - longRates[i]);
+                pendingCounts[i] = 0;
             }
         }
     }
@@ -58,49 +58,49 @@ public final class ShardLoadTracker {
         if (shardCount < 1) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "shard count must be at least 1, but was " + shardCount);
         }
-        this.shards = new Work[shardCount];
-        this.sampledNs = nowNs;
+        this.shards = new ShardRates[shardCount];
+        this.lastSampleNs = nowNs;
     }
 
     /** Adds {@code amount} to a shard's count for the current sampling interval. */
-    public void add(int shard, LoadMeasure measure, long amount) {
-        Work work = shards[shard];
-        if (work == null) {
+    public void add(int shard, LoadMetric metric, long amount) {
+        ShardRates rates = shards[shard];
+        if (rates == null) {
             if (amount == 0) {
                 return;
             }
-            work = new Work();
-            shards[shard] = work;
-            working.add(work);
+            rates = new ShardRates();
+            shards[shard] = rates;
+            activeShards.add(rates);
         }
-        work.counted[measure.row()] += amount;
+        rates.pendingCounts[metric.index()] += amount;
     }
 
     /** Folds the counts since the last sample into the averages. Does nothing if no time has elapsed. */
     public void sample(long nowNs) {
-        double seconds = (nowNs - sampledNs) / NS_PER_S;
+        double seconds = (nowNs - lastSampleNs) / NS_PER_S;
         if (seconds <= 0) {
             return;
         }
         // The first sample initializes the averages, which would otherwise be biased towards zero.
-        double shortPart = sampled ? 1 - Math.exp(-seconds / SHORT_HORIZON_S) : 1;
-        double longPart = sampled ? 1 - Math.exp(-seconds / LONG_HORIZON_S) : 1;
-        for (Work work : working) {
-            work.sample(seconds, shortPart, longPart);
+        double shortAlpha = hasSample ? 1 - Math.exp(-seconds / SHORT_HORIZON_S) : 1;
+        double longAlpha = hasSample ? 1 - Math.exp(-seconds / LONG_HORIZON_S) : 1;
+        for (ShardRates rates : activeShards) {
+            rates.sample(seconds, shortAlpha, longAlpha);
         }
-        sampledNs = nowNs;
-        sampled = true;
+        lastSampleNs = nowNs;
+        hasSample = true;
     }
 
     /** Returns a shard's per-second rate averaged over about ten seconds. */
-    public double shortRate(int shard, LoadMeasure measure) {
-        Work work = shards[shard];
-        return work == null ? 0 : work.shortRates[measure.row()];
+    public double shortTermRate(int shard, LoadMetric metric) {
+        ShardRates rates = shards[shard];
+        return rates == null ? 0 : rates.shortRates[metric.index()];
     }
 
     /** Returns a shard's per-second rate averaged over about five minutes. */
-    public double longRate(int shard, LoadMeasure measure) {
-        Work work = shards[shard];
-        return work == null ? 0 : work.longRates[measure.row()];
+    public double longTermRate(int shard, LoadMetric metric) {
+        ShardRates rates = shards[shard];
+        return rates == null ? 0 : rates.longRates[metric.index()];
     }
 }

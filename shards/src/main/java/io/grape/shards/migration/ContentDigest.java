@@ -15,12 +15,12 @@ public record ContentDigest(long rows, long high, long low) {
     public static final ContentDigest EMPTY = new ContentDigest(0, 0, 0);
 
     /** Appends the 24-byte encoding of this value. */
-    public void encode(Bytes out) {
+    public void encode(ByteCursor out) {
         out.putLong(rows).putLong(high).putLong(low);
     }
 
     /** Reads a value written by {@link #encode}. */
-    public static ContentDigest decode(Bytes in) {
+    public static ContentDigest decode(ByteCursor in) {
         return new ContentDigest(in.getLong(), in.getLong(), in.getLong());
     }
 }

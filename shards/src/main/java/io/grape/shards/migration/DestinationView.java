@@ -3,14 +3,14 @@ package io.grape.shards.migration;
 /**
  * The destination group's durable state for a shard, as seen by the migration coordinator.
  *
- * @param holding ownership and staging state
+ * @param ownership ownership and staging state
  * @param rounds number of copy rounds whose end marker has been applied
  * @param lastRoundRows rows and deletions in the last completed round
- * @param check result of comparing the copy with the sealed source
+ * @param verification result of comparing the copy with the sealed source
  */
-public record DestinationView(ShardHolding holding, int rounds, long lastRoundRows, Check check) {
+public record DestinationView(ShardOwnershipState ownership, int rounds, long lastRoundRows, Verification verification) {
     /** Result of comparing the staged copy with the sealed source. */
-    public enum Check {
+    public enum Verification {
         /** The copy has not been verified yet. */
         PENDING,
         /** The index, row count and digest match the sealed source. */

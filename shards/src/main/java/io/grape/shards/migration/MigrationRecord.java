@@ -28,17 +28,17 @@ public record MigrationRecord(long migrationId, int source, int destination, Sta
 
     /** Transitions from {@code STARTED} to {@code READY}. Returns this record in any other state. */
     public MigrationRecord ready() {
-        return state == State.STARTED ? with(State.READY) : this;
+        return state == State.STARTED ? withState(State.READY) : this;
     }
 
     /** Returns the committed record, or this record if the guards reject the commit. */
-    public MigrationRecord commit(HandoffGuards guards) {
-        return guards.mayCommit(this) ? with(State.COMMITTED) : this;
+    public MigrationRecord commit(MigrationGuards guards) {
+        return guards.mayCommit(this) ? withState(State.COMMITTED) : this;
     }
 
     /** Returns the aborted record, or this record if the guards reject the abort. */
-    public MigrationRecord abort(HandoffGuards guards) {
-        return guards.mayAbort(this) ? with(State.ABORTED) : this;
+    public MigrationRecord abort(MigrationGuards guards) {
+        return guards.mayAbort(this) ? withState(State.ABORTED) : this;
     }
 
     /** Returns whether the migration has reached a terminal state. */
@@ -46,7 +46,7 @@ public record MigrationRecord(long migrationId, int source, int destination, Sta
         return state == State.COMMITTED || state == State.ABORTED;
     }
 
-    private MigrationRecord with(State next) {
+    private MigrationRecord withState(State next) {
         return new MigrationRecord(migrationId, source, destination, next);
     }
 }

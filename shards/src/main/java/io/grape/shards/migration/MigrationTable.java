@@ -29,7 +29,7 @@ public final class MigrationTable {
     private static final List<State> STATES = List.of(State.STARTED, State.READY, State.COMMITTED, State.ABORTED);
 
     private final TreeMap<Integer, Entry> entries = new TreeMap<>();
-    private final HandoffGuards guards;
+    private final MigrationGuards guards;
 
     /**
      * A shard's latest migration.
@@ -42,16 +42,16 @@ public final class MigrationTable {
 
     /** Creates an empty table. */
     public MigrationTable() {
-        this(HandoffGuards.ALL);
+        this(MigrationGuards.ALL);
     }
 
     /** Creates an empty table with custom guards, for tests. */
-    public MigrationTable(HandoffGuards guards) {
+    public MigrationTable(MigrationGuards guards) {
         this.guards = guards;
     }
 
     /** Returns the last migration of a shard, or null if it has never moved. */
-    public @Nullable Entry of(int shard) {
+    public @Nullable Entry get(int shard) {
         return entries.get(shard);
     }
 
@@ -61,7 +61,7 @@ public final class MigrationTable {
     }
 
     /** Returns the unfinished migrations in ascending shard order. */
-    public List<Entry> live() {
+    public List<Entry> active() {
         return entries.values().stream().filter(entry -> !entry.isFinished()).toList();
     }
 
@@ -156,7 +156,7 @@ public final class MigrationTable {
     /** Serializes the table deterministically. */
     public byte[] encode() {
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(8 + entries.size() * ENTRY_BYTES);
-        Bytes bytes = new Bytes(out).putInt(VERSION).putInt(entries.size());
+        ByteCursor bytes = new ByteCursor(out).putInt(VERSION).putInt(entries.size());
         for (Entry entry : entries.values()) {
             MigrationRecord migration = entry.migration();
             bytes.putInt(entry.shard())
@@ -176,20 +176,20 @@ public final class MigrationTable {
      * @throws IllegalArgumentException if the input is malformed or has an unsupported version
      */
     public void decode(DirectBuffer state, int offset, int length) {
-        Bytes bytes = new Bytes(state, offset, length);
+        ByteCursor bytes = new ByteCursor(state, offset, length);
         bytes.requireVersion(VERSION, "migrations");
-        List<Entry> read = new ArrayList<>();
+        List<Entry> decoded = new ArrayList<>();
         int count = bytes.getCount(ENTRY_BYTES);
         for (int i = 0; i < count; i++) {
             int shard = bytes.getInt();
             int source = bytes.getInt();
             int destination = bytes.getInt();
-            State reached = STATES.get(bytes.getIntBelow(STATES.size()));
-            MigrationRecord migration = new MigrationRecord(bytes.getLong(), source, destination, reached);
-            read.add(new Entry(shard, migration, bytes.getInt() != 0));
+            State migrationState = STATES.get(bytes.getIntBelow(STATES.size()));
+            MigrationRecord migration = new MigrationRecord(bytes.getLong(), source, destination, migrationState);
+            decoded.add(new Entry(shard, migration, bytes.getInt() != 0));
             bytes.getInt();
         }
         entries.clear();
-        read.forEach(entry -> entries.put(entry.shard(), entry));
+        decoded.forEach(entry -> entries.put(entry.shard(), entry));
     }
 }

@@ -14,8 +14,8 @@ import org.agrona.DirectBuffer;
  * <p>Not thread-safe. Only {@link #digest} allocates.
  */
 public final class RowDigest {
-    private static final long HIGH_START = 0x6A09_E667_F3BC_C908L;
-    private static final long LOW_START = 0xBB67_AE85_84CA_A73BL;
+    private static final long HIGH_SEED = 0x6A09_E667_F3BC_C908L;
+    private static final long LOW_SEED = 0xBB67_AE85_84CA_A73BL;
     private static final long HIGH_STEP = 0x9E37_79B9_7F4A_7C15L;
     private static final long LOW_STEP = 0xD1B5_4A32_D192_ED03L;
 
@@ -25,32 +25,32 @@ public final class RowDigest {
     private long rowHigh;
     private long rowLow;
 
-    /** Begins a row. {@link #bytes} and {@link #add} follow. */
+    /** Begins a row. {@link #update} and {@link #add} follow. */
     @HotPath
-    public RowDigest row(int collectionId, long idMost, long idLeast, long version) {
-        rowHigh = HIGH_START;
-        rowLow = LOW_START;
-        word(collectionId);
-        word(idMost);
-        word(idLeast);
-        word(version);
+    public RowDigest beginRow(int collectionId, long idHigh, long idLow, long version) {
+        rowHigh = HIGH_SEED;
+        rowLow = LOW_SEED;
+        mixWord(collectionId);
+        mixWord(idHigh);
+        mixWord(idLow);
+        mixWord(version);
         return this;
     }
 
     /** Hashes one field of the current row. Pass the vector first, then the payload. */
     @HotPath
-    public RowDigest bytes(DirectBuffer buffer, int offset, int length) {
-        int at = offset;
+    public RowDigest update(DirectBuffer buffer, int offset, int length) {
+        int position = offset;
         int end = offset + length;
-        for (; at <= end - Long.BYTES; at += Long.BYTES) {
-            word(buffer.getLong(at, ByteOrder.LITTLE_ENDIAN));
+        for (; position <= end - Long.BYTES; position += Long.BYTES) {
+            mixWord(buffer.getLong(position, ByteOrder.LITTLE_ENDIAN));
         }
-        long rest = 0;
-        for (int shift = 0; at < end; at++, shift += Byte.SIZE) {
-            rest |= (buffer.getByte(at) & 0xFFL) << shift;
+        long trailingBytes = 0;
+        for (int shift = 0; position < end; position++, shift += Byte.SIZE) {
+            trailingBytes |= (buffer.getByte(position) & 0xFFL) << shift;
         }
-        word(rest);
-        word(length);
+        mixWord(trailingBytes);
+        mixWord(length);
         return this;
     }
 
@@ -68,7 +68,7 @@ public final class RowDigest {
     }
 
     @HotPath
-    private void word(long value) {
+    private void mixWord(long value) {
         rowHigh = mix((rowHigh ^ value) + HIGH_STEP);
         rowLow = mix((rowLow + Long.rotateLeft(value, 29)) * LOW_STEP + 1);
     }

@@ -9,35 +9,35 @@ final class Deviation {
 
     /** Returns the maximum relative deviation in replica count over all nodes. */
     static double ofReplicas(Topology topology, Placement placement) {
-        int[] held = new int[topology.size()];
-        for (int unit = 0; unit < placement.units(); unit++) {
+        int[] replicaCounts = new int[topology.size()];
+        for (int unit = 0; unit < placement.unitCount(); unit++) {
             for (int slot = 0; slot < placement.replicationFactor(); slot++) {
-                int node = topology.numberOf(placement.node(unit, slot));
+                int node = topology.indexOf(placement.node(unit, slot));
                 if (node >= 0) {
-                    held[node]++;
+                    replicaCounts[node]++;
                 }
             }
         }
-        return largest(held, topology.shares(placement.units(), placement.replicationFactor()));
+        return maxDeviation(replicaCounts, topology.shares(placement.unitCount(), placement.replicationFactor()));
     }
 
     /** Returns the maximum relative deviation in leader count over all nodes. */
     static double ofLeaders(Topology topology, Placement placement) {
-        int[] led = new int[topology.size()];
-        for (int unit = 0; unit < placement.units(); unit++) {
-            int node = topology.numberOf(placement.leader(unit));
+        int[] leaderCounts = new int[topology.size()];
+        for (int unit = 0; unit < placement.unitCount(); unit++) {
+            int node = topology.indexOf(placement.leader(unit));
             if (node >= 0) {
-                led[node]++;
+                leaderCounts[node]++;
             }
         }
-        return largest(led, topology.shares(placement.units(), 1));
+        return maxDeviation(leaderCounts, topology.shares(placement.unitCount(), 1));
     }
 
-    private static double largest(int[] counts, double[] shares) {
-        double largest = 0;
+    private static double maxDeviation(int[] counts, double[] shares) {
+        double max = 0;
         for (int node = 0; node < counts.length; node++) {
-            largest = Math.max(largest, Math.abs(counts[node] - shares[node]) / shares[node]);
+            max = Math.max(max, Math.abs(counts[node] - shares[node]) / shares[node]);
         }
-        return largest;
+        return max;
     }
 }

@@ -15,42 +15,42 @@ import java.util.stream.IntStream;
  */
 final class LoadBalancer {
     /** Minimum load reduction that justifies a swap's two moves, as a fraction of the overloaded node's share. */
-    private static final double LEAST_GAIN = 0.001;
+    private static final double MIN_GAIN = 0.001;
 
-    private final WorkingPlacement working;
+    private final MutablePlacement placement;
     private final double[] loads;
     private final double[] shares;
     private final double[] nodeLoads;
     /** All units in ascending order of load. */
-    private final int[] byLoad;
+    private final int[] unitsByLoad;
 
-    LoadBalancer(Topology topology, WorkingPlacement working, double[] loads) {
-        this.working = working;
+    LoadBalancer(Topology topology, MutablePlacement placement, double[] loads) {
+        this.placement = placement;
         this.loads = loads;
         this.nodeLoads = new double[topology.size()];
-        for (int unit = 0; unit < working.units(); unit++) {
-            for (int slot = 0; slot < working.replicationFactor(); slot++) {
-                if (working.node(unit, slot) >= 0) {
-                    nodeLoads[working.node(unit, slot)] += loads[unit];
+        for (int unit = 0; unit < placement.unitCount(); unit++) {
+            for (int slot = 0; slot < placement.replicationFactor(); slot++) {
+                if (placement.node(unit, slot) >= 0) {
+                    nodeLoads[placement.node(unit, slot)] += loads[unit];
                 }
             }
         }
-        this.byLoad = IntStream.range(0, working.units())
+        this.unitsByLoad = IntStream.range(0, placement.unitCount())
                 .boxed()
                 .sorted(Comparator.<Integer>comparingDouble(unit -> loads[unit]).thenComparingInt(unit -> unit))
                 .mapToInt(Integer::intValue)
                 .toArray();
         double total = Arrays.stream(nodeLoads).sum();
-        double weight = topology.nodes().stream().mapToDouble(NodeSpec::weight).sum();
+        double totalWeight = topology.nodes().stream().mapToDouble(NodeSpec::weight).sum();
         this.shares = topology.nodes().stream()
-                .mapToDouble(node -> total * node.weight() / weight)
+                .mapToDouble(node -> total * node.weight() / totalWeight)
                 .toArray();
     }
 
     /** Returns the fraction by which the most loaded node exceeds its share. */
     double deviation() {
         double hottest =
-                IntStream.range(0, shares.length).mapToDouble(this::ratio).max().orElse(0);
+                IntStream.range(0, shares.length).mapToDouble(this::loadRatio).max().orElse(0);
         return Math.max(0, hottest - 1);
     }
 
@@ -59,24 +59,24 @@ final class LoadBalancer {
      *
      * @return number of swaps performed
      */
-    int balance(double enough, int maxExchanges) {
-        int exchanges = 0;
-        while (exchanges < maxExchanges && deviation() > enough && exchangeOnce()) {
-            exchanges++;
+    int balance(double targetDeviation, int maxSwaps) {
+        int swaps = 0;
+        while (swaps < maxSwaps && deviation() > targetDeviation && swapOnce()) {
+            swaps++;
         }
-        return exchanges;
+        return swaps;
     }
 
-    private boolean exchangeOnce() {
-        int[] byHeat = IntStream.range(0, shares.length)
+    private boolean swapOnce() {
+        int[] nodesByLoad = IntStream.range(0, shares.length)
                 .boxed()
-                .sorted(Comparator.<Integer>comparingDouble(this::ratio).thenComparingInt(node -> node))
+                .sorted(Comparator.<Integer>comparingDouble(this::loadRatio).thenComparingInt(node -> node))
                 .mapToInt(Integer::intValue)
                 .toArray();
-        int hot = byHeat[byHeat.length - 1];
-        int[] hotUnits = working.unitsOf(hot);
-        for (int i = 0; i < byHeat.length - 1; i++) {
-            if (exchange(hot, hotUnits, byHeat[i])) {
+        int hot = nodesByLoad[nodesByLoad.length - 1];
+        int[] hotUnits = placement.unitsOf(hot);
+        for (int i = 0; i < nodesByLoad.length - 1; i++) {
+            if (trySwap(hot, hotUnits, nodesByLoad[i])) {
                 return true;
             }
         }
@@ -84,44 +84,44 @@ final class LoadBalancer {
     }
 
     /** Performs the best valid swap between two nodes. Returns false if none achieves the minimum gain. */
-    private boolean exchange(int hot, int[] hotUnits, int cold) {
+    private boolean trySwap(int hot, int[] hotUnits, int cold) {
         // The load transfer that would equalize the two nodes' load ratios.
-        double wanted = (nodeLoads[hot] * shares[cold] - nodeLoads[cold] * shares[hot]) / (shares[hot] + shares[cold]);
-        int[] coldUnits = working.unitsOf(cold, byLoad);
-        double bestMiss = wanted - LEAST_GAIN * shares[hot];
-        int given = WorkingPlacement.NONE;
-        int taken = WorkingPlacement.NONE;
+        double idealTransfer = (nodeLoads[hot] * shares[cold] - nodeLoads[cold] * shares[hot]) / (shares[hot] + shares[cold]);
+        int[] coldUnits = placement.unitsOf(cold, unitsByLoad);
+        double bestError = idealTransfer - MIN_GAIN * shares[hot];
+        int hotUnit = MutablePlacement.NONE;
+        int coldUnit = MutablePlacement.NONE;
         for (int unit : hotUnits) {
-            int near = lowerBound(coldUnits, loads[unit] - wanted);
+            int idealIndex = lowerBound(coldUnits, loads[unit] - idealTransfer);
             for (int direction = -1; direction <= 1; direction += 2) {
                 // Scan outwards from the ideal partner until a swap is valid or none can beat the best so far.
-                int at = direction < 0 ? near - 1 : near;
-                while (at >= 0 && at < coldUnits.length && miss(unit, coldUnits[at], wanted) < bestMiss) {
-                    if (canExchange(unit, hot, coldUnits[at], cold)) {
-                        bestMiss = miss(unit, coldUnits[at], wanted);
-                        given = unit;
-                        taken = coldUnits[at];
+                int index = direction < 0 ? idealIndex - 1 : idealIndex;
+                while (index >= 0 && index < coldUnits.length && swapError(unit, coldUnits[index], idealTransfer) < bestError) {
+                    if (canSwap(unit, hot, coldUnits[index], cold)) {
+                        bestError = swapError(unit, coldUnits[index], idealTransfer);
+                        hotUnit = unit;
+                        coldUnit = coldUnits[index];
                     }
-                    at += direction;
+                    index += direction;
                 }
             }
         }
-        if (given == WorkingPlacement.NONE) {
+        if (hotUnit == MutablePlacement.NONE) {
             return false;
         }
-        working.move(given, hot, cold);
-        working.move(taken, cold, hot);
-        nodeLoads[hot] += loads[taken] - loads[given];
-        nodeLoads[cold] += loads[given] - loads[taken];
+        placement.move(hotUnit, hot, cold);
+        placement.move(coldUnit, cold, hot);
+        nodeLoads[hot] += loads[coldUnit] - loads[hotUnit];
+        nodeLoads[cold] += loads[hotUnit] - loads[coldUnit];
         return true;
     }
 
-    private double miss(int given, int taken, double wanted) {
-        return Math.abs(loads[given] - loads[taken] - wanted);
+    private double swapError(int hotUnit, int coldUnit, double idealTransfer) {
+        return Math.abs(loads[hotUnit] - loads[coldUnit] - idealTransfer);
     }
 
-    private boolean canExchange(int given, int hot, int taken, int cold) {
-        return working.fits(given, hot, cold) && working.fits(taken, cold, hot);
+    private boolean canSwap(int hotUnit, int hot, int coldUnit, int cold) {
+        return placement.canPlace(hotUnit, hot, cold) && placement.canPlace(coldUnit, cold, hot);
     }
 
     private int lowerBound(int[] units, double load) {
@@ -138,7 +138,7 @@ final class LoadBalancer {
         return low;
     }
 
-    private double ratio(int node) {
+    private double loadRatio(int node) {
         return shares[node] == 0 ? 1 : nodeLoads[node] / shares[node];
     }
 }

@@ -24,22 +24,22 @@ final class LoadBound {
             descending[i] = descending[descending.length - 1 - i];
             descending[descending.length - 1 - i] = load;
         }
-        int replicas = topology.replicas(replicationFactor);
-        double weight = topology.nodes().stream().mapToDouble(NodeSpec::weight).sum();
-        double heaviest =
+        int replicas = topology.effectiveReplicas(replicationFactor);
+        double totalWeight = topology.nodes().stream().mapToDouble(NodeSpec::weight).sum();
+        double maxWeight =
                 topology.nodes().stream().mapToDouble(NodeSpec::weight).max().orElse(1);
-        double largestShare = Arrays.stream(loads).sum() * replicas * heaviest / weight;
+        double largestShare = Arrays.stream(loads).sum() * replicas * maxWeight / totalWeight;
         if (largestShare == 0) {
             return 0;
         }
-        double most = 0;
-        for (int onOneNode = 1; ; onOneNode++) {
+        double maxNodeLoad = 0;
+        for (int unitsOnNode = 1; ; unitsOnNode++) {
             // Smallest k for which some node must hold this many of the k busiest units.
-            int k = (onOneNode - 1) * topology.size() / replicas + 1;
+            int k = (unitsOnNode - 1) * topology.size() / replicas + 1;
             if (k > descending.length) {
-                return Math.max(0, most / largestShare - 1);
+                return Math.max(0, maxNodeLoad / largestShare - 1);
             }
-            most = Math.max(most, onOneNode * descending[k - 1]);
+            maxNodeLoad = Math.max(maxNodeLoad, unitsOnNode * descending[k - 1]);
         }
     }
 }

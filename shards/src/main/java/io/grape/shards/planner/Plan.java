@@ -21,9 +21,9 @@ public record Plan(
         Placement after,
         List<Move> moves,
         List<LeaderTransfer> transfers,
-        Change replicas,
-        Change leaders,
-        Change load,
+        DeviationChange replicas,
+        DeviationChange leaders,
+        DeviationChange load,
         double loadBound,
         PlannerLimits limits) {
     public Plan {
@@ -32,7 +32,7 @@ public record Plan(
     }
 
     /** A deviation before and after the plan; 0.1 means 10%. */
-    public record Change(double before, double after) {
+    public record DeviationChange(double before, double after) {
         @Override
         public String toString() {
             return String.format(Locale.ROOT, "%7.2f %% -> %6.2f %%", 100 * before, 100 * after);
@@ -45,7 +45,7 @@ public record Plan(
     }
 
     /** Returns whether every possible placement exceeds the load deviation threshold. */
-    public boolean isBeyondPlacement() {
+    public boolean isLoadTargetUnreachable() {
         return loadBound > limits.startDeviation();
     }
 
@@ -56,18 +56,18 @@ public record Plan(
             text.format("replicas %s%n", replicas);
             text.format("leaders  %s%n", leaders);
             text.format("load     %s, no placement is below %.2f %%%n", load, 100 * loadBound);
-            int atATime = limits.maxMoving(after.units());
-            text.format("moves: %d (%,d bytes), up to %d units at a time", moves.size(), bytes(), atATime);
+            int maxConcurrent = limits.maxConcurrentMoves(after.unitCount());
+            text.format("moves: %d (%,d bytes), up to %d units at a time", moves.size(), bytes(), maxConcurrent);
             text.format("; leader transfers: %d%n", transfers.size());
             for (MoveReason reason : MoveReason.values()) {
-                List<Move> ofReason =
+                List<Move> matchingMoves =
                         moves.stream().filter(move -> move.reason() == reason).toList();
-                if (!ofReason.isEmpty()) {
-                    long bytes = ofReason.stream().mapToLong(Move::bytes).sum();
-                    text.format("  %-6s %5d moves, %,d bytes%n", reason, ofReason.size(), bytes);
+                if (!matchingMoves.isEmpty()) {
+                    long bytes = matchingMoves.stream().mapToLong(Move::bytes).sum();
+                    text.format("  %-6s %5d moves, %,d bytes%n", reason, matchingMoves.size(), bytes);
                 }
             }
-            if (isBeyondPlacement()) {
+            if (isLoadTargetUnreachable()) {
                 text.format("Some units exceed a node's share of the load. Moving data cannot bring the deviation%n");
                 text.format("below %.0f %%. Read replicas or a split of the hottest units would help.%n", 100 * loadBound);
             }

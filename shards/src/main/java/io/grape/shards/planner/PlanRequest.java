@@ -13,13 +13,13 @@ import io.grape.shards.table.Topology;
  */
 public record PlanRequest(Topology topology, Placement current, UnitStats stats, PlannerLimits limits) {
     public PlanRequest {
-        if (stats.units() != current.units()) {
-            throw new IllegalArgumentException("placement has " + current.units() + " units, but the statistics cover " + stats.units());
+        if (stats.unitCount() != current.unitCount()) {
+            throw new IllegalArgumentException("placement has " + current.unitCount() + " units, but the statistics cover " + stats.unitCount());
         }
     }
 
     /** Creates a request with default limits and no load or size statistics. */
     public static PlanRequest of(Topology topology, Placement current) {
-        return new PlanRequest(topology, current, UnitStats.unknown(current.units()), PlannerLimits.DEFAULT);
+        return new PlanRequest(topology, current, UnitStats.unknown(current.unitCount()), PlannerLimits.DEFAULT);
     }
 }

@@ -1,6 +1,6 @@
 package io.grape.shards.planner;
 
-import io.grape.shards.table.LeaderBalance;
+import io.grape.shards.table.LeaderBalancer;
 import io.grape.shards.table.Placement;
 import io.grape.shards.table.Topology;
 import java.util.ArrayList;
@@ -23,66 +23,66 @@ public final class Planner {
     public static Plan plan(PlanRequest request) {
         Topology topology = request.topology();
         Placement before = request.current();
-        WorkingPlacement working = new WorkingPlacement(topology, before);
+        MutablePlacement working = new MutablePlacement(topology, before);
         double[] loads = request.stats().loads();
         double loadBefore = new LoadBalancer(topology, working, loads).deviation();
-        new CountBalancer(topology, working).balance();
-        Placement counted = working.toPlacement(before);
-        LoadBalancer load = new LoadBalancer(topology, working, loads);
+        new ReplicaCountBalancer(topology, working).balance();
+        Placement countBalanced = working.toPlacement(before);
+        LoadBalancer loadBalancer = new LoadBalancer(topology, working, loads);
         PlannerLimits limits = request.limits();
         double bound = LoadBound.of(topology, before.replicationFactor(), loads);
-        if (load.deviation() > limits.startDeviation() && bound <= limits.startDeviation()) {
-            load.balance(limits.stopDeviation(), before.units());
+        if (loadBalancer.deviation() > limits.startDeviation() && bound <= limits.startDeviation()) {
+            loadBalancer.balance(limits.stopDeviation(), before.unitCount());
         }
-        Placement after = LeaderBalance.balanced(topology, working.toPlacement(before));
+        Placement after = LeaderBalancer.balance(topology, working.toPlacement(before));
         return new Plan(
                 after,
-                moves(request, counted, after),
+                moves(request, countBalanced, after),
                 transfers(before, after),
-                new Plan.Change(Deviation.ofReplicas(topology, before), Deviation.ofReplicas(topology, after)),
-                new Plan.Change(Deviation.ofLeaders(topology, before), Deviation.ofLeaders(topology, after)),
-                new Plan.Change(loadBefore, load.deviation()),
+                new Plan.DeviationChange(Deviation.ofReplicas(topology, before), Deviation.ofReplicas(topology, after)),
+                new Plan.DeviationChange(Deviation.ofLeaders(topology, before), Deviation.ofLeaders(topology, after)),
+                new Plan.DeviationChange(loadBefore, loadBalancer.deviation()),
                 bound,
                 limits);
     }
 
-    private static List<Move> moves(PlanRequest request, Placement counted, Placement after) {
+    private static List<Move> moves(PlanRequest request, Placement countBalanced, Placement after) {
         Placement before = request.current();
         List<Move> moves = new ArrayList<>();
-        for (int unit = 0; unit < before.units(); unit++) {
-            List<Integer> leaving = difference(before, after, unit);
-            List<Integer> coming = difference(after, before, unit);
-            for (int i = 0; i < coming.size(); i++) {
-                int from = i < leaving.size() ? leaving.get(i) : Placement.VACANT;
-                MoveReason reason = reason(request, counted, unit, from);
-                moves.add(new Move(unit, from, coming.get(i), request.stats().bytes(unit), reason));
+        for (int unit = 0; unit < before.unitCount(); unit++) {
+            List<Integer> removed = difference(before, after, unit);
+            List<Integer> added = difference(after, before, unit);
+            for (int i = 0; i < added.size(); i++) {
+                int from = i < removed.size() ? removed.get(i) : Placement.VACANT;
+                MoveReason reason = reason(request, countBalanced, unit, from);
+                moves.add(new Move(unit, from, added.get(i), request.stats().bytes(unit), reason));
             }
         }
         moves.sort(Comparator.comparing(Move::reason).thenComparingInt(Move::unit));
         return moves;
     }
 
-    private static MoveReason reason(PlanRequest request, Placement counted, int unit, int from) {
+    private static MoveReason reason(PlanRequest request, Placement countBalanced, int unit, int from) {
         Topology topology = request.topology();
-        if (from == Placement.VACANT || topology.numberOf(from) < 0) {
+        if (from == Placement.VACANT || topology.indexOf(from) < 0) {
             return MoveReason.REPAIR;
         }
-        if (counted.holds(unit, from)) {
+        if (countBalanced.hasReplica(unit, from)) {
             return MoveReason.LOAD;
         }
-        int inZone = 0;
-        int zone = topology.zoneOf(topology.numberOf(from));
+        int replicasInZone = 0;
+        int zone = topology.zoneOf(topology.indexOf(from));
         for (int slot = 0; slot < request.current().replicationFactor(); slot++) {
-            int node = topology.numberOf(request.current().node(unit, slot));
-            inZone += node >= 0 && topology.zoneOf(node) == zone ? 1 : 0;
+            int node = topology.indexOf(request.current().node(unit, slot));
+            replicasInZone += node >= 0 && topology.zoneOf(node) == zone ? 1 : 0;
         }
-        boolean crowded = inZone > topology.zoneLimit(request.current().replicationFactor());
-        return crowded ? MoveReason.ZONE : MoveReason.COUNT;
+        boolean exceedsZoneLimit = replicasInZone > topology.zoneLimit(request.current().replicationFactor());
+        return exceedsZoneLimit ? MoveReason.ZONE : MoveReason.COUNT;
     }
 
     private static List<LeaderTransfer> transfers(Placement before, Placement after) {
         List<LeaderTransfer> transfers = new ArrayList<>();
-        for (int unit = 0; unit < before.units(); unit++) {
+        for (int unit = 0; unit < before.unitCount(); unit++) {
             int from = before.leader(unit);
             int to = after.leader(unit);
             if (from != to && from != Placement.VACANT && to != Placement.VACANT) {
@@ -97,7 +97,7 @@ public final class Planner {
         List<Integer> nodes = new ArrayList<>();
         for (int slot = 0; slot < first.replicationFactor(); slot++) {
             int node = first.node(unit, slot);
-            if (node != Placement.VACANT && !second.holds(unit, node)) {
+            if (node != Placement.VACANT && !second.hasReplica(unit, node)) {
                 nodes.add(node);
             }
         }

@@ -27,7 +27,7 @@ public record PlannerLimits(double startDeviation, double stopDeviation, double 
     }
 
     /** Returns the maximum number of units that may move concurrently, given the total. */
-    public int maxMoving(int units) {
+    public int maxConcurrentMoves(int units) {
         return Math.max(1, (int) (units * maxMovingFraction));
     }
 }

@@ -12,7 +12,7 @@ public final class RebalanceTrigger {
     /** The action that the caller should take. */
     public enum Decision {
         /** No rebalancing is needed. */
-        REST,
+        IDLE,
         /** Start or continue rebalancing. */
         RUN,
         /** End the current run because the target deviation has been reached. */
@@ -38,7 +38,7 @@ public final class RebalanceTrigger {
             return Decision.FINISH;
         }
         if (!running && deviation <= limits.startDeviation()) {
-            return Decision.REST;
+            return Decision.IDLE;
         }
         if (underReplicated > 0) {
             return Decision.WAIT_FOR_REPLICAS;

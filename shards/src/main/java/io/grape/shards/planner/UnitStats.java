@@ -30,7 +30,7 @@ public final class UnitStats {
     }
 
     /** Returns the number of units. */
-    public int units() {
+    public int unitCount() {
         return loads.length;
     }
 

@@ -3,32 +3,32 @@ package io.grape.shards.rebalance;
 /** State of one move in a rebalance run. */
 public enum MoveState {
     /** The migration has not started. */
-    WAITS(0),
+    PENDING(0),
     /** The migration is in progress. */
-    MOVES(1),
+    RUNNING(1),
     /** The destination owns the shard, and neither group has anything left to do. */
     DONE(2),
     /** The migration was aborted, or the move is obsolete. */
-    GIVEN_UP(3);
+    ABORTED(3);
 
-    private final int number;
+    private final int code;
 
-    MoveState(int number) {
-        this.number = number;
+    MoveState(int code) {
+        this.code = code;
     }
 
     /** Returns the code used in the wire protocol. */
-    public int number() {
-        return number;
+    public int code() {
+        return code;
     }
 
-    /** Returns the state for a wire code, or {@link #GIVEN_UP} if the code is unknown. */
-    public static MoveState of(int number) {
+    /** Returns the state for a wire code, or {@link #ABORTED} if the code is unknown. */
+    public static MoveState of(int code) {
         for (MoveState state : values()) {
-            if (state.number == number) {
+            if (state.code == code) {
                 return state;
             }
         }
-        return GIVEN_UP;
+        return ABORTED;
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
  * @param isPaused whether starting new migrations is suspended; carries over to the next run
  * @param moves moves in execution order
  */
-public record RebalanceRun(long runId, boolean isRunning, boolean isPaused, List<RunMove> moves) {
+public record RebalanceRun(long runId, boolean isRunning, boolean isPaused, List<RebalanceMove> moves) {
     /** The state before the first run. */
     public static final RebalanceRun NONE = new RebalanceRun(0, false, false, List.of());
 

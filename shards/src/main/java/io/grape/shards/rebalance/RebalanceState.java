@@ -1,6 +1,6 @@
 package io.grape.shards.rebalance;
 
-import io.grape.shards.migration.Bytes;
+import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.planner.MoveReason;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.agrona.ExpandableArrayBuffer;
  *      +    32  move     int shard, int from, int to, int reason (0 to 3), long bytes, long migrationId
  * </pre>
  *
- * <p>Confined to the apply thread, except for {@link #run()}, which is thread-safe.
+ * <p>Confined to the apply thread, except for {@link #currentRun()}, which is thread-safe.
  */
 public final class RebalanceState {
     private static final int VERSION = 1;
@@ -33,61 +33,61 @@ public final class RebalanceState {
     private volatile RebalanceRun run = RebalanceRun.NONE;
 
     /** Returns the run as of the last applied command. Thread-safe. */
-    public RebalanceRun run() {
+    public RebalanceRun currentRun() {
         return run;
     }
 
     /** Returns the code that represents a reason in commands and serialized state. */
-    public static int numberOf(MoveReason reason) {
+    public static int codeOf(MoveReason reason) {
         return REASONS.indexOf(reason);
     }
 
     /** Returns the reason for a code. Unknown codes from newer versions map to the lowest-priority reason. */
-    public static MoveReason reasonOf(int number) {
-        return number >= 0 && number < REASONS.size() ? REASONS.get(number) : REASONS.getLast();
+    public static MoveReason reasonOf(int code) {
+        return code >= 0 && code < REASONS.size() ? REASONS.get(code) : REASONS.getLast();
     }
 
     /** Starts a run. Returns false if one is in progress, the id is out of sequence or there are no moves. */
-    public boolean begin(long runId, List<RunMove> moves) {
-        RebalanceRun last = run;
-        if (last.isRunning() || runId != last.runId() + 1 || moves.isEmpty()) {
+    public boolean start(long runId, List<RebalanceMove> moves) {
+        RebalanceRun current = run;
+        if (current.isRunning() || runId != current.runId() + 1 || moves.isEmpty()) {
             return false;
         }
-        run = new RebalanceRun(runId, true, last.isPaused(), moves);
+        run = new RebalanceRun(runId, true, current.isPaused(), moves);
         return true;
     }
 
     /** Finishes a run. Returns false if that run is not in progress. */
-    public boolean end(long runId) {
-        RebalanceRun last = run;
-        if (!last.isRunning() || runId != last.runId()) {
+    public boolean finish(long runId) {
+        RebalanceRun current = run;
+        if (!current.isRunning() || runId != current.runId()) {
             return false;
         }
-        run = new RebalanceRun(runId, false, last.isPaused(), last.moves());
+        run = new RebalanceRun(runId, false, current.isPaused(), current.moves());
         return true;
     }
 
     /** Pauses or resumes rebalancing. */
-    public void pause(boolean isPaused) {
-        RebalanceRun last = run;
-        run = new RebalanceRun(last.runId(), last.isRunning(), isPaused, last.moves());
+    public void setPaused(boolean isPaused) {
+        RebalanceRun current = run;
+        run = new RebalanceRun(current.runId(), current.isRunning(), isPaused, current.moves());
     }
 
     /** Serializes the state deterministically. */
     public byte[] encode() {
-        RebalanceRun now = run;
-        ExpandableArrayBuffer out = new ExpandableArrayBuffer(24 + now.moves().size() * MOVE_BYTES);
-        Bytes bytes = new Bytes(out)
+        RebalanceRun current = run;
+        ExpandableArrayBuffer out = new ExpandableArrayBuffer(24 + current.moves().size() * MOVE_BYTES);
+        ByteCursor bytes = new ByteCursor(out)
                 .putInt(VERSION)
-                .putLong(now.runId())
-                .putInt(now.isRunning() ? 1 : 0)
-                .putInt(now.isPaused() ? 1 : 0)
-                .putInt(now.moves().size());
-        for (RunMove move : now.moves()) {
+                .putLong(current.runId())
+                .putInt(current.isRunning() ? 1 : 0)
+                .putInt(current.isPaused() ? 1 : 0)
+                .putInt(current.moves().size());
+        for (RebalanceMove move : current.moves()) {
             bytes.putInt(move.shard())
                     .putInt(move.from())
                     .putInt(move.to())
-                    .putInt(numberOf(move.reason()))
+                    .putInt(codeOf(move.reason()))
                     .putLong(move.bytes())
                     .putLong(move.migrationId());
         }
@@ -100,19 +100,19 @@ public final class RebalanceState {
      * @throws IllegalArgumentException if the input is malformed or has an unsupported version
      */
     public void decode(DirectBuffer state, int offset, int length) {
-        Bytes bytes = new Bytes(state, offset, length);
+        ByteCursor bytes = new ByteCursor(state, offset, length);
         bytes.requireVersion(VERSION, "rebalancing");
         long runId = bytes.getLong();
         boolean isRunning = bytes.getInt() != 0;
         boolean isPaused = bytes.getInt() != 0;
         int count = bytes.getCount(MOVE_BYTES);
-        List<RunMove> moves = new ArrayList<>(count);
+        List<RebalanceMove> moves = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             int shard = bytes.getInt();
             int from = bytes.getInt();
             int to = bytes.getInt();
             MoveReason reason = REASONS.get(bytes.getIntBelow(REASONS.size()));
-            moves.add(new RunMove(shard, from, to, reason, bytes.getLong(), bytes.getLong()));
+            moves.add(new RebalanceMove(shard, from, to, reason, bytes.getLong(), bytes.getLong()));
         }
         run = new RebalanceRun(runId, isRunning, isPaused, moves);
     }

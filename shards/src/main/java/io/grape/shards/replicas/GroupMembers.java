@@ -10,8 +10,8 @@ import java.util.List;
  * @param voters node ids of the voters
  * @param learners node ids of the learners
  * @param leader node id of the reporting leader
- * @param caughtUp learners within a few entries of the leader's log
- * @param holders nodes known to have the group's files, including former members
+ * @param caughtUpLearners learners within a few entries of the leader's log
+ * @param nodesWithData nodes known to have the group's files, including former members
  */
 public record GroupMembers(
         long configurationIndex,
@@ -19,12 +19,12 @@ public record GroupMembers(
         List<Integer> voters,
         List<Integer> learners,
         int leader,
-        List<Integer> caughtUp,
-        List<Integer> holders) {
+        List<Integer> caughtUpLearners,
+        List<Integer> nodesWithData) {
     public GroupMembers {
         voters = List.copyOf(voters);
         learners = List.copyOf(learners);
-        caughtUp = List.copyOf(caughtUp);
-        holders = List.copyOf(holders);
+        caughtUpLearners = List.copyOf(caughtUpLearners);
+        nodesWithData = List.copyOf(nodesWithData);
     }
 }

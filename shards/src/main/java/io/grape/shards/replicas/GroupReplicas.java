@@ -10,39 +10,39 @@ import java.util.TreeSet;
  * <p>Immutable. Lists are sorted by node id.
  *
  * @param groupId group id
- * @param home node that the group was created for, and its preferred leader
+ * @param homeNodeId node that the group was created for, and its preferred leader
  * @param phase lifecycle phase
  * @param isPinned whether an operator chose the desired voters; the planner changes them only if necessary
- * @param wanted nodes that should be voters
+ * @param desiredVoters nodes that should be voters
  * @param configurationIndex index of the last reported configuration, or {@link #NEVER_REPORTED}
  * @param voters last reported voters
  * @param learners last reported learners
- * @param asked nodes from superseded assignments, retained until membership converges. The leader may already be
+ * @param formerTargets nodes from superseded assignments, retained until membership converges. The leader may already be
  *     adding them, so they must not be removed from the cluster.
  */
 public record GroupReplicas(
         int groupId,
-        int home,
+        int homeNodeId,
         GroupPhase phase,
         boolean isPinned,
-        List<Integer> wanted,
+        List<Integer> desiredVoters,
         long configurationIndex,
         List<Integer> voters,
         List<Integer> learners,
-        List<Integer> asked) {
+        List<Integer> formerTargets) {
     /** Configuration index of a group whose leader has not yet reported its membership. */
     public static final long NEVER_REPORTED = -1;
 
     public GroupReplicas {
-        wanted = wanted.stream().sorted().toList();
+        desiredVoters = desiredVoters.stream().sorted().toList();
         voters = voters.stream().sorted().toList();
         learners = learners.stream().sorted().toList();
-        asked = asked.stream().sorted().toList();
+        formerTargets = formerTargets.stream().sorted().toList();
     }
 
     /** Creates an entry with no reported membership. */
-    static GroupReplicas unreported(int groupId, int home, GroupPhase phase, List<Integer> wanted) {
-        return new GroupReplicas(groupId, home, phase, false, wanted, NEVER_REPORTED, List.of(), List.of(), List.of());
+    static GroupReplicas unreported(int groupId, int homeNodeId, GroupPhase phase, List<Integer> desiredVoters) {
+        return new GroupReplicas(groupId, homeNodeId, phase, false, desiredVoters, NEVER_REPORTED, List.of(), List.of(), List.of());
     }
 
     /** Returns whether a leader has reported the group's membership. */
@@ -51,48 +51,48 @@ public record GroupReplicas(
     }
 
     /** Returns whether the reported voters equal the desired voters and there are no learners. */
-    public boolean isSettled() {
-        return isReported() && wanted.equals(voters) && learners.isEmpty();
+    public boolean isConverged() {
+        return isReported() && desiredVoters.equals(voters) && learners.isEmpty();
     }
 
     /** Returns whether the node holds a replica or may be about to receive one. */
-    public boolean names(int nodeId) {
-        return wanted.contains(nodeId)
+    public boolean references(int nodeId) {
+        return desiredVoters.contains(nodeId)
                 || voters.contains(nodeId)
                 || learners.contains(nodeId)
-                || asked.contains(nodeId);
+                || formerTargets.contains(nodeId);
     }
 
-    GroupReplicas in(GroupPhase next) {
-        return new GroupReplicas(groupId, home, next, isPinned, wanted, configurationIndex, voters, learners, asked);
+    GroupReplicas withPhase(GroupPhase next) {
+        return new GroupReplicas(groupId, homeNodeId, next, isPinned, desiredVoters, configurationIndex, voters, learners, formerTargets);
     }
 
-    GroupReplicas wanting(List<Integer> nodes, boolean pinned) {
-        Set<Integer> before = new TreeSet<>(asked);
-        before.addAll(wanted);
-        nodes.forEach(before::remove);
+    GroupReplicas withDesiredVoters(List<Integer> nodes, boolean pinned) {
+        Set<Integer> superseded = new TreeSet<>(formerTargets);
+        superseded.addAll(desiredVoters);
+        nodes.forEach(superseded::remove);
         return new GroupReplicas(
-                groupId, home, phase, pinned, nodes, configurationIndex, voters, learners, List.copyOf(before));
+                groupId, homeNodeId, phase, pinned, nodes, configurationIndex, voters, learners, List.copyOf(superseded));
     }
 
-    GroupReplicas reported(long index, List<Integer> newVoters, List<Integer> newLearners) {
+    GroupReplicas withReportedMembers(long index, List<Integer> newVoters, List<Integer> newLearners) {
         GroupReplicas next =
-                new GroupReplicas(groupId, home, phase, isPinned, wanted, index, newVoters, newLearners, List.of());
-        return next.isSettled()
+                new GroupReplicas(groupId, homeNodeId, phase, isPinned, desiredVoters, index, newVoters, newLearners, List.of());
+        return next.isConverged()
                 ? next
-                : new GroupReplicas(groupId, home, phase, isPinned, wanted, index, newVoters, newLearners, asked);
+                : new GroupReplicas(groupId, homeNodeId, phase, isPinned, desiredVoters, index, newVoters, newLearners, formerTargets);
     }
 
     /** Returns a copy in the {@code LOST} phase, with no actual or desired members. */
-    GroupReplicas lost() {
+    GroupReplicas asLost() {
         long index = Math.max(configurationIndex, 0);
         return new GroupReplicas(
-                groupId, home, GroupPhase.LOST, false, List.of(), index, List.of(), List.of(), List.of());
+                groupId, homeNodeId, GroupPhase.LOST, false, List.of(), index, List.of(), List.of(), List.of());
     }
 
-    GroupReplicas madeFor(int node, List<Integer> nodes) {
-        GroupReplicas next = wanting(nodes, false);
+    GroupReplicas reusedFor(int node, List<Integer> nodes) {
+        GroupReplicas next = withDesiredVoters(nodes, false);
         return new GroupReplicas(
-                groupId, node, GroupPhase.FORMING, false, nodes, configurationIndex, voters, learners, next.asked());
+                groupId, node, GroupPhase.FORMING, false, nodes, configurationIndex, voters, learners, next.formerTargets());
     }
 }

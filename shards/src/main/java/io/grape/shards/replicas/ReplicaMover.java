@@ -20,77 +20,77 @@ public final class ReplicaMover {
      *
      * @param move the move to perform
      * @param members membership reported by the leader
-     * @param giveUp whether to abort the move; ignored once the new replica is a voter
+     * @param abortRequested whether to abort the move; ignored once the new replica is a voter
      */
-    public static ReplicaStep next(ReplicaMove move, GroupMembers members, boolean giveUp) {
+    public static ReplicaStep next(ReplicaMove move, GroupMembers members, boolean abortRequested) {
         if (members.isChanging()) {
             return new ReplicaStep.Wait("a membership change is in progress");
         }
-        boolean comes = move.to() != ReplicaMove.NOBODY;
-        if (comes && !members.voters().contains(move.to())) {
-            return giveUp ? giveUp(move, members) : takeIn(move, members);
+        boolean addsReplica = move.to() != ReplicaMove.NO_NODE;
+        if (addsReplica && !members.voters().contains(move.to())) {
+            return abortRequested ? abort(move, members) : addVoter(move, members);
         }
         if (members.voters().contains(move.from())) {
-            return letGo(move, members);
+            return removeVoter(move, members);
         }
         if (members.learners().contains(move.from())) {
             return change(members, members.voters(), without(members.learners(), move.from()));
         }
-        boolean hasFiles = members.holders().contains(move.from());
-        return hasFiles ? new ReplicaStep.Release(move.from()) : new ReplicaStep.Done(true);
+        boolean hasFiles = members.nodesWithData().contains(move.from());
+        return hasFiles ? new ReplicaStep.DeleteReplica(move.from()) : new ReplicaStep.Done(true);
     }
 
-    private static ReplicaStep giveUp(ReplicaMove move, GroupMembers members) {
+    private static ReplicaStep abort(ReplicaMove move, GroupMembers members) {
         if (members.learners().contains(move.to())) {
             return change(members, members.voters(), without(members.learners(), move.to()));
         }
-        boolean hasFiles = members.holders().contains(move.to());
-        return hasFiles ? new ReplicaStep.Release(move.to()) : new ReplicaStep.Done(false);
+        boolean hasFiles = members.nodesWithData().contains(move.to());
+        return hasFiles ? new ReplicaStep.DeleteReplica(move.to()) : new ReplicaStep.Done(false);
     }
 
-    private static ReplicaStep takeIn(ReplicaMove move, GroupMembers members) {
+    private static ReplicaStep addVoter(ReplicaMove move, GroupMembers members) {
         if (!members.learners().contains(move.to())) {
             return change(members, members.voters(), with(members.learners(), move.to()));
         }
-        if (!members.caughtUp().contains(move.to())) {
+        if (!members.caughtUpLearners().contains(move.to())) {
             return new ReplicaStep.Wait("node " + move.to() + " is catching up");
         }
         boolean replaces = members.voters().contains(move.from());
-        boolean isAlone = members.voters().size() == 1;
-        if (replaces && members.leader() == move.from() && !isAlone) {
+        boolean isSoleVoter = members.voters().size() == 1;
+        if (replaces && members.leader() == move.from() && !isSoleVoter) {
             return transfer(members, anotherVoter(members, move.from()));
         }
-        List<Integer> stay = replaces && !isAlone ? without(members.voters(), move.from()) : members.voters();
-        return change(members, with(stay, move.to()), without(members.learners(), move.to()));
+        List<Integer> retainedVoters = replaces && !isSoleVoter ? without(members.voters(), move.from()) : members.voters();
+        return change(members, with(retainedVoters, move.to()), without(members.learners(), move.to()));
     }
 
-    private static ReplicaStep letGo(ReplicaMove move, GroupMembers members) {
+    private static ReplicaStep removeVoter(ReplicaMove move, GroupMembers members) {
         if (members.voters().size() == 1) {
             return new ReplicaStep.Wait("node " + move.from() + " is the only voter; add another voter first");
         }
         if (members.leader() == move.from()) {
-            boolean toNew = members.voters().contains(move.to());
-            return transfer(members, toNew ? move.to() : anotherVoter(members, move.from()));
+            boolean targetIsVoter = members.voters().contains(move.to());
+            return transfer(members, targetIsVoter ? move.to() : anotherVoter(members, move.from()));
         }
         return change(members, without(members.voters(), move.from()), members.learners());
     }
 
     private static ReplicaStep transfer(GroupMembers members, int to) {
-        return new ReplicaStep.Transfer(members.configurationIndex(), to);
+        return new ReplicaStep.TransferLeadership(members.configurationIndex(), to);
     }
 
     private static ReplicaStep change(GroupMembers members, List<Integer> voters, List<Integer> learners) {
-        return new ReplicaStep.Change(members.configurationIndex(), voters, learners);
+        return new ReplicaStep.ChangeMembership(members.configurationIndex(), voters, learners);
     }
 
-    private static int anotherVoter(GroupMembers members, int not) {
-        return without(members.voters(), not).get(0);
+    private static int anotherVoter(GroupMembers members, int excluded) {
+        return without(members.voters(), excluded).get(0);
     }
 
     private static List<Integer> with(List<Integer> nodes, int node) {
-        List<Integer> more = new ArrayList<>(nodes);
-        more.add(node);
-        return more;
+        List<Integer> result = new ArrayList<>(nodes);
+        result.add(node);
+        return result;
     }
 
     private static List<Integer> without(List<Integer> nodes, int node) {

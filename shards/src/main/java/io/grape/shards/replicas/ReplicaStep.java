@@ -11,9 +11,9 @@ public sealed interface ReplicaStep {
      * @param voters new voters
      * @param learners new learners
      */
-    record Change(long expectedConfigurationIndex, List<Integer> voters, List<Integer> learners)
+    record ChangeMembership(long expectedConfigurationIndex, List<Integer> voters, List<Integer> learners)
             implements ReplicaStep {
-        public Change {
+        public ChangeMembership {
             voters = List.copyOf(voters);
             learners = List.copyOf(learners);
         }
@@ -25,21 +25,21 @@ public sealed interface ReplicaStep {
      * @param expectedConfigurationIndex index from {@link GroupMembers}
      * @param to voter that should become the leader
      */
-    record Transfer(long expectedConfigurationIndex, int to) implements ReplicaStep {}
+    record TransferLeadership(long expectedConfigurationIndex, int to) implements ReplicaStep {}
 
     /**
      * Deletes the group's files on a former member.
      *
      * @param node id of the removed node
      */
-    record Release(int node) implements ReplicaStep {}
+    record DeleteReplica(int node) implements ReplicaStep {}
 
     /**
      * No action is possible yet; poll again later.
      *
-     * @param why human-readable explanation
+     * @param reason human-readable explanation
      */
-    record Wait(String why) implements ReplicaStep {}
+    record Wait(String reason) implements ReplicaStep {}
 
     /**
      * The move has ended.

@@ -36,15 +36,15 @@ public final class ReplicaTable {
     public static final int MAX_VOTERS = 9;
 
     private static final int VERSION = 2;
-    private static final int VERSION_WITHOUT_ASKED = 1;
-    private static final int METADATA = 0;
+    private static final int VERSION_WITHOUT_FORMER_TARGETS = 1;
+    private static final int METADATA_GROUP_ID = 0;
 
     private final TreeMap<Integer, GroupReplicas> groups = new TreeMap<>();
     private final TreeMap<Integer, Drain> drains = new TreeMap<>();
 
     /** Creates a table of the shard table's data groups, with home nodes assigned round-robin. */
-    public ReplicaTable(ShardTable first) {
-        reset(first);
+    public ReplicaTable(ShardTable initialTable) {
+        reset(initialTable);
     }
 
     /** Discards all state and reinitializes from the groups of a shard table. */
@@ -52,7 +52,7 @@ public final class ReplicaTable {
         groups.clear();
         drains.clear();
         for (ShardGroup group : table.groups()) {
-            if (group.groupId() != METADATA && !group.members().isEmpty()) {
+            if (group.groupId() != METADATA_GROUP_ID && !group.members().isEmpty()) {
                 List<Integer> members = group.members().stream().sorted().toList();
                 int home = members.get((group.groupId() - 1) % members.size());
                 put(GroupReplicas.unreported(group.groupId(), home, GroupPhase.SERVING, members));
@@ -65,7 +65,7 @@ public final class ReplicaTable {
     }
 
     /** Returns the group with this id, or null if it does not exist. */
-    public @Nullable GroupReplicas of(int groupId) {
+    public @Nullable GroupReplicas get(int groupId) {
         return groups.get(groupId);
     }
 
@@ -87,20 +87,20 @@ public final class ReplicaTable {
      * @param pinned whether an operator requested this placement
      * @return whether the table changed
      */
-    public boolean want(int groupId, long expectedIndex, List<Integer> nodes, boolean pinned) {
-        GroupReplicas group = existing(groupId);
-        if (group == null || group.configurationIndex() != expectedIndex || !areMembers(nodes)) {
+    public boolean assign(int groupId, long expectedIndex, List<Integer> nodes, boolean pinned) {
+        GroupReplicas group = getUnlessLost(groupId);
+        if (group == null || group.configurationIndex() != expectedIndex || !isValidVoterSet(nodes)) {
             return false;
         }
-        return replace(group, group.wanting(nodes, pinned));
+        return replace(group, group.withDesiredVoters(nodes, pinned));
     }
 
-    private @Nullable GroupReplicas existing(int groupId) {
+    private @Nullable GroupReplicas getUnlessLost(int groupId) {
         GroupReplicas group = groups.get(groupId);
         return group == null || group.phase() == GroupPhase.LOST ? null : group;
     }
 
-    private static boolean areMembers(List<Integer> nodes) {
+    private static boolean isValidVoterSet(List<Integer> nodes) {
         return !nodes.isEmpty() && nodes.size() <= MAX_VOTERS && new HashSet<>(nodes).size() == nodes.size();
     }
 
@@ -111,25 +111,25 @@ public final class ReplicaTable {
      * @param index configuration index; the report is ignored unless it exceeds the recorded one
      * @return whether the table changed
      */
-    public boolean report(int groupId, long index, List<Integer> voters, List<Integer> learners) {
-        GroupReplicas group = existing(groupId);
-        if (group == null || index <= group.configurationIndex() || !areMembers(voters)) {
+    public boolean reportMembers(int groupId, long index, List<Integer> voters, List<Integer> learners) {
+        GroupReplicas group = getUnlessLost(groupId);
+        if (group == null || index <= group.configurationIndex() || !isValidVoterSet(voters)) {
             return false;
         }
-        return replace(group, served(group.reported(index, voters, learners)));
+        return replace(group, activateIfConverged(group.withReportedMembers(index, voters, learners)));
     }
 
-    private static GroupReplicas served(GroupReplicas group) {
-        return group.phase() == GroupPhase.FORMING && group.isSettled() ? group.in(GroupPhase.SERVING) : group;
+    private static GroupReplicas activateIfConverged(GroupReplicas group) {
+        return group.phase() == GroupPhase.FORMING && group.isConverged() ? group.withPhase(GroupPhase.SERVING) : group;
     }
 
     /** Starts a drain or changes its target. An automatic drain never overrides a manual one. */
     public boolean drain(Drain drain) {
-        boolean isVoid = drain.nodeId() == drain.to() || (drain.isAutomatic() && isAskedFor(drain.nodeId()));
-        return !isVoid && !drain.equals(drains.put(drain.nodeId(), drain));
+        boolean isIgnored = drain.nodeId() == drain.targetNodeId() || (drain.isAutomatic() && hasManualDrain(drain.nodeId()));
+        return !isIgnored && !drain.equals(drains.put(drain.nodeId(), drain));
     }
 
-    private boolean isAskedFor(int nodeId) {
+    private boolean hasManualDrain(int nodeId) {
         Drain drain = drains.get(nodeId);
         return drain != null && !drain.isAutomatic();
     }
@@ -141,7 +141,7 @@ public final class ReplicaTable {
 
     /** Cancels the automatic drain of a node that is reachable again. A manual drain is unaffected. */
     public boolean endAutomaticDrain(int nodeId) {
-        return !isAskedFor(nodeId) && cancelDrain(nodeId);
+        return !hasManualDrain(nodeId) && cancelDrain(nodeId);
     }
 
     /**
@@ -151,30 +151,30 @@ public final class ReplicaTable {
      * @return false if the command was ignored
      */
     public boolean create(int groupId, int home, List<Integer> nodes) {
-        if (!nodes.contains(home) || !areMembers(nodes)) {
+        if (!nodes.contains(home) || !isValidVoterSet(nodes)) {
             return false;
         }
         GroupReplicas parked = groups.get(groupId);
         if (parked != null) {
-            return parked.phase() == GroupPhase.PARKED && replace(parked, served(parked.madeFor(home, nodes)));
+            return parked.phase() == GroupPhase.PARKED && replace(parked, activateIfConverged(parked.reusedFor(home, nodes)));
         }
-        boolean isNext = groupId == (groups.isEmpty() ? METADATA : groups.lastKey()) + 1 && groupId <= Short.MAX_VALUE;
-        if (isNext) {
+        boolean isNextId = groupId == (groups.isEmpty() ? METADATA_GROUP_ID : groups.lastKey()) + 1 && groupId <= Short.MAX_VALUE;
+        if (isNextId) {
             put(GroupReplicas.unreported(groupId, home, GroupPhase.FORMING, nodes));
         }
-        return isNext;
+        return isNextId;
     }
 
     /** Marks a group as retiring so that its shards migrate away. At least one other group must be serving. */
     public boolean retire(int groupId) {
-        boolean hasOthers = groups.values().stream()
+        boolean hasOtherServingGroup = groups.values().stream()
                 .anyMatch(other -> other.groupId() != groupId && other.phase() == GroupPhase.SERVING);
-        return hasOthers && change(groupId, GroupPhase.SERVING, GroupPhase.RETIRING);
+        return hasOtherServingGroup && transition(groupId, GroupPhase.SERVING, GroupPhase.RETIRING);
     }
 
     /** Returns a retiring group to the serving phase. */
     public boolean resume(int groupId) {
-        return change(groupId, GroupPhase.RETIRING, GroupPhase.SERVING);
+        return transition(groupId, GroupPhase.RETIRING, GroupPhase.SERVING);
     }
 
     /**
@@ -186,8 +186,8 @@ public final class ReplicaTable {
         GroupReplicas group = groups.get(groupId);
         return group != null
                 && group.isReported()
-                && (change(groupId, GroupPhase.RETIRING, GroupPhase.PARKED)
-                        || change(groupId, GroupPhase.FORMING, GroupPhase.PARKED));
+                && (transition(groupId, GroupPhase.RETIRING, GroupPhase.PARKED)
+                        || transition(groupId, GroupPhase.FORMING, GroupPhase.PARKED));
     }
 
     /**
@@ -196,17 +196,17 @@ public final class ReplicaTable {
      * @param expectedIndex configuration index that the proposer read
      * @return false if the command was ignored
      */
-    public boolean giveUp(int groupId, long expectedIndex) {
+    public boolean abandon(int groupId, long expectedIndex) {
         GroupReplicas group = groups.get(groupId);
         return group != null
                 && (group.phase() == GroupPhase.FORMING || group.phase() == GroupPhase.PARKED)
                 && group.configurationIndex() == expectedIndex
-                && replace(group, group.lost());
+                && replace(group, group.asLost());
     }
 
-    private boolean change(int groupId, GroupPhase from, GroupPhase to) {
+    private boolean transition(int groupId, GroupPhase from, GroupPhase to) {
         GroupReplicas group = groups.get(groupId);
-        return group != null && group.phase() == from && replace(group, group.in(to));
+        return group != null && group.phase() == from && replace(group, group.withPhase(to));
     }
 
     private boolean replace(GroupReplicas before, GroupReplicas after) {
@@ -216,22 +216,22 @@ public final class ReplicaTable {
 
     /** Serializes the table deterministically. */
     public byte[] encode() {
-        Out out = new Out();
+        Encoder out = new Encoder();
         out.putInt(VERSION).putInt(groups.size());
         for (GroupReplicas group : groups.values()) {
             out.putInt(group.groupId())
-                    .putInt(group.home())
+                    .putInt(group.homeNodeId())
                     .putInt(group.phase().code())
                     .putInt(group.isPinned() ? 1 : 0)
                     .putLong(group.configurationIndex())
-                    .putNodes(group.wanted())
+                    .putNodes(group.desiredVoters())
                     .putNodes(group.voters())
                     .putNodes(group.learners())
-                    .putNodes(group.asked());
+                    .putNodes(group.formerTargets());
         }
         out.putInt(drains.size());
         for (Drain drain : drains.values()) {
-            out.putInt(drain.nodeId()).putInt(drain.to()).putInt(drain.isAutomatic() ? 1 : 0);
+            out.putInt(drain.nodeId()).putInt(drain.targetNodeId()).putInt(drain.isAutomatic() ? 1 : 0);
         }
         return out.toArray();
     }
@@ -244,40 +244,40 @@ public final class ReplicaTable {
      */
     public void decode(ByteBuffer in) {
         int version = in.getInt();
-        if (version != VERSION && version != VERSION_WITHOUT_ASKED) {
+        if (version != VERSION && version != VERSION_WITHOUT_FORMER_TARGETS) {
             throw new IllegalArgumentException("unsupported replica table format version " + version + ", expected " + VERSION);
         }
-        List<GroupReplicas> readGroups = new ArrayList<>();
-        int groupCount = count(in);
+        List<GroupReplicas> decodedGroups = new ArrayList<>();
+        int groupCount = readCount(in);
         for (int i = 0; i < groupCount; i++) {
             int groupId = in.getInt();
             int home = in.getInt();
             GroupPhase phase = GroupPhase.of(in.getInt());
             boolean pinned = in.getInt() == 1;
             long index = in.getLong();
-            readGroups.add(new GroupReplicas(
+            decodedGroups.add(new GroupReplicas(
                     groupId,
                     home,
                     phase,
                     pinned,
-                    nodes(in),
+                    readNodes(in),
                     index,
-                    nodes(in),
-                    nodes(in),
-                    version == VERSION_WITHOUT_ASKED ? List.of() : nodes(in)));
+                    readNodes(in),
+                    readNodes(in),
+                    version == VERSION_WITHOUT_FORMER_TARGETS ? List.of() : readNodes(in)));
         }
-        List<Drain> readDrains = new ArrayList<>();
-        int drainCount = count(in);
+        List<Drain> decodedDrains = new ArrayList<>();
+        int drainCount = readCount(in);
         for (int i = 0; i < drainCount; i++) {
-            readDrains.add(new Drain(in.getInt(), in.getInt(), in.getInt() == 1));
+            decodedDrains.add(new Drain(in.getInt(), in.getInt(), in.getInt() == 1));
         }
         groups.clear();
         drains.clear();
-        readGroups.forEach(this::put);
-        readDrains.forEach(drain -> drains.put(drain.nodeId(), drain));
+        decodedGroups.forEach(this::put);
+        decodedDrains.forEach(drain -> drains.put(drain.nodeId(), drain));
     }
 
-    private static int count(ByteBuffer in) {
+    private static int readCount(ByteBuffer in) {
         int count = in.getInt();
         if (count < 0 || count > in.remaining() / Integer.BYTES) {
             throw new IllegalArgumentException("replica table is corrupt: it declares " + count + " entries, but " + in.remaining() + " bytes remain");
@@ -285,8 +285,8 @@ public final class ReplicaTable {
         return count;
     }
 
-    private static List<Integer> nodes(ByteBuffer in) {
-        int count = count(in);
+    private static List<Integer> readNodes(ByteBuffer in) {
+        int count = readCount(in);
         List<Integer> nodes = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             nodes.add(in.getInt());
@@ -295,23 +295,23 @@ public final class ReplicaTable {
     }
 
     /** Appends little-endian values to a growable buffer. */
-    private static final class Out {
+    private static final class Encoder {
         private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(256);
-        private int at;
+        private int position;
 
-        Out putInt(int value) {
-            buffer.putInt(at, value, ByteOrder.LITTLE_ENDIAN);
-            at += Integer.BYTES;
+        Encoder putInt(int value) {
+            buffer.putInt(position, value, ByteOrder.LITTLE_ENDIAN);
+            position += Integer.BYTES;
             return this;
         }
 
-        Out putLong(long value) {
-            buffer.putLong(at, value, ByteOrder.LITTLE_ENDIAN);
-            at += Long.BYTES;
+        Encoder putLong(long value) {
+            buffer.putLong(position, value, ByteOrder.LITTLE_ENDIAN);
+            position += Long.BYTES;
             return this;
         }
 
-        Out putNodes(List<Integer> nodes) {
+        Encoder putNodes(List<Integer> nodes) {
             putInt(nodes.size());
             for (int i = 0; i < nodes.size(); i++) {
                 putInt(nodes.get(i));
@@ -320,7 +320,7 @@ public final class ReplicaTable {
         }
 
         byte[] toArray() {
-            byte[] bytes = new byte[at];
+            byte[] bytes = new byte[position];
             buffer.getBytes(0, bytes);
             return bytes;
         }

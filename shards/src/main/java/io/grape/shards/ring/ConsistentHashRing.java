@@ -28,12 +28,12 @@ public final class ConsistentHashRing {
     /** Hash prefix that separates shard tokens from node tokens. */
     private static final long SHARD_DOMAIN = -1;
 
-    private final long[] places;
+    private final long[] tokens;
     private final int[] owners;
     private final int nodeCount;
 
-    private ConsistentHashRing(long[] places, int[] owners, int nodeCount) {
-        this.places = places;
+    private ConsistentHashRing(long[] tokens, int[] owners, int nodeCount) {
+        this.tokens = tokens;
         this.owners = owners;
         this.nodeCount = nodeCount;
     }
@@ -44,22 +44,22 @@ public final class ConsistentHashRing {
      * @param weights weight of each node by node id; above 0 and at most {@link #MAX_WEIGHT}
      */
     public static ConsistentHashRing of(Map<Integer, Double> weights) {
-        List<Place> sorted = new ArrayList<>();
+        List<VirtualNode> sorted = new ArrayList<>();
         for (Map.Entry<Integer, Double> node : weights.entrySet()) {
-            int count = virtualNodes(node.getKey(), node.getValue());
+            int count = virtualNodeCount(node.getKey(), node.getValue());
             for (int i = 0; i < count; i++) {
                 // Flip the sign bit so that signed comparison gives unsigned order.
-                sorted.add(new Place(RingHash.hash(node.getKey(), i) ^ Long.MIN_VALUE, node.getKey()));
+                sorted.add(new VirtualNode(RingHash.hash(node.getKey(), i) ^ Long.MIN_VALUE, node.getKey()));
             }
         }
-        sorted.sort(Comparator.comparingLong(Place::value).thenComparingInt(Place::nodeId));
-        long[] places = new long[sorted.size()];
+        sorted.sort(Comparator.comparingLong(VirtualNode::token).thenComparingInt(VirtualNode::nodeId));
+        long[] tokens = new long[sorted.size()];
         int[] owners = new int[sorted.size()];
-        for (int i = 0; i < places.length; i++) {
-            places[i] = sorted.get(i).value();
+        for (int i = 0; i < tokens.length; i++) {
+            tokens[i] = sorted.get(i).token();
             owners[i] = sorted.get(i).nodeId();
         }
-        return new ConsistentHashRing(places, owners, weights.size());
+        return new ConsistentHashRing(tokens, owners, weights.size());
     }
 
     /** Returns the number of nodes. */
@@ -73,26 +73,26 @@ public final class ConsistentHashRing {
      * @param shard shard number, or group id when placing groups
      * @param limit maximum number of nodes to return
      */
-    public int[] preference(int shard, int limit) {
-        int wanted = Math.min(limit, nodeCount);
-        int[] preferred = new int[wanted];
+    public int[] preferenceList(int shard, int limit) {
+        int count = Math.min(limit, nodeCount);
+        int[] preferred = new int[count];
         int found = 0;
-        int at = firstPlace(shard);
-        while (found < wanted) {
-            int candidate = owners[at];
+        int index = firstTokenIndex(shard);
+        while (found < count) {
+            int candidate = owners[index];
             if (!contains(preferred, found, candidate)) {
                 preferred[found++] = candidate;
             }
-            at = at + 1 == owners.length ? 0 : at + 1;
+            index = index + 1 == owners.length ? 0 : index + 1;
         }
         return preferred;
     }
 
-    private int firstPlace(int shard) {
-        long place = RingHash.hash(SHARD_DOMAIN, shard) ^ Long.MIN_VALUE;
-        int found = Arrays.binarySearch(places, place);
-        int at = found >= 0 ? found : -found - 1;
-        return at == places.length ? 0 : at;
+    private int firstTokenIndex(int shard) {
+        long token = RingHash.hash(SHARD_DOMAIN, shard) ^ Long.MIN_VALUE;
+        int found = Arrays.binarySearch(tokens, token);
+        int index = found >= 0 ? found : -found - 1;
+        return index == tokens.length ? 0 : index;
     }
 
     private static boolean contains(int[] values, int length, int value) {
@@ -109,7 +109,7 @@ public final class ConsistentHashRing {
      *
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the weight is out of range
      */
-    public static int virtualNodes(int nodeId, double weight) {
+    public static int virtualNodeCount(int nodeId, double weight) {
         if (!(weight > 0 && weight <= MAX_WEIGHT)) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
@@ -119,5 +119,5 @@ public final class ConsistentHashRing {
     }
 
     /** A position on the ring. The token is the unsigned hash with its sign bit flipped. */
-    private record Place(long value, int nodeId) {}
+    private record VirtualNode(long token, int nodeId) {}
 }

@@ -35,7 +35,7 @@ public final class Placement {
     }
 
     /** Returns the number of units. */
-    public int units() {
+    public int unitCount() {
         return slots.length / replicationFactor;
     }
 
@@ -55,7 +55,7 @@ public final class Placement {
     }
 
     /** Returns whether a node has a replica of a unit. */
-    public boolean holds(int unit, int nodeId) {
+    public boolean hasReplica(int unit, int nodeId) {
         for (int slot = 0; slot < replicationFactor; slot++) {
             if (node(unit, slot) == nodeId) {
                 return true;

@@ -22,27 +22,27 @@ final class Quotas {
      * @param total number of units, at most the sum of the caps
      * @param weights positive weight of each recipient
      * @param caps maximum quota of each recipient
-     * @param held current count of each recipient, used to break ties
+     * @param currentCounts current count of each recipient, used to break ties
      * @return the quota of each recipient
      */
-    static int[] divide(int total, double[] weights, int[] caps, int[] held) {
+    static int[] apportion(int total, double[] weights, int[] caps, int[] currentCounts) {
         double[] shares = shares(total, weights, caps);
         int[] quotas = new int[shares.length];
         double[] remainders = new double[shares.length];
-        int rest = total;
+        int unassigned = total;
         for (int i = 0; i < shares.length; i++) {
             quotas[i] = (int) Math.floor(shares[i] + EPSILON);
             remainders[i] = Math.round((shares[i] - quotas[i]) / EPSILON) * EPSILON;
-            rest -= quotas[i];
+            unassigned -= quotas[i];
         }
         List<Integer> order = IntStream.range(0, shares.length)
                 .filter(i -> quotas[i] < caps[i])
                 .boxed()
                 .sorted(Comparator.<Integer>comparingDouble(i -> -remainders[i])
-                        .thenComparingInt(i -> quotas[i] - held[i])
+                        .thenComparingInt(i -> quotas[i] - currentCounts[i])
                         .thenComparingInt(i -> i))
                 .toList();
-        for (int i = 0; i < rest; i++) {
+        for (int i = 0; i < unassigned; i++) {
             quotas[order.get(i)]++;
         }
         return quotas;
@@ -51,20 +51,20 @@ final class Quotas {
     /** Computes fractional shares by water-filling: excess over a cap is redistributed until no cap is exceeded. */
     static double[] shares(double total, double[] weights, int[] caps) {
         double[] shares = new double[weights.length];
-        boolean[] full = new boolean[weights.length];
+        boolean[] capped = new boolean[weights.length];
         boolean overflowed = true;
         while (overflowed) {
-            double left = total;
-            double weight = 0;
+            double remaining = total;
+            double uncappedWeight = 0;
             for (int i = 0; i < shares.length; i++) {
-                left -= full[i] ? caps[i] : 0;
-                weight += full[i] ? 0 : weights[i];
+                remaining -= capped[i] ? caps[i] : 0;
+                uncappedWeight += capped[i] ? 0 : weights[i];
             }
             overflowed = false;
             for (int i = 0; i < shares.length; i++) {
-                shares[i] = full[i] ? caps[i] : left * weights[i] / weight;
-                if (!full[i] && shares[i] > caps[i] + EPSILON) {
-                    full[i] = true;
+                shares[i] = capped[i] ? caps[i] : remaining * weights[i] / uncappedWeight;
+                if (!capped[i] && shares[i] > caps[i] + EPSILON) {
+                    capped[i] = true;
                     overflowed = true;
                 }
             }

@@ -43,13 +43,13 @@ public final class Topology {
     public static Topology of(List<NodeSpec> specs) {
         List<NodeSpec> nodes = new ArrayList<>(specs);
         nodes.sort(Comparator.comparingInt(NodeSpec::nodeId));
-        Set<Integer> named = new HashSet<>();
+        Set<Integer> seenIds = new HashSet<>();
         Map<String, Integer> zones = new HashMap<>();
         int[] zoneOf = new int[nodes.size()];
         int[] sizes = new int[nodes.size()];
         for (int i = 0; i < zoneOf.length; i++) {
             NodeSpec node = nodes.get(i);
-            if (!named.add(node.nodeId())) {
+            if (!seenIds.add(node.nodeId())) {
                 throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "node " + node.nodeId() + " is listed twice");
             }
             // The newline prefix prevents a collision with a zone that has a numeric name.
@@ -61,7 +61,7 @@ public final class Topology {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "placement requires at least one node");
         }
         // Validate the weights now, because the ring is built lazily.
-        nodes.forEach(node -> ConsistentHashRing.virtualNodes(node.nodeId(), node.weight()));
+        nodes.forEach(node -> ConsistentHashRing.virtualNodeCount(node.nodeId(), node.weight()));
         return new Topology(List.copyOf(nodes), zoneOf, Arrays.copyOf(sizes, zones.size()));
     }
 
@@ -77,49 +77,49 @@ public final class Topology {
 
     /** Returns the hash ring, building it on first use. */
     public ConsistentHashRing ring() {
-        ConsistentHashRing made = ring;
-        if (made == null) {
-            made = ConsistentHashRing.of(nodes.stream().collect(Collectors.toMap(NodeSpec::nodeId, NodeSpec::weight)));
-            ring = made;
+        ConsistentHashRing result = ring;
+        if (result == null) {
+            result = ConsistentHashRing.of(nodes.stream().collect(Collectors.toMap(NodeSpec::nodeId, NodeSpec::weight)));
+            ring = result;
         }
-        return made;
+        return result;
     }
 
     /** Returns the id of the node at an index. */
-    public int nodeId(int number) {
-        return nodeIds[number];
+    public int nodeId(int index) {
+        return nodeIds[index];
     }
 
     /** Returns a node's index, or a negative value if the node is not in this topology. */
-    public int numberOf(int nodeId) {
+    public int indexOf(int nodeId) {
         return Arrays.binarySearch(nodeIds, nodeId);
     }
 
     /** Returns the zone index for a node index. */
-    public int zoneOf(int number) {
-        return zoneOf[number];
+    public int zoneOf(int index) {
+        return zoneOf[index];
     }
 
     /** Returns the number of zones. */
-    public int zones() {
+    public int zoneCount() {
         return zoneSizes.length;
     }
 
     /** Returns the replication factor, capped at the number of nodes. */
-    public int replicas(int replicationFactor) {
+    public int effectiveReplicas(int replicationFactor) {
         return Math.min(replicationFactor, size());
     }
 
     /** Returns the maximum replicas of one unit per zone: the smallest limit that allows all replicas to be placed. */
     public int zoneLimit(int replicationFactor) {
-        int wanted = replicas(replicationFactor);
+        int required = effectiveReplicas(replicationFactor);
         int limit = 0;
-        int room = 0;
-        while (room < wanted) {
+        int capacity = 0;
+        while (capacity < required) {
             limit++;
-            room = 0;
+            capacity = 0;
             for (int size : zoneSizes) {
-                room += Math.min(limit, size);
+                capacity += Math.min(limit, size);
             }
         }
         return limit;
@@ -128,13 +128,13 @@ public final class Topology {
     /** Returns each node's unrounded, weighted share of the replicas. Deviation is measured against these shares. */
     public double[] shares(int units, int replicationFactor) {
         int limit = zoneLimit(replicationFactor);
-        double[] ofZones = Quotas.shares(units * replicas(replicationFactor), zoneWeights(), zoneCaps(units, limit));
+        double[] zoneShares = Quotas.shares(units * effectiveReplicas(replicationFactor), zoneWeights(), zoneCaps(units, limit));
         double[] shares = new double[size()];
-        for (int zone = 0; zone < zones(); zone++) {
+        for (int zone = 0; zone < zoneCount(); zone++) {
             int[] members = members(zone);
-            double[] within = Quotas.shares(ofZones[zone], weights(members), filled(members.length, units));
+            double[] memberShares = Quotas.shares(zoneShares[zone], weights(members), filled(members.length, units));
             for (int i = 0; i < members.length; i++) {
-                shares[members[i]] = within[i];
+                shares[members[i]] = memberShares[i];
             }
         }
         return shares;
@@ -143,23 +143,23 @@ public final class Topology {
     /**
      * Returns each node's replica quota, apportioned first among zones and then within each zone.
      *
-     * @param held current replica count of each node, used to break rounding ties
+     * @param replicaCounts current replica count of each node, used to break rounding ties
      */
-    public int[] quotas(int units, int replicationFactor, int[] held) {
+    public int[] quotas(int units, int replicationFactor, int[] replicaCounts) {
         int limit = zoneLimit(replicationFactor);
-        int[] heldByZone = new int[zones()];
+        int[] zoneCounts = new int[zoneCount()];
         for (int node = 0; node < size(); node++) {
-            heldByZone[zoneOf[node]] += held[node];
+            zoneCounts[zoneOf[node]] += replicaCounts[node];
         }
-        int total = units * replicas(replicationFactor);
-        int[] ofZones = Quotas.divide(total, zoneWeights(), zoneCaps(units, limit), heldByZone);
+        int total = units * effectiveReplicas(replicationFactor);
+        int[] zoneQuotas = Quotas.apportion(total, zoneWeights(), zoneCaps(units, limit), zoneCounts);
         int[] quotas = new int[size()];
-        for (int zone = 0; zone < zones(); zone++) {
+        for (int zone = 0; zone < zoneCount(); zone++) {
             int[] members = members(zone);
-            int[] heldHere = Arrays.stream(members).map(node -> held[node]).toArray();
-            int[] within = Quotas.divide(ofZones[zone], weights(members), filled(members.length, units), heldHere);
+            int[] memberCounts = Arrays.stream(members).map(node -> replicaCounts[node]).toArray();
+            int[] memberQuotas = Quotas.apportion(zoneQuotas[zone], weights(members), filled(members.length, units), memberCounts);
             for (int i = 0; i < members.length; i++) {
-                quotas[members[i]] = within[i];
+                quotas[members[i]] = memberQuotas[i];
             }
         }
         return quotas;
@@ -169,14 +169,14 @@ public final class Topology {
      * Returns each node's leader quota.
      *
      * @param replicas replica count of each node, which caps its quota
-     * @param led current leader count of each node
+     * @param leaderCounts current leader count of each node
      */
-    public int[] leaderQuotas(int units, int[] replicas, int[] led) {
-        return Quotas.divide(units, weights(IntStream.range(0, size()).toArray()), replicas, led);
+    public int[] leaderQuotas(int units, int[] replicas, int[] leaderCounts) {
+        return Quotas.apportion(units, weights(IntStream.range(0, size()).toArray()), replicas, leaderCounts);
     }
 
     private double[] zoneWeights() {
-        double[] weights = new double[zones()];
+        double[] weights = new double[zoneCount()];
         for (int node = 0; node < size(); node++) {
             weights[zoneOf[node]] += nodes.get(node).weight();
         }

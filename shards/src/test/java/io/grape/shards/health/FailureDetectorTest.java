@@ -11,97 +11,97 @@ import org.junit.jupiter.api.Test;
 class FailureDetectorTest {
     private static final long MS = 1_000_000;
     private static final int NODE = 4;
-    private static final DetectorConfig CONFIG = DetectorConfig.DEFAULT;
+    private static final FailureDetectorConfig CONFIG = FailureDetectorConfig.DEFAULT;
 
     private final FailureDetector detector = new FailureDetector(CONFIG, 0);
     private long nowNs;
 
     @Test
-    void aNodeThatIsHeardRegularlyIsNeverSuspected() {
+    void regularHeartbeatsPreventSuspicion() {
         detector.watch(NODE, nowNs);
         Random random = new Random(1);
         for (int i = 0; i < 10_000; i++) {
-            pass(60 + random.nextInt(80));
+            advanceClock(60 + random.nextInt(80));
             assertThat(detector.isSuspected(NODE, nowNs)).isFalse();
-            detector.heard(NODE, nowNs);
+            detector.onHeartbeat(NODE, nowNs);
         }
     }
 
     @Test
-    void aSilentNodeIsSuspectedAboutASecondLaterAndClearedWhenItIsHeard() {
+    void nodeIsSuspectedAfterAboutOneSecondAndClearedByHeartbeat() {
         detector.watch(NODE, nowNs);
-        hear(200, 100);
-        assertThat(silenceUntilSuspected()).isBetween(500L, 1200L);
-        detector.heard(NODE, nowNs);
+        sendHeartbeats(200, 100);
+        assertThat(timeToSuspicionMs()).isBetween(500L, 1200L);
+        detector.onHeartbeat(NODE, nowNs);
         assertThat(detector.isSuspected(NODE, nowNs)).isFalse();
     }
 
     @Test
-    void suspicionOnlyGrowsWhileANodeIsSilent() {
+    void phiGrowsMonotonicallyWithoutHeartbeats() {
         detector.watch(NODE, nowNs);
-        hear(50, 100);
-        double last = detector.phi(NODE, nowNs);
+        sendHeartbeats(50, 100);
+        double previousPhi = detector.phi(NODE, nowNs);
         for (int i = 0; i < 10_000; i++) {
-            pass(50);
+            advanceClock(50);
             double phi = detector.phi(NODE, nowNs);
-            assertThat(phi).isGreaterThanOrEqualTo(last).isNotNaN().isLessThan(Double.POSITIVE_INFINITY);
-            last = phi;
+            assertThat(phi).isGreaterThanOrEqualTo(previousPhi).isNotNaN().isLessThan(Double.POSITIVE_INFINITY);
+            previousPhi = phi;
         }
-        assertThat(last).isGreaterThan(1000);
+        assertThat(previousPhi).isGreaterThan(1000);
     }
 
     @Test
-    void anIrregularSenderIsGivenMoreTime() {
+    void irregularSenderIsSuspectedLater() {
         detector.watch(NODE, nowNs);
-        hear(200, 100);
-        long steady = silenceUntilSuspected();
+        sendHeartbeats(200, 100);
+        long steadySenderMs = timeToSuspicionMs();
         detector.watch(NODE, nowNs);
         Random random = new Random(2);
         for (int i = 0; i < 200; i++) {
-            hear(1, 20 + random.nextInt(400));
+            sendHeartbeats(1, 20 + random.nextInt(400));
         }
-        assertThat(silenceUntilSuspected()).isGreaterThan(steady + 200);
+        assertThat(timeToSuspicionMs()).isGreaterThan(steadySenderMs + 200);
     }
 
     @Test
-    void nobodyIsAccusedAfterAPauseOfThisProcessItself() {
+    void localPauseDoesNotCauseSuspicion() {
         detector.watch(NODE, nowNs);
-        hear(200, 100);
+        sendHeartbeats(200, 100);
         nowNs += 60_000 * MS;
         assertThat(detector.isSuspected(NODE, nowNs)).isFalse();
-        detector.heard(NODE, nowNs);
-        hear(5, 100);
+        detector.onHeartbeat(NODE, nowNs);
+        sendHeartbeats(5, 100);
         assertThat(detector.isSuspected(NODE, nowNs)).isFalse();
-        assertThat(silenceUntilSuspected()).isBetween(500L, 2000L);
+        assertThat(timeToSuspicionMs()).isBetween(500L, 2000L);
     }
 
     @Test
-    void aClockThatStandsStillOrRunsBackSuspectsNobody() {
+    void stalledOrBackwardClockDoesNotCauseSuspicion() {
         detector.watch(NODE, nowNs);
-        hear(10, 100);
+        sendHeartbeats(10, 100);
         detector.tick(nowNs);
         detector.tick(nowNs - 5000 * MS);
         assertThat(detector.isSuspected(NODE, nowNs - 5000 * MS)).isFalse();
     }
 
     @Test
-    void aNodeThatIsNotWatchedIsNotJudged() {
-        detector.heard(9, 5);
+    void unmonitoredNodeIsNeverSuspected() {
+        detector.onHeartbeat(9, 5);
         assertThat(detector.phi(9, 10_000 * MS)).isZero();
         detector.watch(9, 10_000 * MS);
-        detector.forget(9);
+        detector.unwatch(9);
         assertThat(detector.isSuspected(9, 90_000 * MS)).isFalse();
     }
 
     @Test
-    void aConfigurationThatMakesNoSenseIsRefused() {
-        assertThatThrownBy(() -> new DetectorConfig(0, 10, 1, 1, 0, 1)).isInstanceOf(GrapeException.class);
-        assertThatThrownBy(() -> new DetectorConfig(8, 1, 1, 1, 0, 1)).isInstanceOf(GrapeException.class);
-        assertThatThrownBy(() -> new DetectorConfig(8, 10, 0, 1, 0, 1)).isInstanceOf(GrapeException.class);
+    void rejectsInvalidConfiguration() {
+        assertThatThrownBy(() -> new FailureDetectorConfig(0, 10, 1, 1, 0, 1)).isInstanceOf(GrapeException.class);
+        assertThatThrownBy(() -> new FailureDetectorConfig(8, 1, 1, 1, 0, 1)).isInstanceOf(GrapeException.class);
+        assertThatThrownBy(() -> new FailureDetectorConfig(8, 10, 0, 1, 0, 1)).isInstanceOf(GrapeException.class);
     }
 
     @Test
-    void theWorstShardCounts() {
+    void clusterHealthReflectsWorstShard() {
         assertThat(ShardHealth.OK.worse(ShardHealth.SEALED)).isSameAs(ShardHealth.SEALED);
         assertThat(ShardHealth.CORRUPT.worse(ShardHealth.OK)).isSameAs(ShardHealth.CORRUPT);
         assertThat(ClusterHealth.of(List.of())).isSameAs(ClusterHealth.GREEN);
@@ -113,22 +113,22 @@ class FailureDetectorTest {
                 .isSameAs(ClusterHealth.RED);
     }
 
-    private long silenceUntilSuspected() {
-        long beganNs = nowNs;
+    private long timeToSuspicionMs() {
+        long startNs = nowNs;
         while (!detector.isSuspected(NODE, nowNs)) {
-            pass(10);
+            advanceClock(10);
         }
-        return (nowNs - beganNs) / MS;
+        return (nowNs - startNs) / MS;
     }
 
-    private void hear(int times, long everyMs) {
-        for (int i = 0; i < times; i++) {
-            pass(everyMs);
-            detector.heard(NODE, nowNs);
+    private void sendHeartbeats(int count, long intervalMs) {
+        for (int i = 0; i < count; i++) {
+            advanceClock(intervalMs);
+            detector.onHeartbeat(NODE, nowNs);
         }
     }
 
-    private void pass(long ms) {
+    private void advanceClock(long ms) {
         nowNs += ms * MS;
         detector.tick(nowNs);
     }

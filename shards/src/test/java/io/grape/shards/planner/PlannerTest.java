@@ -7,7 +7,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.shards.planner.RebalanceTrigger.Decision;
 import io.grape.shards.table.NodeSpec;
 import io.grape.shards.table.Placement;
-import io.grape.shards.table.TableFill;
+import io.grape.shards.table.RingPlacement;
 import io.grape.shards.table.Topology;
 import java.util.Arrays;
 import java.util.List;
@@ -18,8 +18,8 @@ class PlannerTest {
     private static final PlannerLimits LIMITS = PlannerLimits.DEFAULT;
 
     @Test
-    void oneNodeGrowsToThreeByAddedReplicasAlone() {
-        Placement single = TableFill.fill(topology(1), 64, 3);
+    void scalingFromOneToThreeNodesOnlyAddsReplicas() {
+        Placement single = RingPlacement.place(topology(1), 64, 3);
         Plan plan = Planner.plan(PlanRequest.of(topology(3), single));
         assertThat(plan.moves())
                 .hasSize(128)
@@ -28,23 +28,23 @@ class PlannerTest {
     }
 
     @Test
-    void threeNodesShrinkToOneWithoutAMove() {
-        Plan plan = Planner.plan(PlanRequest.of(topology(1), TableFill.fill(topology(3), 64, 3)));
+    void scalingFromThreeNodesToOneNeedsNoMoves() {
+        Plan plan = Planner.plan(PlanRequest.of(topology(1), RingPlacement.place(topology(3), 64, 3)));
         assertThat(plan.moves()).isEmpty();
         assertThat(IntStream.range(0, 64)).allMatch(unit -> plan.after().leader(unit) == 0);
     }
 
     @Test
-    void whatStoodOnANodeThatIsGoneIsRepairedFirst() {
-        Topology without = Topology.of(List.of(NodeSpec.of(0), NodeSpec.of(1), NodeSpec.of(2), NodeSpec.of(4)));
-        Plan plan = Planner.plan(PlanRequest.of(without, TableFill.fill(topology(5), 100, 3)));
+    void replicasOfRemovedNodeAreRepairedFirst() {
+        Topology withoutNode3 = Topology.of(List.of(NodeSpec.of(0), NodeSpec.of(1), NodeSpec.of(2), NodeSpec.of(4)));
+        Plan plan = Planner.plan(PlanRequest.of(withoutNode3, RingPlacement.place(topology(5), 100, 3)));
         assertThat(plan.moves().getFirst().reason()).isSameAs(MoveReason.REPAIR);
         assertThat(plan.moves()).filteredOn(move -> move.from() == 3).hasSize(60);
     }
 
     @Test
-    void replicasCrowdedIntoAZoneLeaveIt() {
-        Placement crowded = TableFill.fill(topology(6), 60, 3);
+    void replicasExceedingZoneLimitAreMoved() {
+        Placement crowded = RingPlacement.place(topology(6), 60, 3);
         Topology zoned = Topology.of(IntStream.range(0, 6)
                 .mapToObj(node -> new NodeSpec(node, 1, "zone-" + node / 2))
                 .toList());
@@ -54,13 +54,13 @@ class PlannerTest {
     }
 
     @Test
-    void aPlanExplainsItself() {
+    void explainSummarizesDeviationsAndMoves() {
         double[] loads = new double[100];
         long[] bytes = new long[100];
         Arrays.fill(loads, 1);
         Arrays.fill(bytes, 1_000_000);
         UnitStats stats = new UnitStats(loads, bytes);
-        Plan plan = Planner.plan(new PlanRequest(topology(5), TableFill.fill(topology(4), 100, 3), stats, LIMITS));
+        Plan plan = Planner.plan(new PlanRequest(topology(5), RingPlacement.place(topology(4), 100, 3), stats, LIMITS));
         assertThat(plan.bytes()).isEqualTo(60_000_000);
         assertThat(plan.explain())
                 .contains("replicas  100.00 % ->   0.00 %")
@@ -70,14 +70,14 @@ class PlannerTest {
     }
 
     @Test
-    void loadIsExchangedUnderUnchangedCounts() {
-        Placement placed = TableFill.fill(topology(5), 100, 3);
+    void loadBalancingPreservesReplicaCounts() {
+        Placement placement = RingPlacement.place(topology(5), 100, 3);
         double[] loads = new double[100];
         Arrays.fill(loads, 1);
         for (int unit = 0; unit < 100; unit++) {
-            loads[unit] = placed.holds(unit, 2) ? 2 : 1;
+            loads[unit] = placement.hasReplica(unit, 2) ? 2 : 1;
         }
-        Plan plan = Planner.plan(new PlanRequest(topology(5), placed, new UnitStats(loads, new long[100]), LIMITS));
+        Plan plan = Planner.plan(new PlanRequest(topology(5), placement, new UnitStats(loads, new long[100]), LIMITS));
         assertThat(plan.load().before()).isGreaterThan(0.10);
         assertThat(plan.load().after()).isLessThanOrEqualTo(0.05);
         assertThat(plan.moves()).isNotEmpty().allMatch(move -> move.reason() == MoveReason.LOAD);
@@ -85,20 +85,20 @@ class PlannerTest {
     }
 
     @Test
-    void aLoadThatNoPlacementCanShareMovesNothingAndSaysWhatWouldHelp() {
+    void unreachableLoadTargetProducesAdviceInsteadOfMoves() {
         double[] loads = new double[100];
         loads[7] = 1;
         UnitStats stats = new UnitStats(loads, new long[100]);
-        Plan plan = Planner.plan(new PlanRequest(topology(10), TableFill.fill(topology(10), 100, 3), stats, LIMITS));
+        Plan plan = Planner.plan(new PlanRequest(topology(10), RingPlacement.place(topology(10), 100, 3), stats, LIMITS));
         assertThat(plan.moves()).isEmpty();
-        assertThat(plan.isBeyondPlacement()).isTrue();
+        assertThat(plan.isLoadTargetUnreachable()).isTrue();
         assertThat(plan.loadBound()).isEqualTo(10.0 / 3 - 1);
         assertThat(plan.explain()).contains("Read replicas or a split of the hottest units would help");
     }
 
     @Test
-    void balancingBeginsHighEndsLowRestsAndWaits() {
-        assertThat(decide(0.09, false, 0, Long.MAX_VALUE)).isSameAs(Decision.REST);
+    void triggerAppliesHysteresisCoolDownAndReplicaCheck() {
+        assertThat(decide(0.09, false, 0, Long.MAX_VALUE)).isSameAs(Decision.IDLE);
         assertThat(decide(0.11, false, 0, Long.MAX_VALUE)).isSameAs(Decision.RUN);
         assertThat(decide(0.07, true, 0, 0)).isSameAs(Decision.RUN);
         assertThat(decide(0.04, true, 0, 0)).isSameAs(Decision.FINISH);
@@ -108,7 +108,7 @@ class PlannerTest {
     }
 
     @Test
-    void limitsAndStatsThatMakeNoSenseAreRefused() {
+    void rejectsInvalidLimitsAndStats() {
         assertThatThrownBy(() -> new PlannerLimits(0.05, 0.1, 0.05, 0)).isInstanceOf(GrapeException.class);
         assertThatThrownBy(() -> new PlannerLimits(0.1, 0, 0.05, 0)).isInstanceOf(GrapeException.class);
         assertThatThrownBy(() -> new PlannerLimits(0.1, 0.05, 1.1, 0)).isInstanceOf(GrapeException.class);
@@ -117,10 +117,10 @@ class PlannerTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new UnitStats(new double[2], new long[1]))
                 .isInstanceOf(IllegalArgumentException.class);
-        Placement placed = TableFill.fill(topology(3), 4, 3);
-        assertThatThrownBy(() -> new PlanRequest(topology(3), placed, UnitStats.unknown(5), LIMITS))
+        Placement placement = RingPlacement.place(topology(3), 4, 3);
+        assertThatThrownBy(() -> new PlanRequest(topology(3), placement, UnitStats.unknown(5), LIMITS))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThat(LIMITS.maxMoving(4)).isEqualTo(1);
+        assertThat(LIMITS.maxConcurrentMoves(4)).isEqualTo(1);
     }
 
     private static Decision decide(double deviation, boolean running, int underReplicated, long sinceNs) {

@@ -20,49 +20,49 @@ import org.junit.jupiter.api.Test;
 class RebalanceRunProperty {
     private static final int SHARDS = 64;
 
-    private static ShardTable table(Random random, int groups) {
+    private static ShardTable skewedTable(Random random, int groups) {
         short[] owners = new short[SHARDS];
         long[] epochs = new long[SHARDS];
-        List<ShardGroup> all = new ArrayList<>();
+        List<ShardGroup> shardGroups = new ArrayList<>();
         for (int group = 1; group <= groups; group++) {
-            all.add(new ShardGroup(group, ShardGroup.NO_LEADER, List.of(0)));
+            shardGroups.add(new ShardGroup(group, ShardGroup.NO_LEADER, List.of(0)));
         }
         for (int shard = 0; shard < SHARDS; shard++) {
             // Assign most shards to the first group.
             owners[shard] = (short) (random.nextInt(4) == 0 ? 1 + random.nextInt(groups) : 1);
             epochs[shard] = 1;
         }
-        return new ShardTable(1, owners, epochs, all);
+        return new ShardTable(1, owners, epochs, shardGroups);
     }
 
     @SeededTest(cases = 200)
-    void everyMoveIsDoneOrGivenUpAndNeverTooManyGoOnAtATime(
+    void runTerminatesWithinConcurrencyLimit(
             @Range(min = 2, max = 7) int groups, long seed) {
         Random random = new Random(seed);
-        ShardTable table = table(random, groups);
+        ShardTable table = skewedTable(random, groups);
         List<Integer> ids = new ArrayList<>();
         for (int group = 1; group <= groups; group++) {
             ids.add(group);
         }
         MigrationTable migrations = new MigrationTable();
-        GroupPlan plan = GroupPlan.of(table, ids, migrations.all(), UnitStats.unknown(SHARDS), PlannerLimits.DEFAULT);
+        ShardRebalancePlan plan = ShardRebalancePlan.of(table, ids, migrations.all(), UnitStats.unknown(SHARDS), PlannerLimits.DEFAULT);
         assertThat(plan.plan().replicas().after())
                 .isLessThanOrEqualTo(plan.plan().replicas().before());
         RebalanceState state = new RebalanceState();
-        assertThat(state.begin(1, plan.moves())).isEqualTo(!plan.moves().isEmpty());
-        int atATime = PlannerLimits.DEFAULT.maxMoving(SHARDS);
+        assertThat(state.start(1, plan.moves())).isEqualTo(!plan.moves().isEmpty());
+        int maxConcurrent = PlannerLimits.DEFAULT.maxConcurrentMoves(SHARDS);
         boolean anyAborted = false;
-        for (int step = 0; step < 10_000 && state.run().isRunning(); step++) {
-            state = throughItsBytes(state);
-            RunProgress progress = RunProgress.of(state.run(), table, migrations.all(), atATime, random.nextInt(5) > 0);
-            assertThat(progress.live() + progress.next().size()).isLessThanOrEqualTo(atATime);
-            for (RunMove move : progress.next()) {
+        for (int step = 0; step < 10_000 && state.currentRun().isRunning(); step++) {
+            state = roundTrip(state);
+            RebalanceProgress progress = RebalanceProgress.of(state.currentRun(), table, migrations.all(), maxConcurrent, random.nextInt(5) > 0);
+            assertThat(progress.activeMigrations() + progress.nextMoves().size()).isLessThanOrEqualTo(maxConcurrent);
+            for (RebalanceMove move : progress.nextMoves()) {
                 if (random.nextBoolean()) {
                     assertThat(migrations.start(table, move.shard(), move.from(), move.to(), move.migrationId()))
                             .isTrue();
                 }
             }
-            for (MigrationTable.Entry entry : migrations.live()) {
+            for (MigrationTable.Entry entry : migrations.active()) {
                 long id = entry.migration().migrationId();
                 switch (random.nextInt(6)) {
                     case 0 -> migrations.ready(entry.shard(), id);
@@ -71,118 +71,118 @@ class RebalanceRunProperty {
                     default -> migrations.finish(entry.shard(), id);
                 }
             }
-            if (progress.isOver()) {
-                assertThat(state.end(1)).isTrue();
+            if (progress.isFinished()) {
+                assertThat(state.finish(1)).isTrue();
             }
         }
-        assertThat(state.run().isRunning()).isFalse();
+        assertThat(state.currentRun().isRunning()).isFalse();
         if (!anyAborted && !plan.moves().isEmpty()) {
-            GroupPlan again =
-                    GroupPlan.of(table, ids, migrations.all(), UnitStats.unknown(SHARDS), PlannerLimits.DEFAULT);
-            assertThat(again.moves()).isEmpty();
-            assertThat(again.deviation()).isEqualTo(plan.plan().replicas().after());
+            ShardRebalancePlan secondPlan =
+                    ShardRebalancePlan.of(table, ids, migrations.all(), UnitStats.unknown(SHARDS), PlannerLimits.DEFAULT);
+            assertThat(secondPlan.moves()).isEmpty();
+            assertThat(secondPlan.deviation()).isEqualTo(plan.plan().replicas().after());
         }
     }
 
-    private static RebalanceState throughItsBytes(RebalanceState state) {
+    private static RebalanceState roundTrip(RebalanceState state) {
         byte[] bytes = state.encode();
-        RebalanceState read = new RebalanceState();
-        read.decode(new UnsafeBuffer(bytes), 0, bytes.length);
-        assertThat(read.run()).isEqualTo(state.run());
-        assertThat(read.encode()).isEqualTo(bytes);
-        return read;
+        RebalanceState decoded = new RebalanceState();
+        decoded.decode(new UnsafeBuffer(bytes), 0, bytes.length);
+        assertThat(decoded.currentRun()).isEqualTo(state.currentRun());
+        assertThat(decoded.encode()).isEqualTo(bytes);
+        return decoded;
     }
 
     @SeededTest(cases = 50)
-    void aPausedPlanBeginsNothingAndOneThatIsNotTheNextChangesNothing(long seed) {
-        ShardTable table = table(new Random(seed), 2);
+    void pausedRunStartsNoMovesAndOutOfSequenceRunIsIgnored(long seed) {
+        ShardTable table = skewedTable(new Random(seed), 2);
         RebalanceState state = new RebalanceState();
-        List<RunMove> moves = List.of(new RunMove(0, table.groupOf(0), 3 - table.groupOf(0), MoveReason.COUNT, 7, 1));
-        assertThat(state.begin(2, moves)).isFalse();
-        assertThat(state.end(0)).isFalse();
-        state.pause(true);
-        assertThat(state.begin(1, moves)).isTrue();
-        assertThat(state.begin(2, moves)).isFalse();
-        assertThat(RunProgress.of(state.run(), table, List.of(), 5, true).next())
+        List<RebalanceMove> moves = List.of(new RebalanceMove(0, table.groupOf(0), 3 - table.groupOf(0), MoveReason.COUNT, 7, 1));
+        assertThat(state.start(2, moves)).isFalse();
+        assertThat(state.finish(0)).isFalse();
+        state.setPaused(true);
+        assertThat(state.start(1, moves)).isTrue();
+        assertThat(state.start(2, moves)).isFalse();
+        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(), 5, true).nextMoves())
                 .isEmpty();
-        state.pause(false);
-        assertThat(RunProgress.of(state.run(), table, List.of(), 5, true).next())
+        state.setPaused(false);
+        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(), 5, true).nextMoves())
                 .isEqualTo(moves);
-        assertThat(RunProgress.of(state.run(), table, List.of(), 5, false).next())
+        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(), 5, false).nextMoves())
                 .isEmpty();
-        assertThat(RunProgress.of(state.run(), table, List.of(), 5, true).count(MoveState.WAITS))
+        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(), 5, true).count(MoveState.PENDING))
                 .isEqualTo(1);
-        ShardTable elsewhere = table.withOwner(0, 3 - table.groupOf(0));
-        assertThat(RunProgress.of(state.run(), elsewhere, List.of(), 5, true).states())
-                .containsExactly(MoveState.GIVEN_UP);
+        ShardTable reassigned = table.withOwner(0, 3 - table.groupOf(0));
+        assertThat(RebalanceProgress.of(state.currentRun(), reassigned, List.of(), 5, true).states())
+                .containsExactly(MoveState.ABORTED);
     }
 
     /** Such a move can never complete and would block all later runs. */
     @Test
-    void aMoveToAGroupThatHasLeftTheTableIsGivenUp() {
-        ShardTable one = table(new Random(1), 1);
-        ShardTable two = one.withGroups(table(new Random(1), 2).groups());
+    void moveToRemovedGroupIsAborted() {
+        ShardTable oneGroup = skewedTable(new Random(1), 1);
+        ShardTable twoGroups = oneGroup.withGroups(skewedTable(new Random(1), 2).groups());
         RebalanceState state = new RebalanceState();
-        state.begin(1, List.of(new RunMove(0, 1, 2, MoveReason.COUNT, 7, 1)));
-        assertThat(RunProgress.of(state.run(), two, List.of(), 5, false).states())
+        state.start(1, List.of(new RebalanceMove(0, 1, 2, MoveReason.COUNT, 7, 1)));
+        assertThat(RebalanceProgress.of(state.currentRun(), twoGroups, List.of(), 5, false).states())
                 .as("while a group is under-replicated")
-                .containsExactly(MoveState.WAITS);
-        RunProgress parked = RunProgress.of(state.run(), two.withGroups(one.groups()), List.of(), 5, true);
-        assertThat(parked.states()).containsExactly(MoveState.GIVEN_UP);
-        assertThat(parked.next()).isEmpty();
-        assertThat(parked.isOver()).isTrue();
+                .containsExactly(MoveState.PENDING);
+        RebalanceProgress parked = RebalanceProgress.of(state.currentRun(), twoGroups.withGroups(oneGroup.groups()), List.of(), 5, true);
+        assertThat(parked.states()).containsExactly(MoveState.ABORTED);
+        assertThat(parked.nextMoves()).isEmpty();
+        assertThat(parked.isFinished()).isTrue();
     }
 
     /** The shard would have to migrate again immediately, which delays the drain. */
     @Test
-    void aMoveToAGroupThatRetiresIsGivenUpUnlessItHasBegun() {
+    void moveToRetiringGroupIsAbortedUnlessStarted() {
         ShardTable table =
-                table(new Random(1), 1).withGroups(table(new Random(1), 2).groups());
+                skewedTable(new Random(1), 1).withGroups(skewedTable(new Random(1), 2).groups());
         RebalanceState state = new RebalanceState();
-        state.begin(
-                1, List.of(new RunMove(0, 1, 2, MoveReason.COUNT, 7, 1), new RunMove(1, 1, 2, MoveReason.COUNT, 7, 1)));
+        state.start(
+                1, List.of(new RebalanceMove(0, 1, 2, MoveReason.COUNT, 7, 1), new RebalanceMove(1, 1, 2, MoveReason.COUNT, 7, 1)));
         MigrationTable migrations = new MigrationTable();
         migrations.start(table, 0, 1, 2, 1);
-        RunProgress.Together most = new RunProgress.Together(5, 100);
-        assertThat(RunProgress.of(state.run(), table, List.of(1), migrations.all(), most, true)
+        RebalanceProgress.ConcurrencyLimits limits = new RebalanceProgress.ConcurrencyLimits(5, 100);
+        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(1), migrations.all(), limits, true)
                         .states())
-                .containsExactly(MoveState.MOVES, MoveState.GIVEN_UP);
+                .containsExactly(MoveState.RUNNING, MoveState.ABORTED);
     }
 
     /** The limit exists because the destination stages incomplete copies on the heap. */
     @Test
-    void largeShardsGoOneAfterTheOtherHoweverManyMayMove() {
+    void byteLimitRestrictsConcurrentMoves() {
         ShardTable table =
-                table(new Random(1), 1).withGroups(table(new Random(1), 2).groups());
+                skewedTable(new Random(1), 1).withGroups(skewedTable(new Random(1), 2).groups());
         RebalanceState state = new RebalanceState();
-        List<RunMove> moves = List.of(
-                new RunMove(0, 1, 2, MoveReason.COUNT, 300, 1),
-                new RunMove(1, 1, 2, MoveReason.COUNT, 40, 1),
-                new RunMove(2, 1, 2, MoveReason.COUNT, 70, 1),
-                new RunMove(3, 1, 2, MoveReason.COUNT, 50, 1));
-        state.begin(1, moves);
-        RunProgress.Together most = new RunProgress.Together(64, 100);
+        List<RebalanceMove> moves = List.of(
+                new RebalanceMove(0, 1, 2, MoveReason.COUNT, 300, 1),
+                new RebalanceMove(1, 1, 2, MoveReason.COUNT, 40, 1),
+                new RebalanceMove(2, 1, 2, MoveReason.COUNT, 70, 1),
+                new RebalanceMove(3, 1, 2, MoveReason.COUNT, 50, 1));
+        state.start(1, moves);
+        RebalanceProgress.ConcurrencyLimits limits = new RebalanceProgress.ConcurrencyLimits(64, 100);
         MigrationTable migrations = new MigrationTable();
-        assertThat(RunProgress.of(state.run(), table, List.of(1, 2), migrations.all(), most, true)
-                        .next())
+        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(1, 2), migrations.all(), limits, true)
+                        .nextMoves())
                 .as("an oversized shard migrates alone")
                 .containsExactly(moves.get(0));
         migrations.start(table, 0, 1, 2, 1);
-        assertThat(RunProgress.of(state.run(), table, List.of(1, 2), migrations.all(), most, true)
-                        .next())
+        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(1, 2), migrations.all(), limits, true)
+                        .nextMoves())
                 .isEmpty();
         migrations.abort(0, 1);
         migrations.finish(0, 1);
-        assertThat(RunProgress.of(state.run(), table, List.of(1, 2), migrations.all(), most, true)
-                        .next())
+        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(1, 2), migrations.all(), limits, true)
+                        .nextMoves())
                 .containsExactly(moves.get(1), moves.get(3));
     }
 
     @SeededTest(cases = 20)
-    void numbersAndNamesGoTogether(@Range(min = 0, max = 3) int number) {
-        assertThat(RebalanceState.numberOf(RebalanceState.reasonOf(number))).isEqualTo(number);
-        assertThat(MoveState.of(number).number()).isEqualTo(number);
-        assertThat(MoveState.of(number + 4)).isEqualTo(MoveState.GIVEN_UP);
-        assertThat(RebalanceState.reasonOf(number + 4)).isEqualTo(MoveReason.LOAD);
+    void codesRoundTripAndUnknownCodesUseFallback(@Range(min = 0, max = 3) int code) {
+        assertThat(RebalanceState.codeOf(RebalanceState.reasonOf(code))).isEqualTo(code);
+        assertThat(MoveState.of(code).code()).isEqualTo(code);
+        assertThat(MoveState.of(code + 4)).isEqualTo(MoveState.ABORTED);
+        assertThat(RebalanceState.reasonOf(code + 4)).isEqualTo(MoveReason.LOAD);
     }
 }

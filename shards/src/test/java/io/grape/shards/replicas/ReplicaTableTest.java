@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.shards.ShardTable;
-import io.grape.shards.table.FirstTable;
+import io.grape.shards.table.InitialShardTable;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -12,139 +12,139 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class ReplicaTableTest {
-    private static final List<Integer> FOUNDERS = List.of(1, 2, 3);
-    private static final ShardTable FIRST = FirstTable.of(16, 3, FOUNDERS);
+    private static final List<Integer> INITIAL_MEMBERS = List.of(1, 2, 3);
+    private static final ShardTable INITIAL_TABLE = InitialShardTable.of(16, 3, INITIAL_MEMBERS);
 
-    private final ReplicaTable table = new ReplicaTable(FIRST);
+    private final ReplicaTable table = new ReplicaTable(INITIAL_TABLE);
 
     private GroupReplicas group(int groupId) {
-        return Objects.requireNonNull(table.of(groupId));
+        return Objects.requireNonNull(table.get(groupId));
     }
 
     @Test
-    void theFirstGroupsAreAtHomeOnTheFoundersInTurn() {
+    void initialHomeNodesAreAssignedRoundRobin() {
         assertThat(table.groups()).extracting(GroupReplicas::groupId).containsExactly(1, 2, 3);
-        assertThat(table.groups()).extracting(GroupReplicas::home).containsExactly(1, 2, 3);
-        assertThat(group(2).wanted()).isEqualTo(FOUNDERS);
+        assertThat(table.groups()).extracting(GroupReplicas::homeNodeId).containsExactly(1, 2, 3);
+        assertThat(group(2).desiredVoters()).isEqualTo(INITIAL_MEMBERS);
         assertThat(group(2).isReported()).isFalse();
-        assertThat(group(2).isSettled()).as("membership has not been reported").isFalse();
+        assertThat(group(2).isConverged()).as("membership has not been reported").isFalse();
     }
 
     @Test
-    void aWishForMembersThatWereLookedAtLongAgoIsVoid() {
-        assertThat(table.report(1, 7, FOUNDERS, List.of())).isTrue();
-        assertThat(group(1).isSettled()).isTrue();
-        assertThat(table.want(1, 6, List.of(1, 2, 4), true)).isFalse();
-        assertThat(table.want(1, 7, List.of(4, 2, 1), true)).isTrue();
-        assertThat(group(1).wanted()).containsExactly(1, 2, 4);
+    void staleOrInvalidAssignmentIsIgnored() {
+        assertThat(table.reportMembers(1, 7, INITIAL_MEMBERS, List.of())).isTrue();
+        assertThat(group(1).isConverged()).isTrue();
+        assertThat(table.assign(1, 6, List.of(1, 2, 4), true)).isFalse();
+        assertThat(table.assign(1, 7, List.of(4, 2, 1), true)).isTrue();
+        assertThat(group(1).desiredVoters()).containsExactly(1, 2, 4);
         assertThat(group(1).isPinned()).isTrue();
-        assertThat(group(1).isSettled()).isFalse();
-        assertThat(table.want(1, 7, List.of(4, 2, 1), true)).as("duplicate command").isFalse();
-        assertThat(table.want(9, 7, FOUNDERS, false)).as("no such group").isFalse();
-        assertThat(table.want(1, 7, List.of(), false)).isFalse();
-        assertThat(table.want(1, 7, List.of(1, 1), false)).isFalse();
-        assertThat(table.want(1, 7, List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10), false))
+        assertThat(group(1).isConverged()).isFalse();
+        assertThat(table.assign(1, 7, List.of(4, 2, 1), true)).as("duplicate command").isFalse();
+        assertThat(table.assign(9, 7, INITIAL_MEMBERS, false)).as("no such group").isFalse();
+        assertThat(table.assign(1, 7, List.of(), false)).isFalse();
+        assertThat(table.assign(1, 7, List.of(1, 1), false)).isFalse();
+        assertThat(table.assign(1, 7, List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10), false))
                 .isFalse();
     }
 
     @Test
-    void anOlderReportChangesNothing() {
-        table.report(1, 7, List.of(1, 2), List.of(3));
-        assertThat(table.report(1, 7, FOUNDERS, List.of())).isFalse();
-        assertThat(table.report(1, 5, FOUNDERS, List.of())).isFalse();
-        assertThat(table.report(9, 8, FOUNDERS, List.of())).isFalse();
+    void staleReportIsIgnored() {
+        table.reportMembers(1, 7, List.of(1, 2), List.of(3));
+        assertThat(table.reportMembers(1, 7, INITIAL_MEMBERS, List.of())).isFalse();
+        assertThat(table.reportMembers(1, 5, INITIAL_MEMBERS, List.of())).isFalse();
+        assertThat(table.reportMembers(9, 8, INITIAL_MEMBERS, List.of())).isFalse();
         assertThat(group(1).learners()).containsExactly(3);
-        assertThat(group(1).names(3)).isTrue();
+        assertThat(group(1).references(3)).isTrue();
     }
 
     @Test
-    void aNewGroupServesOnceItsWantedNodesVote() {
+    void newGroupServesOnceMembershipConverges() {
         assertThat(table.create(5, 4, List.of(1, 4))).as("the next group id is 4").isFalse();
         assertThat(table.create(4, 4, List.of(1, 2))).as("voters exclude the home node").isFalse();
         assertThat(table.create(4, 4, List.of(4, 1))).isTrue();
         assertThat(table.create(4, 4, List.of(4, 1))).as("duplicate command").isFalse();
         assertThat(group(4).phase()).isEqualTo(GroupPhase.FORMING);
-        table.report(4, 1, List.of(4), List.of());
+        table.reportMembers(4, 1, List.of(4), List.of());
         assertThat(group(4).phase()).isEqualTo(GroupPhase.FORMING);
-        table.report(4, 9, List.of(1, 4), List.of());
+        table.reportMembers(4, 9, List.of(1, 4), List.of());
         assertThat(group(4).phase()).isEqualTo(GroupPhase.SERVING);
     }
 
     @Test
-    void aGroupRetiresIsParkedAndIsMadeForAnotherNode() {
+    void retiredGroupCanBeParkedAndReused() {
         assertThat(table.park(3)).as("group is serving").isFalse();
         assertThat(table.retire(3)).isTrue();
         assertThat(table.retire(3)).isFalse();
         assertThat(group(3).phase().isInTable()).isTrue();
         assertThat(table.resume(3)).isTrue();
         table.retire(3);
-        table.report(3, 4, List.of(1), List.of());
+        table.reportMembers(3, 4, List.of(1), List.of());
         assertThat(table.park(3)).isTrue();
         assertThat(group(3).phase().isInTable()).isFalse();
         assertThat(table.create(3, 5, List.of(5, 1))).isTrue();
-        assertThat(group(3).home()).isEqualTo(5);
+        assertThat(group(3).homeNodeId()).isEqualTo(5);
         assertThat(group(3).phase()).isEqualTo(GroupPhase.FORMING);
     }
 
     @Test
-    void aGroupIsNotParkedBeforeItsFounderWasHeardOf() {
+    void unreportedGroupCannotBeParked() {
         table.create(4, 4, List.of(4, 1));
         assertThat(table.park(4)).as("bootstrap status is unknown").isFalse();
-        table.report(4, 1, List.of(4), List.of());
+        table.reportMembers(4, 1, List.of(4), List.of());
         assertThat(table.park(4)).isTrue();
     }
 
     @Test
-    void aGroupThatIsLostNamesNobodyAndItsNumberIsNotUsedAgain() {
-        table.report(1, 7, FOUNDERS, List.of());
-        assertThat(table.giveUp(1, 7)).as("group is serving").isFalse();
-        assertThat(table.giveUp(9, 7)).as("no such group").isFalse();
+    void lostGroupHasNoMembersAndItsIdIsNotReused() {
+        table.reportMembers(1, 7, INITIAL_MEMBERS, List.of());
+        assertThat(table.abandon(1, 7)).as("group is serving").isFalse();
+        assertThat(table.abandon(9, 7)).as("no such group").isFalse();
         table.create(4, 4, List.of(4, 1));
-        assertThat(table.giveUp(4, 3))
+        assertThat(table.abandon(4, 3))
                 .as("stale configuration index")
                 .isFalse();
-        assertThat(table.giveUp(4, GroupReplicas.NEVER_REPORTED)).isTrue();
-        assertThat(group(4).names(4) || group(4).names(1)).isFalse();
-        assertThat(group(4).isSettled()).isTrue();
-        assertThat(table.report(4, 9, List.of(4), List.of()))
+        assertThat(table.abandon(4, GroupReplicas.NEVER_REPORTED)).isTrue();
+        assertThat(group(4).references(4) || group(4).references(1)).isFalse();
+        assertThat(group(4).isConverged()).isTrue();
+        assertThat(table.reportMembers(4, 9, List.of(4), List.of()))
                 .as("late report from a recovered replica")
                 .isFalse();
-        assertThat(table.want(4, group(4).configurationIndex(), List.of(1), true))
+        assertThat(table.assign(4, group(4).configurationIndex(), List.of(1), true))
                 .isFalse();
         assertThat(table.create(4, 5, List.of(5))).isFalse();
         assertThat(table.create(5, 5, List.of(5))).isTrue();
     }
 
     @Test
-    void aNodeThatAnEarlierWishNamedStaysNamedUntilTheGroupStandsWhereItShould() {
-        table.report(1, 7, List.of(1, 2, 3), List.of());
-        table.want(1, 7, List.of(1, 2, 4), false);
-        table.want(1, 7, List.of(1, 2, 5), false);
-        assertThat(group(1).names(4))
+    void formerTargetStaysReferencedUntilMembershipConverges() {
+        table.reportMembers(1, 7, List.of(1, 2, 3), List.of());
+        table.assign(1, 7, List.of(1, 2, 4), false);
+        table.assign(1, 7, List.of(1, 2, 5), false);
+        assertThat(group(1).references(4))
                 .as("the leader may already be adding node 4")
                 .isTrue();
-        table.report(1, 8, List.of(1, 2, 3), List.of(5));
-        assertThat(group(1).names(4)).isTrue();
-        assertThat(group(1).names(3)).isTrue();
-        table.report(1, 9, List.of(1, 2, 5), List.of());
-        assertThat(group(1).names(4)).isFalse();
-        assertThat(group(1).names(3)).isFalse();
+        table.reportMembers(1, 8, List.of(1, 2, 3), List.of(5));
+        assertThat(group(1).references(4)).isTrue();
+        assertThat(group(1).references(3)).isTrue();
+        table.reportMembers(1, 9, List.of(1, 2, 5), List.of());
+        assertThat(group(1).references(4)).isFalse();
+        assertThat(group(1).references(3)).isFalse();
     }
 
     @Test
-    void bytesOfBeforeNodesWereAskedAreRead() {
-        ReplicaTable none = new ReplicaTable(FirstTable.of(16, 1, List.of(9)));
-        none.decode(bytes(1, 1, 1, 2, 0, 0, 7, 0, 1, 2, 1, 2, 0, 0));
-        assertThat(none.of(1)).isNotNull();
-        assertThat(none.of(1).names(2)).isTrue();
-        assertThat(none.of(1).asked()).isEmpty();
+    void decodesVersionOneFormat() {
+        ReplicaTable decoded = new ReplicaTable(InitialShardTable.of(16, 1, List.of(9)));
+        decoded.decode(bytes(1, 1, 1, 2, 0, 0, 7, 0, 1, 2, 1, 2, 0, 0));
+        assertThat(decoded.get(1)).isNotNull();
+        assertThat(decoded.get(1).references(2)).isTrue();
+        assertThat(decoded.get(1).formerTargets()).isEmpty();
     }
 
     @Test
-    void drainsBeginChangeAndEnd() {
+    void drainCanBeStartedRetargetedAndCancelled() {
         assertThat(table.drain(new Drain(2, 2, false))).isFalse();
-        assertThat(table.drain(new Drain(2, ReplicaMove.NOBODY, true))).isTrue();
-        assertThat(table.drain(new Drain(2, ReplicaMove.NOBODY, true))).isFalse();
+        assertThat(table.drain(new Drain(2, ReplicaMove.NO_NODE, true))).isTrue();
+        assertThat(table.drain(new Drain(2, ReplicaMove.NO_NODE, true))).isFalse();
         assertThat(table.drain(new Drain(2, 4, false))).isTrue();
         assertThat(table.drains()).containsExactly(new Drain(2, 4, false));
         assertThat(table.cancelDrain(2)).isTrue();
@@ -152,23 +152,23 @@ class ReplicaTableTest {
     }
 
     @Test
-    void itIsTheSameAfterItWasSavedAndLoaded() {
-        table.report(1, 7, List.of(1, 2), List.of(3));
-        table.want(1, 7, List.of(1, 2, 4), true);
+    void tableRoundTrips() {
+        table.reportMembers(1, 7, List.of(1, 2), List.of(3));
+        table.assign(1, 7, List.of(1, 2, 4), true);
         table.create(4, 4, List.of(1, 4));
         table.drain(new Drain(2, 4, false));
-        ReplicaTable loaded = new ReplicaTable(FirstTable.of(16, 1, List.of(9)));
+        ReplicaTable loaded = new ReplicaTable(InitialShardTable.of(16, 1, List.of(9)));
         loaded.decode(ByteBuffer.wrap(table.encode()).order(ByteOrder.LITTLE_ENDIAN));
         assertThat(loaded.groups()).isEqualTo(table.groups());
         assertThat(loaded.drains()).isEqualTo(table.drains());
         assertThat(loaded.encode()).isEqualTo(table.encode());
-        loaded.reset(FIRST);
+        loaded.reset(INITIAL_TABLE);
         assertThat(loaded.drains()).isEmpty();
     }
 
     /** No group would remain to receive its shards. */
     @Test
-    void theLastGroupThatServesDoesNotRetire() {
+    void lastServingGroupCannotRetire() {
         assertThat(table.retire(1)).isTrue();
         assertThat(table.retire(2)).isTrue();
         assertThat(table.retire(3)).isFalse();
@@ -178,21 +178,21 @@ class ReplicaTableTest {
 
     /** The two commands race when an operator drains a node just as its unreachability timeout expires. */
     @Test
-    void whatAPersonAskedForIsNotReplacedByWhatTheClusterBeginsByItself() {
-        Drain asked = new Drain(3, 4, false);
-        Drain begun = new Drain(3, ReplicaMove.NOBODY, true);
-        assertThat(table.drain(begun)).isTrue();
-        assertThat(table.drain(asked)).isTrue();
-        assertThat(table.drain(begun)).isFalse();
+    void automaticDrainDoesNotOverrideManualDrain() {
+        Drain manual = new Drain(3, 4, false);
+        Drain automatic = new Drain(3, ReplicaMove.NO_NODE, true);
+        assertThat(table.drain(automatic)).isTrue();
+        assertThat(table.drain(manual)).isTrue();
+        assertThat(table.drain(automatic)).isFalse();
         assertThat(table.endAutomaticDrain(3)).as("the node is reachable again").isFalse();
-        assertThat(table.drains()).containsExactly(asked);
+        assertThat(table.drains()).containsExactly(manual);
         assertThat(table.cancelDrain(3)).isTrue();
-        table.drain(begun);
+        table.drain(automatic);
         assertThat(table.endAutomaticDrain(3)).isTrue();
     }
 
     @Test
-    void bytesOfAnotherKindAreRefused() {
+    void rejectsMalformedInput() {
         assertThatThrownBy(() -> table.decode(bytes(3, 0, 0))).hasMessageContaining("version 3");
         assertThatThrownBy(() -> table.decode(bytes(1, 1 << 30, 0))).hasMessageContaining("entries");
         assertThatThrownBy(() -> GroupPhase.of(5)).isInstanceOf(IllegalArgumentException.class);

@@ -24,7 +24,7 @@ class ConsistentHashRingTest {
     };
 
     @Test
-    void theHashIsXxHash64OfSixteenBytesWithTheRingsSeed() {
+    void hashMatchesReferenceXxHash64WithRingSeed() {
         assertThat(ByteBuffer.allocate(8)
                         .order(ByteOrder.LITTLE_ENDIAN)
                         .putLong(RingHash.SEED)
@@ -41,53 +41,53 @@ class ConsistentHashRingTest {
     }
 
     @Test
-    void nodesOfDifferentBuildsAgree() {
+    void preferenceListsMatchGoldenValues() {
         ConsistentHashRing ring = ring(5);
-        assertThat(IntStream.range(0, 8).mapToObj(shard -> ring.preference(shard, 3)))
+        assertThat(IntStream.range(0, 8).mapToObj(shard -> ring.preferenceList(shard, 3)))
                 .containsExactly(GOLDEN);
     }
 
     @Test
-    void aPreferenceNamesEveryNodeOnceAndNoMore() {
+    void preferenceListContainsEachNodeOnce() {
         ConsistentHashRing ring = ring(7);
         for (int shard = 0; shard < 100; shard++) {
-            assertThat(ring.preference(shard, 100)).containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5, 6);
-            assertThat(ring.preference(shard, 3)).containsExactly(first(ring.preference(shard, 7), 3));
+            assertThat(ring.preferenceList(shard, 100)).containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5, 6);
+            assertThat(ring.preferenceList(shard, 3)).containsExactly(prefix(ring.preferenceList(shard, 7), 3));
         }
         assertThat(ring.nodeCount()).isEqualTo(7);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 10, 50})
-    void aNodeThatJoinsIsOnlyInsertedIntoEachOrder(int nodes) {
+    void addingNodePreservesOrderOfExistingNodes(int nodes) {
         ConsistentHashRing before = ring(nodes);
         ConsistentHashRing after = ring(nodes + 1);
         for (int shard = 0; shard < 500; shard++) {
-            int[] without = IntStream.of(after.preference(shard, nodes + 1))
+            int[] withoutNewNode = IntStream.of(after.preferenceList(shard, nodes + 1))
                     .filter(node -> node != nodes)
                     .toArray();
-            assertThat(without).containsExactly(before.preference(shard, nodes));
+            assertThat(withoutNewNode).containsExactly(before.preferenceList(shard, nodes));
         }
     }
 
     @Test
-    void aHeavierNodeIsPreferredInProportion() {
+    void preferenceIsProportionalToWeight() {
         ConsistentHashRing ring = ConsistentHashRing.of(Map.of(1, 1.0, 2, 2.0, 3, 1.0));
-        long heavy = IntStream.range(0, SHARDS)
-                .filter(shard -> ring.preference(shard, 1)[0] == 2)
+        long heavyNodeShards = IntStream.range(0, SHARDS)
+                .filter(shard -> ring.preferenceList(shard, 1)[0] == 2)
                 .count();
-        assertThat((double) heavy / SHARDS).isBetween(0.42, 0.58);
+        assertThat((double) heavyNodeShards / SHARDS).isBetween(0.42, 0.58);
     }
 
     @ParameterizedTest
     @ValueSource(doubles = {0, -1, 100.1, Double.NaN, Double.POSITIVE_INFINITY})
-    void aWeightOutsideOfItsRangeIsRefused(double weight) {
+    void rejectsOutOfRangeWeight(double weight) {
         assertThatThrownBy(() -> ConsistentHashRing.of(Map.of(1, weight)))
                 .isInstanceOf(GrapeException.class)
                 .hasMessageContaining("node 1 has weight");
     }
 
-    private static int[] first(int[] values, int count) {
+    private static int[] prefix(int[] values, int count) {
         return Arrays.copyOf(values, count);
     }
 

@@ -9,34 +9,34 @@ import org.junit.jupiter.api.Test;
 
 class QuotasProperty {
     @SeededTest(cases = 2000)
-    void quotasAddUpRespectCapsAndAreSharesRoundedDownOrUp(long seed) {
+    void quotasAreRoundedSharesThatSumToTotalWithinCaps(long seed) {
         Random random = new Random(seed);
-        int takers = 1 + random.nextInt(20);
-        double[] weights = random.doubles(takers, 0.1, 4).toArray();
-        int[] caps = random.ints(takers, 0, 200).toArray();
+        int recipients = 1 + random.nextInt(20);
+        double[] weights = random.doubles(recipients, 0.1, 4).toArray();
+        int[] caps = random.ints(recipients, 0, 200).toArray();
         int total = random.nextInt(Arrays.stream(caps).sum() + 1);
-        int[] held = random.ints(takers, 0, 100).toArray();
-        int[] quotas = Quotas.divide(total, weights, caps, held);
+        int[] currentCounts = random.ints(recipients, 0, 100).toArray();
+        int[] quotas = Quotas.apportion(total, weights, caps, currentCounts);
         double[] shares = Quotas.shares(total, weights, caps);
         assertThat(Arrays.stream(quotas).sum()).isEqualTo(total);
-        for (int i = 0; i < takers; i++) {
+        for (int i = 0; i < recipients; i++) {
             assertThat(quotas[i]).isBetween(0, caps[i]);
             assertThat((double) quotas[i]).isBetween(shares[i] - 1, shares[i] + 1);
         }
     }
 
     @Test
-    void amongEqualsTheOneThatHoldsMoreGetsTheUnitMore() {
+    void tieGoesToRecipientWithHigherCurrentCount() {
         double[] weights = {1, 1, 1};
         int[] caps = {10, 10, 10};
-        assertThat(Quotas.divide(10, weights, caps, new int[] {3, 4, 3})).containsExactly(3, 4, 3);
-        assertThat(Quotas.divide(11, weights, caps, new int[] {3, 4, 4})).containsExactly(3, 4, 4);
-        assertThat(Quotas.divide(10, weights, caps, new int[] {0, 0, 0})).containsExactly(4, 3, 3);
+        assertThat(Quotas.apportion(10, weights, caps, new int[] {3, 4, 3})).containsExactly(3, 4, 3);
+        assertThat(Quotas.apportion(11, weights, caps, new int[] {3, 4, 4})).containsExactly(3, 4, 4);
+        assertThat(Quotas.apportion(10, weights, caps, new int[] {0, 0, 0})).containsExactly(4, 3, 3);
     }
 
     @Test
-    void whatDoesNotFitUnderACapGoesToTheOthersByWeight() {
+    void excessOverCapIsRedistributedByWeight() {
         int[] caps = {10, 100, 100};
-        assertThat(Quotas.divide(70, new double[] {5, 1, 2}, caps, new int[3])).containsExactly(10, 20, 40);
+        assertThat(Quotas.apportion(70, new double[] {5, 1, 2}, caps, new int[3])).containsExactly(10, 20, 40);
     }
 }

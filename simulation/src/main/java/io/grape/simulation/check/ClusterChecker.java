@@ -1,9 +1,9 @@
 package io.grape.simulation.check;
 
 import io.grape.shards.ShardTable;
-import io.grape.simulation.move.MoveCommand;
-import io.grape.simulation.move.MoveLog;
-import io.grape.simulation.move.ReplicaLog;
+import io.grape.simulation.move.LoggedMigrationCommand;
+import io.grape.simulation.move.MigrationTracker;
+import io.grape.simulation.move.ReplicaMoveTracker;
 import io.grape.simulation.node.NodeObserver;
 import io.grape.simulation.node.SimNode;
 import io.grape.store.state.StateMachine;
@@ -16,46 +16,46 @@ import org.agrona.DirectBuffer;
 public final class ClusterChecker implements NodeObserver {
     private final EventHash events = new EventHash();
     private final List<GroupChecker> groups = new ArrayList<>();
-    private final Executions executed = new Executions();
-    private final MoveChecker moves;
-    private final MoveLog moveLog;
-    private final ReplicaLog replicaLog;
+    private final ExecutedWrites executions = new ExecutedWrites();
+    private final MigrationChecker migrations;
+    private final MigrationTracker migrationTracker;
+    private final ReplicaMoveTracker replicaMoveTracker;
 
     /**
      * Creates a checker.
      *
      * @param groups number of groups, including the metadata group
-     * @param first shard table at bootstrap
-     * @param moves receives the commands of shard migrations
+     * @param initialTable shard table at bootstrap
+     * @param migrations receives the commands of shard migrations
      * @param replicas receives membership and placement entries
      */
-    public ClusterChecker(int groups, ShardTable first, MoveLog moves, ReplicaLog replicas) {
-        this.moves = new MoveChecker(groups, first);
-        this.moveLog = moves;
-        this.replicaLog = replicas;
+    public ClusterChecker(int groups, ShardTable initialTable, MigrationTracker migrations, ReplicaMoveTracker replicas) {
+        this.migrations = new MigrationChecker(groups, initialTable);
+        this.migrationTracker = migrations;
+        this.replicaMoveTracker = replicas;
         for (int groupId = 0; groupId < groups; groupId++) {
-            this.groups.add(new GroupChecker(groupId, events, executed, moves, replicas));
+            this.groups.add(new GroupChecker(groupId, events, executions, migrations, replicas));
         }
     }
 
     /** Registers a stopped node. Nodes must be registered in id order. */
-    public void watch(SimNode node) {
-        groups.forEach(group -> group.watch(node));
+    public void register(SimNode node) {
+        groups.forEach(group -> group.register(node));
     }
 
     /** Checks that a newly started process recovered everything that was synced. */
-    public void started(int nodeId) {
-        groups.forEach(group -> group.started(nodeId));
+    public void onStarted(int nodeId) {
+        groups.forEach(group -> group.onStarted(nodeId));
     }
 
     /** Captures the node's state before a duty cycle. */
-    public void beforeTurn(int nodeId) {
-        groups.forEach(group -> group.beforeTurn(nodeId));
+    public void beforeCycle(int nodeId) {
+        groups.forEach(group -> group.beforeCycle(nodeId));
     }
 
     /** Checks all invariants after a duty cycle. The node must still be running. */
-    public void afterTurn(int nodeId) {
-        groups.forEach(group -> group.afterTurn(nodeId));
+    public void afterCycle(int nodeId) {
+        groups.forEach(group -> group.afterCycle(nodeId));
     }
 
     @Override
@@ -65,51 +65,51 @@ public final class ClusterChecker implements NodeObserver {
 
     @Override
     public void onExecuted(int nodeId, int groupId, long index, long clientId, long sequence) {
-        executed.add(nodeId, clientId, sequence, new Executions.Execution(groupId, index, moves.epochsOf(groupId)));
+        executions.add(nodeId, clientId, sequence, new ExecutedWrites.Execution(groupId, index, migrations.epochsOf(groupId)));
     }
 
     @Override
-    public void onMove(
+    public void onMigrationCommand(
             int nodeId, int groupId, long index, DirectBuffer frame, int offset, int length, StateMachine state) {
-        moves.applied(groupId, index, MoveCommand.read(frame, offset, length), state);
-        moveLog.applied(nodeId, groupId, frame, offset, length);
+        migrations.onApplied(groupId, index, LoggedMigrationCommand.decode(frame, offset, length), state);
+        migrationTracker.onApplied(nodeId, groupId, frame, offset, length);
     }
 
     @Override
-    public void onReplicas(ReplicaLog.ReplicaEntry entry) {
-        replicaLog.saw(entry, true);
+    public void onPlacementEntry(ReplicaMoveTracker.ReplicaEntry entry) {
+        replicaMoveTracker.onEntry(entry, true);
     }
 
     @Override
-    public void onForced(int nodeId) {
-        groups.forEach(group -> group.onForced(nodeId));
+    public void onSynced(int nodeId) {
+        groups.forEach(group -> group.onSynced(nodeId));
     }
 
     /** Checks an acknowledged write and returns a function from point key to the version that the write assigned. */
     public LongUnaryOperator acknowledged(int collectionId, int groupId, long clientId, long sequence, long index) {
         groups.get(groupId).acknowledged(clientId, sequence, index);
-        Executions.Execution known = executed.of(clientId, sequence);
-        return key -> known == null ? index : moves.versionOf(known.epochs(), collectionId, key, known.index());
+        ExecutedWrites.Execution execution = executions.get(clientId, sequence);
+        return key -> execution == null ? index : migrations.versionOf(execution.epochs(), collectionId, key, execution.index());
     }
 
     /** Maps a group's log index to a position in the point's version order. */
     public long position(int groupId, int collectionId, long key, long index) {
-        return moves.position(groupId, collectionId, key, index);
+        return migrations.position(groupId, collectionId, key, index);
     }
 
     /** Checks a fully caught-up replica after all migrations have finished. */
-    public void checkEnd(int nodeId, int groupId, ShardTable table, StateMachine state) {
-        moves.checkEnd(nodeId, groupId, table, state);
+    public void checkFinalState(int nodeId, int groupId, ShardTable table, StateMachine state) {
+        migrations.checkFinalState(nodeId, groupId, table, state);
     }
 
     /** Returns the number of committed migrations. */
-    public long moved() {
-        return moves.commits();
+    public long committedMigrations() {
+        return migrations.commits();
     }
 
     /** Returns the number of aborted migrations. */
-    public long aborted() {
-        return moves.aborts();
+    public long abortedMigrations() {
+        return migrations.aborts();
     }
 
     /** Mixes an event into the event hash. */

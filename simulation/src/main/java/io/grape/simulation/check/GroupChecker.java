@@ -1,19 +1,19 @@
 package io.grape.simulation.check;
 
-import static io.grape.simulation.check.Violation.Rule.ACKNOWLEDGED_IS_COMMITTED;
-import static io.grape.simulation.check.Violation.Rule.COMMITTED_IS_DURABLE;
-import static io.grape.simulation.check.Violation.Rule.ELECTION_SAFETY;
-import static io.grape.simulation.check.Violation.Rule.LEADER_COMPLETENESS;
-import static io.grape.simulation.check.Violation.Rule.REPLICA_INVARIANT;
-import static io.grape.simulation.check.Violation.Rule.STATE_MACHINE_SAFETY;
+import static io.grape.simulation.check.Violation.Invariant.ACKNOWLEDGED_IS_COMMITTED;
+import static io.grape.simulation.check.Violation.Invariant.COMMITTED_IS_DURABLE;
+import static io.grape.simulation.check.Violation.Invariant.ELECTION_SAFETY;
+import static io.grape.simulation.check.Violation.Invariant.LEADER_COMPLETENESS;
+import static io.grape.simulation.check.Violation.Invariant.REPLICA_INVARIANT;
+import static io.grape.simulation.check.Violation.Invariant.STATE_MACHINE_SAFETY;
 
 import io.grape.raft.core.RaftInvariants;
 import io.grape.raft.core.ReplicaView;
 import io.grape.raft.core.Role;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.core.quorum.Quorum;
-import io.grape.simulation.move.MoveLog;
-import io.grape.simulation.move.ReplicaLog;
+import io.grape.simulation.move.MigrationTracker;
+import io.grape.simulation.move.ReplicaMoveTracker;
 import io.grape.simulation.node.SimNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,80 +29,80 @@ import org.agrona.collections.Long2LongHashMap;
 final class GroupChecker {
     private static final long NONE = Long.MIN_VALUE;
 
-    private record Applied(int nodeId, long index, long entryHash) {}
+    private record AppliedEntry(int nodeId, long index, long entryHash) {}
 
-    private final List<ReplicaTrack> tracks = new ArrayList<>();
-    private final LogContents contents = new LogContents();
-    private final Long2LongHashMap leaders = new Long2LongHashMap(NONE);
-    private final LogShadow committed = new LogShadow();
-    private final NavigableMap<Long, Long> committedThrough = new TreeMap<>();
+    private final List<ReplicaChecker> replicaCheckers = new ArrayList<>();
+    private final LogMatchingChecker contents = new LogMatchingChecker();
+    private final Long2LongHashMap leaderByTerm = new Long2LongHashMap(NONE);
+    private final ShadowLog committed = new ShadowLog();
+    private final NavigableMap<Long, Long> commitIndexByTerm = new TreeMap<>();
     private final Long2LongHashMap stateHashes = new Long2LongHashMap(NONE);
-    private final Executions executed;
-    private final List<Applied> appliedInTurn = new ArrayList<>();
+    private final ExecutedWrites executions;
+    private final List<AppliedEntry> appliedInCycle = new ArrayList<>();
     private long acknowledged;
     private long elections;
     private final int groupId;
     private final EventHash events;
-    private final MoveLog moves;
-    private final ReplicaLog replicas;
+    private final MigrationTracker migrations;
+    private final ReplicaMoveTracker replicaMoves;
 
     /**
      * Creates a checker.
      *
-     * @param executed executed writes, shared by all groups
-     * @param moves receives the commands of shard migrations
-     * @param replicas receives membership and placement entries
+     * @param executions executed writes, shared by all groups
+     * @param migrations receives the commands of shard migrations
+     * @param replicaMoves receives membership and placement entries
      */
-    GroupChecker(int groupId, EventHash events, Executions executed, MoveLog moves, ReplicaLog replicas) {
-        this.replicas = replicas;
+    GroupChecker(int groupId, EventHash events, ExecutedWrites executions, MigrationTracker migrations, ReplicaMoveTracker replicaMoves) {
+        this.replicaMoves = replicaMoves;
         this.groupId = groupId;
         this.events = events;
-        this.executed = executed;
-        this.moves = moves;
+        this.executions = executions;
+        this.migrations = migrations;
     }
 
     /** Registers a stopped node. Nodes must be registered in id order. */
-    void watch(SimNode node) {
-        tracks.add(new ReplicaTrack(node, groupId, contents, moves, replicas));
+    void register(SimNode node) {
+        replicaCheckers.add(new ReplicaChecker(node, groupId, contents, migrations, replicaMoves));
     }
 
     /** Checks that a newly started process recovered everything that was synced. */
-    void started(int nodeId) {
-        tracks.get(nodeId).started();
+    void onStarted(int nodeId) {
+        replicaCheckers.get(nodeId).onStarted();
     }
 
     /** Captures the node's state before a duty cycle. */
-    void beforeTurn(int nodeId) {
-        tracks.get(nodeId).beforeTurn();
+    void beforeCycle(int nodeId) {
+        replicaCheckers.get(nodeId).beforeCycle();
     }
 
     /** Checks all invariants after a duty cycle. The node must still be running. */
-    void afterTurn(int nodeId) {
-        ReplicaTrack track = tracks.get(nodeId);
-        ReplicaView before = track.before();
-        ReplicaView after = ReplicaView.of(track.raft());
+    void afterCycle(int nodeId) {
+        ReplicaChecker replica = replicaCheckers.get(nodeId);
+        ReplicaView before = replica.before();
+        ReplicaView after = ReplicaView.of(replica.raft());
         boolean isUnchanged = after.equals(before);
         if (!isUnchanged) {
             try {
                 RaftInvariants.check(before, after);
-            } catch (IllegalStateException broken) {
-                throw new Violation(REPLICA_INVARIANT, String.valueOf(broken.getMessage()), broken);
+            } catch (IllegalStateException failure) {
+                throw new Violation(REPLICA_INVARIANT, String.valueOf(failure.getMessage()), failure);
             }
             events.mix(nodeId, after.term(), after.role().name().hashCode(), after.commitIndex(), after.durableIndex());
         }
-        track.follow();
+        replica.refreshShadow();
         if (after.role() == Role.LEADER) {
-            checkLeader(track, after.term());
+            checkLeader(replica, after.term());
         }
-        for (long index = track.checkedCommit() + 1; index <= after.commitIndex(); index++) {
+        for (long index = replica.checkedCommit() + 1; index <= after.commitIndex(); index++) {
             // Compacted entries were checked earlier, unless they also committed in this cycle. In that case the shadow
             // log still has them.
-            if (index >= track.log().first() || index > committed.last()) {
-                checkCommit(track, index, after.term());
+            if (index >= replica.log().firstIndex() || index > committed.lastIndex()) {
+                checkCommit(replica, index, after.term());
             }
         }
-        track.checkedCommit(after.commitIndex());
-        if (track.raft().counters().commitConflicts() != 0) {
+        replica.checkedCommit(after.commitIndex());
+        if (replica.raft().counters().commitConflicts() != 0) {
             throw new Violation(STATE_MACHINE_SAFETY, "node " + nodeId + " received an append that conflicts with a committed entry");
         }
         checkApplied();
@@ -112,48 +112,48 @@ final class GroupChecker {
      * Checks election safety and leader completeness (Raft paper, figure 3). Only entries committed in lower terms
      * are required, because delayed votes can elect a leader for a term that has already been superseded.
      */
-    private void checkLeader(ReplicaTrack track, long term) {
-        long other = leaders.get(term);
-        if (other == track.nodeId()) {
+    private void checkLeader(ReplicaChecker replica, long term) {
+        long existingLeader = leaderByTerm.get(term);
+        if (existingLeader == replica.nodeId()) {
             return;
         }
-        if (other != NONE) {
-            throw new Violation(ELECTION_SAFETY, "nodes " + other + " and " + track.nodeId() + " are both leaders in term " + term);
+        if (existingLeader != NONE) {
+            throw new Violation(ELECTION_SAFETY, "nodes " + existingLeader + " and " + replica.nodeId() + " are both leaders in term " + term);
         }
-        leaders.put(term, track.nodeId());
+        leaderByTerm.put(term, replica.nodeId());
         elections++;
-        long through = committedThrough.headMap(term).values().stream()
+        long requiredIndex = commitIndexByTerm.headMap(term).values().stream()
                 .mapToLong(Long::longValue)
                 .max()
                 .orElse(0);
-        for (long index = track.log().first(); index <= through; index++) {
-            if (!track.log().holds(index, committed.term(index))) {
+        for (long index = replica.log().firstIndex(); index <= requiredIndex; index++) {
+            if (!replica.log().contains(index, committed.term(index))) {
                 throw new Violation(
                         LEADER_COMPLETENESS,
-                        "node " + track.nodeId() + " is leader in term " + term + " but lacks committed entry " + index + " of term " + committed.term(index));
+                        "node " + replica.nodeId() + " is leader in term " + term + " but lacks committed entry " + index + " of term " + committed.term(index));
             }
         }
     }
 
-    private void checkCommit(ReplicaTrack track, long index, long nodeTerm) {
-        long term = track.log().term(index);
-        long hash = track.log().hash(index);
-        if (index <= committed.last()) {
+    private void checkCommit(ReplicaChecker replica, long index, long nodeTerm) {
+        long term = replica.log().term(index);
+        long hash = replica.log().hash(index);
+        if (index <= committed.lastIndex()) {
             if (committed.term(index) != term || committed.hash(index) != hash) {
                 throw new Violation(
                         STATE_MACHINE_SAFETY,
-                        "node " + track.nodeId() + " committed entry " + index + " of term " + term + ", but a different entry of term " + committed.term(index) + " is already committed there");
+                        "node " + replica.nodeId() + " committed entry " + index + " of term " + term + ", but a different entry of term " + committed.term(index) + " is already committed there");
             }
             return;
         }
         committed.set(index, term, hash);
-        committed.bounds(1, index);
-        committedThrough.put(nodeTerm, index);
-        Membership members = track.raft().membership();
-        if (!isOnMajority(index, term, members) && !isOnMajorityBefore(track, index, term)) {
+        committed.setBounds(1, index);
+        commitIndexByTerm.put(nodeTerm, index);
+        Membership members = replica.raft().membership();
+        if (!isOnMajority(index, term, members) && !isOnPreviousMajority(replica, index, term)) {
             throw new Violation(
                     COMMITTED_IS_DURABLE,
-                    "node " + track.nodeId() + " committed entry " + index + " of term " + term + ", which is durable only on nodes " + holders(index, term) + "; membership: " + members);
+                    "node " + replica.nodeId() + " committed entry " + index + " of term " + term + ", which is durable only on nodes " + nodesWithEntry(index, term) + "; membership: " + members);
         }
     }
 
@@ -161,8 +161,8 @@ final class GroupChecker {
      * Checks the quorum against the membership at the start of the cycle, because a leader can commit an entry and
      * then append a configuration change in one cycle. This does not apply to entries appended during the cycle.
      */
-    private boolean isOnMajorityBefore(ReplicaTrack track, long index, long term) {
-        return index <= track.before().lastIndex() && isOnMajority(index, term, track.membersBefore());
+    private boolean isOnPreviousMajority(ReplicaChecker replica, long index, long term) {
+        return index <= replica.before().lastIndex() && isOnMajority(index, term, replica.membersBefore());
     }
 
     private boolean isOnMajority(long index, long term, Membership members) {
@@ -173,64 +173,64 @@ final class GroupChecker {
     private boolean isOnMajority(long index, long term, int voters, IntUnaryOperator voter) {
         int count = 0;
         for (int i = 0; i < voters; i++) {
-            count += tracks.get(voter.applyAsInt(i)).isOnDisk(index, term) ? 1 : 0;
+            count += replicaCheckers.get(voter.applyAsInt(i)).isOnDisk(index, term) ? 1 : 0;
         }
         return voters == 0 || count >= Quorum.majority(voters);
     }
 
-    private List<Integer> holders(long index, long term) {
-        return tracks.stream()
-                .filter(track -> track.isOnDisk(index, term))
-                .map(ReplicaTrack::nodeId)
+    private List<Integer> nodesWithEntry(long index, long term) {
+        return replicaCheckers.stream()
+                .filter(replica -> replica.isOnDisk(index, term))
+                .map(ReplicaChecker::nodeId)
                 .toList();
     }
 
     private void checkApplied() {
-        for (Applied applied : appliedInTurn) {
-            if (applied.index > committed.last() || committed.hash(applied.index) != applied.entryHash) {
+        for (AppliedEntry applied : appliedInCycle) {
+            if (applied.index > committed.lastIndex() || committed.hash(applied.index) != applied.entryHash) {
                 throw new Violation(
                         STATE_MACHINE_SAFETY,
-                        "node " + applied.nodeId + " applied entry " + applied.index + ", " + (applied.index > committed.last() ? "but the commit index is " + committed.last() : "which differs from the entry committed in term " + committed.term(applied.index)));
+                        "node " + applied.nodeId + " applied entry " + applied.index + ", " + (applied.index > committed.lastIndex() ? "but the commit index is " + committed.lastIndex() : "which differs from the entry committed in term " + committed.term(applied.index)));
             }
         }
-        appliedInTurn.clear();
+        appliedInCycle.clear();
     }
 
     void onApplied(int nodeId, long index, long entryHash, long stateHash) {
-        appliedInTurn.add(new Applied(nodeId, index, entryHash));
-        long known = stateHashes.get(index);
+        appliedInCycle.add(new AppliedEntry(nodeId, index, entryHash));
+        long expectedHash = stateHashes.get(index);
         long hash = stateHash == NONE ? 0 : stateHash;
-        if (known == NONE) {
+        if (expectedHash == NONE) {
             stateHashes.put(index, hash);
             events.mix(nodeId, index, entryHash, stateHash, 0);
-        } else if (known != hash) {
+        } else if (expectedHash != hash) {
             throw new Violation(
                     STATE_MACHINE_SAFETY, "state of node " + nodeId + " diverged from another replica after entry " + index);
         }
     }
 
-    void onForced(int nodeId) {
-        tracks.get(nodeId).forced();
+    void onSynced(int nodeId) {
+        replicaCheckers.get(nodeId).onSynced();
     }
 
     /** Checks that a write acknowledged by this group is committed and was executed at the reported index. */
     void acknowledged(long clientId, long sequence, long index) {
         acknowledged++;
         events.mix(clientId, sequence, index, 0, 0);
-        Executions.Execution known = executed.of(clientId, sequence);
+        ExecutedWrites.Execution execution = executions.get(clientId, sequence);
         // After a migration, the new owner responds to a retry from the migrated deduplication state, with its own log
         // index.
-        boolean isIt = known != null && (known.groupId() != groupId || known.index() == index);
-        if (index > committed.last() || !isIt) {
+        boolean matches = execution != null && (execution.groupId() != groupId || execution.index() == index);
+        if (index > committed.lastIndex() || !matches) {
             throw new Violation(
                     ACKNOWLEDGED_IS_COMMITTED,
-                    "client " + clientId + " received an acknowledgement of write " + sequence + " at entry " + index + " of group " + groupId + ", but the commit index is " + committed.last() + " and the write is " + (known == null ? "not applied anywhere" : "entry " + known.index() + " of group " + known.groupId()));
+                    "client " + clientId + " received an acknowledgement of write " + sequence + " at entry " + index + " of group " + groupId + ", but the commit index is " + committed.lastIndex() + " and the write is " + (execution == null ? "not applied anywhere" : "entry " + execution.index() + " of group " + execution.groupId()));
         }
     }
 
     /** Returns the number of committed entries. */
     long committed() {
-        return committed.last();
+        return committed.lastIndex();
     }
 
     /** Returns the number of acknowledged writes. */

@@ -5,7 +5,7 @@ public final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     /** The properties that the simulator checks. */
-    public enum Rule {
+    public enum Invariant {
         /** At most one leader is elected per term. */
         ELECTION_SAFETY,
         /** A leader never removes or replaces its entries. */
@@ -19,7 +19,7 @@ public final class Violation extends RuntimeException {
         /** Every committed entry is durable on a quorum. */
         COMMITTED_IS_DURABLE,
         /** Synced data survives a restart. */
-        FORCED_IS_KEPT,
+        SYNCED_IS_DURABLE,
         /** A replica never reverts its vote, term or commit index. */
         REPLICA_INVARIANT,
         /** Each write is executed only once. */
@@ -29,7 +29,7 @@ public final class Violation extends RuntimeException {
         /** At most one group accepts writes for a shard. */
         ONE_OWNER,
         /** A migration copies all rows, never changes its outcome, and leaves no residual state. */
-        HANDOFF,
+        MIGRATION_SAFETY,
         /** The client history is linearizable. */
         LINEARIZABILITY,
         /** A healed cluster makes progress. */
@@ -38,33 +38,33 @@ public final class Violation extends RuntimeException {
         NODE_FAILURE
     }
 
-    private final Rule rule;
+    private final Invariant invariant;
 
     /**
      * Creates a violation.
      *
-     * @param rule the violated invariant
-     * @param what description of the evidence
+     * @param invariant the violated invariant
+     * @param detail description of the evidence
      */
-    public Violation(Rule rule, String what) {
-        super(rule + ": " + what);
-        this.rule = rule;
+    public Violation(Invariant invariant, String detail) {
+        super(invariant + ": " + detail);
+        this.invariant = invariant;
     }
 
     /**
      * Creates a violation with a cause.
      *
-     * @param rule the violated invariant
-     * @param what description of the evidence
+     * @param invariant the violated invariant
+     * @param detail description of the evidence
      * @param cause exception thrown by a node
      */
-    public Violation(Rule rule, String what, Throwable cause) {
-        super(rule + ": " + what, cause);
-        this.rule = rule;
+    public Violation(Invariant invariant, String detail, Throwable cause) {
+        super(invariant + ": " + detail, cause);
+        this.invariant = invariant;
     }
 
     /** Returns the violated invariant. */
-    public Rule rule() {
-        return rule;
+    public Invariant invariant() {
+        return invariant;
     }
 }

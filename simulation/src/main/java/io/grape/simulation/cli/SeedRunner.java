@@ -1,6 +1,6 @@
 package io.grape.simulation.cli;
 
-import io.grape.simulation.RunCounts;
+import io.grape.simulation.RunStats;
 import io.grape.simulation.RunResult;
 import io.grape.simulation.Simulation;
 import io.grape.simulation.SimulationConfig;
@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 /** Runs seeds sequentially until one fails, and prints progress and results. */
 final class SeedRunner {
     private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final int MINIMIZING_RUNS = 200;
+    private static final int MAX_MINIMIZATION_RUNS = 200;
     private static final int TRACE_LINES = 80;
 
     private final SimulationConfig config;
@@ -40,73 +40,73 @@ final class SeedRunner {
     }
 
     /** Runs a range of seeds and returns whether all passed. */
-    boolean run(long from, int seeds) {
+    boolean run(long firstSeed, int seeds) {
         long startNs = nanoClock.getAsLong();
-        long toldNs = startNs;
-        RunCounts total = RunCounts.ZERO;
-        for (int done = 1; done <= seeds; done++) {
-            RunResult result = simulation.run(from + done - 1);
-            total = total.plus(result.counts());
+        long lastReportNs = startNs;
+        RunStats total = RunStats.ZERO;
+        for (int completed = 1; completed <= seeds; completed++) {
+            RunResult result = simulation.run(firstSeed + completed - 1);
+            total = total.plus(result.stats());
             long nowNs = nanoClock.getAsLong();
-            if (!result.isGood()) {
-                progress(done, seeds, total, nowNs - startNs);
-                tellFailure(result);
+            if (!result.passed()) {
+                printProgress(completed, seeds, total, nowNs - startNs);
+                printFailure(result);
                 return false;
             }
-            if (nowNs - toldNs >= PROGRESS_INTERVAL_NS || done == seeds) {
-                toldNs = nowNs;
-                progress(done, seeds, total, nowNs - startNs);
+            if (nowNs - lastReportNs >= PROGRESS_INTERVAL_NS || completed == seeds) {
+                lastReportNs = nowNs;
+                printProgress(completed, seeds, total, nowNs - startNs);
             }
         }
-        good(total);
+        printSummary(total);
         return true;
     }
 
     /**
      * Runs each per-step crash script with its own seed.
      *
-     * @param from 1-based number of the first script, which is also its seed; allows resuming an interrupted sequence
+     * @param firstSeed 1-based number of the first script, which is also its seed; allows resuming an interrupted sequence
      * @return whether all runs passed
      */
-    boolean runEachStep(long from) {
+    boolean runEachStep(long firstSeed) {
         long startNs = nanoClock.getAsLong();
-        long toldNs = startNs;
-        RunCounts total = RunCounts.ZERO;
-        List<FaultScript> scripts = simulation.scriptsOfSteps();
+        long lastReportNs = startNs;
+        RunStats total = RunStats.ZERO;
+        List<FaultScript> scripts = simulation.generateStepScripts();
         List<Integer> missed = new ArrayList<>();
-        for (int i = Math.clamp(from - 1, 0, scripts.size()); i < scripts.size(); i++) {
+        for (int i = Math.clamp(firstSeed - 1, 0, scripts.size()); i < scripts.size(); i++) {
             RunResult result = simulation.run(i + 1, scripts.get(i), false);
-            if (result.counts().struck() == 0) {
+            if (result.stats().triggeredFaults() == 0) {
                 missed.add(i + 1);
             }
-            total = total.plus(result.counts());
+            total = total.plus(result.stats());
             long nowNs = nanoClock.getAsLong();
-            boolean isLast = i == scripts.size() - 1 || !result.isGood();
-            if (isLast || nowNs - toldNs >= PROGRESS_INTERVAL_NS) {
-                toldNs = nowNs;
-                progress(i + 1, scripts.size(), total, nowNs - startNs);
+            boolean isLast = i == scripts.size() - 1 || !result.passed();
+            if (isLast || nowNs - lastReportNs >= PROGRESS_INTERVAL_NS) {
+                lastReportNs = nowNs;
+                printProgress(i + 1, scripts.size(), total, nowNs - startNs);
             }
-            if (!result.isGood()) {
-                tellFailure(result);
+            if (!result.passed()) {
+                printFailure(result);
                 return false;
             }
         }
         if (!missed.isEmpty()) {
             out.println("Runs that did not reach their step (use --crash-each-step to wait for every step): " + missed);
         }
-        good(total);
+        printSummary(total);
         return true;
     }
 
     /** Runs a crash-point sweep for each seed and returns whether all passed. */
-    boolean walk(long from, int seeds) {
-        RunCounts total = RunCounts.ZERO;
-        int cuts = Simulation.cutsOfWalk();
-        for (long seed = from; seed < from + seeds; seed++) {
-            WalkProgress progress = new WalkProgress(seed, cuts);
-            RunResult result = simulation.walk(seed, false, _ -> progress.onCut());
-            progress.tell();
-            total = total.plus(result.counts());
+    boolean sweepCrashPoints(long firstSeed, int seeds) {
+        RunStats total = RunStats.ZERO;
+        int crashPoints = Simulation.crashPointCount();
+        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
+            SweepProgress progress = new SweepProgress(seed, crashPoints);
+            RunResult result = simulation.sweepCrashPoints(seed, false, _ -> progress.onCrashPoint());
+            progress.print();
+            total = total.plus(result.stats());
             Violation violation = result.violation();
             if (violation != null) {
                 out.println("Seed " + seed + " failed: " + violation.getMessage());
@@ -115,37 +115,37 @@ final class SeedRunner {
                 return false;
             }
         }
-        good(total);
+        printSummary(total);
         return true;
     }
 
     /** Periodically prints the progress of a crash-point sweep. */
-    private final class WalkProgress {
+    private final class SweepProgress {
         private final long seed;
-        private final int cuts;
-        private long toldNs = nanoClock.getAsLong();
-        private int done;
+        private final int crashPoints;
+        private long lastReportNs = nanoClock.getAsLong();
+        private int completed;
 
-        WalkProgress(long seed, int cuts) {
+        SweepProgress(long seed, int crashPoints) {
             this.seed = seed;
-            this.cuts = cuts;
+            this.crashPoints = crashPoints;
         }
 
-        void onCut() {
-            done++;
-            if (nanoClock.getAsLong() - toldNs >= PROGRESS_INTERVAL_NS) {
-                tell();
+        void onCrashPoint() {
+            completed++;
+            if (nanoClock.getAsLong() - lastReportNs >= PROGRESS_INTERVAL_NS) {
+                print();
             }
         }
 
-        void tell() {
-            toldNs = nanoClock.getAsLong();
-            out.println("Seed " + seed + ": " + done + " of " + cuts + " crash points");
+        void print() {
+            lastReportNs = nanoClock.getAsLong();
+            out.println("Seed " + seed + ": " + completed + " of " + crashPoints + " crash points");
             out.flush();
         }
     }
 
-    private void good(RunCounts total) {
+    private void printSummary(RunStats total) {
         out.printf(
                 Locale.ROOT,
                 "All checks passed: %,d log entries, %,d acknowledged writes, %,d responses, %,d elections, " + "%,d node starts, %,d snapshots installed, %,d migrations committed, " + "%,d migrations aborted, %,d replica moves, %,d step-triggered faults%n",
@@ -155,20 +155,20 @@ final class SeedRunner {
                 total.elections(),
                 total.starts(),
                 total.installedSnapshots(),
-                total.moved(),
-                total.aborted(),
-                total.relocated(),
-                total.struck());
+                total.committedMigrations(),
+                total.abortedMigrations(),
+                total.replicaMoves(),
+                total.triggeredFaults());
         out.flush();
     }
 
-    private void progress(int done, int seeds, RunCounts total, long elapsedNs) {
+    private void printProgress(int completed, int seeds, RunStats total, long elapsedNs) {
         double simulatedHours = total.simulatedNs() / 3.6e12;
         double minutes = Math.max(1, elapsedNs) / 6e10;
         out.printf(
                 Locale.ROOT,
                 "Seeds %d of %d, %.2f simulated hours, %.2f per minute, %,d steps%n",
-                done,
+                completed,
                 seeds,
                 simulatedHours,
                 simulatedHours / minutes,
@@ -176,7 +176,7 @@ final class SeedRunner {
         out.flush();
     }
 
-    private void tellFailure(RunResult failed) {
+    private void printFailure(RunResult failed) {
         Violation violation = failed.violation();
         if (violation == null) {
             return;
@@ -184,9 +184,9 @@ final class SeedRunner {
         out.println("Seed " + failed.seed() + " failed: " + violation.getMessage());
         out.println("Minimizing the fault script...");
         out.flush();
-        RunResult smallest = simulation.minimize(failed, MINIMIZING_RUNS);
-        out.println(smallest.script().size() + " of " + failed.script().size() + " faults reproduce the failure:");
-        tell(smallest);
+        RunResult minimized = simulation.minimize(failed, MAX_MINIMIZATION_RUNS);
+        out.println(minimized.script().size() + " of " + failed.script().size() + " faults reproduce the failure:");
+        print(minimized);
         out.println("To reproduce: ./grape simulate --seed " + failed.seed() + options());
         out.println("To use the minimized script, save the faults above to a file and add --script FILE");
         out.flush();
@@ -194,22 +194,22 @@ final class SeedRunner {
 
     private String options() {
         String text = " --nodes " + config.nodes() + " --groups " + config.groups() + " --shards "
-                + config.shards() + " --moves " + config.moves() + " --clients " + config.clients()
-                + " --fault-ms " + config.faultsMs() + placementOptions();
+                + config.shards() + " --moves " + config.migrations() + " --clients " + config.clients()
+                + " --fault-ms " + config.faultDurationMs() + placementOptions();
         return config.defect() == Defect.NONE ? text : text + " --defect " + config.defect();
     }
 
     private String placementOptions() {
         PlacementConfig placement = config.placement();
-        return placement.isOn()
+        return placement.isEnabled()
                 ? " --joins " + placement.joins() + " --leaves " + placement.leaves() + " --replicas "
                         + placement.replicas() + " --replica-moves " + placement.moves() + " --transient-nodes "
-                        + placement.guests()
+                        + placement.transientNodes()
                 : "";
     }
 
     /** Prints a run's fault script, most recent events and outcome. */
-    void tell(RunResult result) {
+    void print(RunResult result) {
         FaultScript script = result.script();
         out.println(script.size() == 0 ? "No faults" : script);
         List<String> trace = result.trace();
@@ -217,7 +217,7 @@ final class SeedRunner {
         trace.subList(Math.max(0, trace.size() - TRACE_LINES), trace.size()).forEach(out::println);
         Violation violation = result.violation();
         out.println(violation == null ? "All checks passed" : violation.getMessage());
-        out.println("Seed " + result.seed() + ", event hash " + Long.toHexString(result.eventHash()) + ", " + result.counts().steps() + " steps");
+        out.println("Seed " + result.seed() + ", event hash " + Long.toHexString(result.eventHash()) + ", " + result.stats().steps() + " steps");
         out.flush();
     }
 }

@@ -34,7 +34,7 @@ final class SimulateCommand implements Callable<Integer> {
             paramLabel = "SEED",
             defaultValue = "1",
             description = "First seed, or first run number with --each-step (default: 1)")
-    private long from;
+    private long firstSeed;
 
     @Option(names = "--seed", paramLabel = "SEED", description = "Run a single seed and print its event trace")
     private @Nullable Long seed;
@@ -64,7 +64,7 @@ final class SimulateCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "0",
             description = "Shard migrations per run, with faults injected at their steps (default: ${DEFAULT-VALUE})")
-    private int moves;
+    private int migrations;
 
     @Option(
             names = "--joins",
@@ -99,7 +99,7 @@ final class SimulateCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "0",
             description = "Number of joining nodes that leave again shortly afterwards (default: ${DEFAULT-VALUE})")
-    private int guests;
+    private int transientNodes;
 
     @Option(
             names = "--each-step",
@@ -111,7 +111,7 @@ final class SimulateCommand implements Callable<Integer> {
             names = "--crash-each-step",
             description =
                     "Instead of random faults, cut power to each victim at each step of a replica move and a" + " shard migration in a single run; fails if a step is not reached; requires --replicas")
-    private boolean walk;
+    private boolean crashEachStep;
 
     @Option(names = "--clients", paramLabel = "N", defaultValue = "3", description = "Number of clients (default: 3)")
     private int clients;
@@ -121,7 +121,7 @@ final class SimulateCommand implements Callable<Integer> {
             paramLabel = "MS",
             defaultValue = "3000",
             description = "Duration of fault injection in virtual milliseconds (default: 3000)")
-    private int faultsMs;
+    private int faultDurationMs;
 
     @Option(
             names = "--defect",
@@ -137,56 +137,56 @@ final class SimulateCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         SimulationConfig config = config();
         SeedRunner runner = new SeedRunner(config, spec.commandLine().getOut(), System::nanoTime);
-        boolean isGood;
+        boolean passed;
         if (eachStep) {
-            if (!config.placement().isOn()) {
+            if (!config.placement().isEnabled()) {
                 throw new picocli.CommandLine.ParameterException(spec.commandLine(), "--each-step requires --replicas");
             }
-            isGood = runner.runEachStep(from);
-        } else if (walk) {
-            isGood = walk(config, runner);
+            passed = runner.runEachStep(firstSeed);
+        } else if (crashEachStep) {
+            passed = sweepCrashPoints(config, runner);
         } else if (seed == null) {
-            isGood = runner.run(from, seeds);
+            passed = runner.run(firstSeed, seeds);
         } else {
             Simulation simulation = new Simulation(config);
-            FaultScript faults = script == null ? simulation.scriptOf(seed) : read(script);
+            FaultScript faults = script == null ? simulation.generateScript(seed) : readScript(script);
             RunResult result = simulation.run(seed, faults, true);
-            runner.tell(result);
-            isGood = result.isGood();
+            runner.print(result);
+            passed = result.passed();
         }
-        return isGood ? ExitCode.OK : ExitCode.CHECK_FAILED;
+        return passed ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
-    private boolean walk(SimulationConfig config, SeedRunner runner) {
+    private boolean sweepCrashPoints(SimulationConfig config, SeedRunner runner) {
         boolean hasFreeNode = replicas > 0 && replicas < Math.min(nodes, nodes + joins - leaves);
         if (groups < 2 || !hasFreeNode) {
             throw new picocli.CommandLine.ParameterException(
                     spec.commandLine(), "--crash-each-step requires at least 2 --groups, and --replicas above 0 and below the node count");
         }
         if (seed == null) {
-            return runner.walk(from, seeds);
+            return runner.sweepCrashPoints(firstSeed, seeds);
         }
-        RunResult result = new Simulation(config).walk(seed, true, _ -> {});
-        runner.tell(result);
-        return result.isGood();
+        RunResult result = new Simulation(config).sweepCrashPoints(seed, true, _ -> {});
+        runner.print(result);
+        return result.passed();
     }
 
     private SimulationConfig config() {
         try {
-            PlacementConfig placement = new PlacementConfig(joins, leaves, replicas, replicaMoves, guests);
-            return new SimulationConfig(nodes, groups, shards, moves, clients, faultsMs, defect, placement);
-        } catch (IllegalArgumentException refused) {
+            PlacementConfig placement = new PlacementConfig(joins, leaves, replicas, replicaMoves, transientNodes);
+            return new SimulationConfig(nodes, groups, shards, migrations, clients, faultDurationMs, defect, placement);
+        } catch (IllegalArgumentException e) {
             throw new picocli.CommandLine.ParameterException(
-                    spec.commandLine(), String.valueOf(refused.getMessage()), refused);
+                    spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
     }
 
-    private FaultScript read(Path file) throws IOException {
+    private FaultScript readScript(Path file) throws IOException {
         try {
             return FaultScript.parse(Files.readString(file));
-        } catch (IllegalArgumentException unreadable) {
+        } catch (IllegalArgumentException e) {
             throw new picocli.CommandLine.ParameterException(
-                    spec.commandLine(), file + ": " + unreadable.getMessage(), unreadable);
+                    spec.commandLine(), file + ": " + e.getMessage(), e);
         }
     }
 }

@@ -13,42 +13,42 @@ public sealed interface Fault {
     /**
      * Crashes a node.
      *
-     * @param power 1 for a power loss, or 0 for a process kill, which preserves the page cache
+     * @param powerLoss 1 for a power loss, or 0 for a process kill, which preserves the page cache
      */
-    record Crash(int node, int power) implements Fault {}
+    record Crash(int node, int powerLoss) implements Fault {}
 
     /** Starts the node's process if it is not running. */
     record Restart(int node) implements Fault {}
 
     /** Suspends the node's process for the given duration. */
-    record Pause(int node, int ms) implements Fault {}
+    record Pause(int node, int durationMs) implements Fault {}
 
     /** Moves the node's clock forward, as after a machine suspension. */
-    record ClockJump(int node, int ms) implements Fault {}
+    record ClockJump(int node, int durationMs) implements Fault {}
 
     /** Sets the drift of the node's clock in parts per million. */
-    record ClockDrift(int node, int perMillion) implements Fault {}
+    record ClockDrift(int node, int ppm) implements Fault {}
 
     /** Partitions the nodes in the mask from all other nodes. */
     record Partition(int mask) implements Fault {}
 
     /** Drops all packets from one address to another, in that direction only. */
-    record Cut(int from, int to) implements Fault {}
+    record CutLink(int from, int to) implements Fault {}
 
     /** Restores all links that were cut or partitioned. */
-    record Mend() implements Fault {}
+    record RestoreLinks() implements Fault {}
 
     /** Sets the loss, duplication and reordering rates (per thousand packets) and the maximum delay of all links. */
-    record Weather(int lost, int doubled, int reordered, int maxDelayUs) implements Fault {}
+    record NetworkQuality(int lost, int duplicated, int reordered, int maxDelayUs) implements Fault {}
 
     /** Resets a connection: drops in-flight packets in both directions and starts new streams. */
-    record Reset(int one, int other) implements Fault {}
+    record Reset(int first, int second) implements Fault {}
 
     /** Fails the next sync on the node's disk. */
-    record FailForce(int node) implements Fault {}
+    record FailSync(int node) implements Fault {}
 
     /** Adds a delay to every sync on the node's disk; 0 removes the delay. */
-    record SlowForce(int node, int ms) implements Fault {}
+    record SlowSync(int node, int durationMs) implements Fault {}
 
     /** Marks the node's disk as full (1) or frees it again (0). */
     record FullDisk(int node, int full) implements Fault {}
@@ -57,28 +57,28 @@ public sealed interface Fault {
     record FlipBit(int node) implements Fault {}
 
     /** Requests a leadership transfer to the node in every group. */
-    record Transfer(int node) implements Fault {}
+    record TransferLeadership(int node) implements Fault {}
 
     /** Requests migration of a shard to a group, or to the next group if that group already owns it. */
-    record Move(int shard, int group) implements Fault {}
+    record Migrate(int shard, int group) implements Fault {}
 
     /** Requests an abort of the shard's migration. */
-    record GiveUp(int shard) implements Fault {}
+    record AbortMigration(int shard) implements Fault {}
 
     /**
      * Arms a one-shot fault that triggers when any shard migration next reaches the given step.
      *
-     * @param step step number, as defined by {@code MoveStep}
+     * @param step step number, as defined by {@code MigrationStage}
      * @param applied 0 to trigger when the step is first appended to a log, 1 when it is first applied
-     * @param what {@link #GIVE_UP} or {@link #CRASH}
+     * @param action {@link #ABORT} or {@link #CRASH}
      * @param victim {@link #SOURCE_LEADER}, {@link #DESTINATION_LEADER}, {@link #METADATA_LEADER},
-     *     {@link #WHO_SAW_IT} or {@link #EVERYONE}
-     * @param power see {@link Crash}
-     * @param downMs delay before the victims restart
+     *     {@link #FIRST_OBSERVER} or {@link #ALL_NODES}
+     * @param powerLoss see {@link Crash}
+     * @param downtimeMs delay before the victims restart
      */
-    record AtStep(int step, int applied, int what, int victim, int power, int downMs) implements Fault {
+    record AtStep(int step, int applied, int action, int victim, int powerLoss, int downtimeMs) implements Fault {
         /** Requests an abort of the migration. */
-        public static final int GIVE_UP = 0;
+        public static final int ABORT = 0;
         /** Crashes the victims and restarts them later. */
         public static final int CRASH = 1;
         /** The leader of the source group. */
@@ -88,16 +88,16 @@ public sealed interface Fault {
         /** The leader of the metadata group. */
         public static final int METADATA_LEADER = 2;
         /** The first node to append the step (the coordinator) or to apply it. */
-        public static final int WHO_SAW_IT = 3;
+        public static final int FIRST_OBSERVER = 3;
         /** All nodes. */
-        public static final int EVERYONE = 4;
+        public static final int ALL_NODES = 4;
     }
 
     /** Proposes {@code count} earlier migration commands again, simulating delayed duplicates. */
-    record Echo(int count) implements Fault {}
+    record ReplayCommands(int count) implements Fault {}
 
     /** Requests a membership change to the given voters and learners in every group. */
-    record Members(int voters, int learners) implements Fault {}
+    record ChangeMembership(int voters, int learners) implements Fault {}
 
     /** Starts a new node and adds it to the cluster. */
     record Join(int node) implements Fault {}
@@ -109,7 +109,7 @@ public sealed interface Fault {
      * Requests a manual move of one of a group's replicas.
      *
      * @param from source node id, {@link #LEADER} or {@link #FOLLOWER}
-     * @param to target node id or {@link #ANYBODY}
+     * @param to target node id or {@link #ANY_NODE}
      */
     record MoveReplica(int group, int from, int to) implements Fault {
         /** The group's current leader. */
@@ -117,7 +117,7 @@ public sealed interface Fault {
         /** Any member other than the leader. */
         public static final int FOLLOWER = -2;
         /** Any node without a replica of the group. */
-        public static final int ANYBODY = -1;
+        public static final int ANY_NODE = -1;
     }
 
     /**
@@ -125,23 +125,23 @@ public sealed interface Fault {
      *
      * @param step step number, as defined by {@code ReplicaStage}
      * @param applied see {@link AtStep}
-     * @param victim {@link #GROUP_LEADER}, {@link #WHO_LEAVES}, {@link #WHO_COMES}, {@link #METADATA_LEADER},
-     *     {@link #WHO_SAW_IT} or {@link #EVERYONE}
-     * @param power see {@link Crash}
-     * @param downMs delay before the victims restart
+     * @param victim {@link #GROUP_LEADER}, {@link #SOURCE_NODE}, {@link #TARGET_NODE}, {@link #METADATA_LEADER},
+     *     {@link #FIRST_OBSERVER} or {@link #ALL_NODES}
+     * @param powerLoss see {@link Crash}
+     * @param downtimeMs delay before the victims restart
      */
-    record AtReplicaStep(int step, int applied, int victim, int power, int downMs) implements Fault {
+    record AtReplicaStep(int step, int applied, int victim, int powerLoss, int downtimeMs) implements Fault {
         /** The group's leader, which drives the move. */
         public static final int GROUP_LEADER = 0;
         /** The node that the replica moves from. */
-        public static final int WHO_LEAVES = 1;
+        public static final int SOURCE_NODE = 1;
         /** The node that the replica moves to. */
-        public static final int WHO_COMES = 2;
+        public static final int TARGET_NODE = 2;
         /** The leader of the metadata group. */
         public static final int METADATA_LEADER = 3;
         /** The first node to append or apply the step. */
-        public static final int WHO_SAW_IT = 4;
+        public static final int FIRST_OBSERVER = 4;
         /** All nodes. */
-        public static final int EVERYONE = 5;
+        public static final int ALL_NODES = 5;
     }
 }

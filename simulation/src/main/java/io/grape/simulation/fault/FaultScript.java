@@ -32,17 +32,17 @@ public record FaultScript(List<TimedFault> faults) {
     }
 
     /** Returns a copy without the faults that match the predicate. */
-    public FaultScript without(Predicate<Fault> kind) {
+    public FaultScript without(Predicate<Fault> excluded) {
         return new FaultScript(
-                faults.stream().filter(timed -> !kind.test(timed.fault())).toList());
+                faults.stream().filter(timed -> !excluded.test(timed.fault())).toList());
     }
 
     @Override
     public String toString() {
-        return faults.stream().map(FaultScript::line).collect(Collectors.joining("\n"));
+        return faults.stream().map(FaultScript::formatLine).collect(Collectors.joining("\n"));
     }
 
-    private static String line(TimedFault timed) {
+    private static String formatLine(TimedFault timed) {
         StringBuilder line = new StringBuilder()
                 .append(timed.atMs())
                 .append(' ')
@@ -51,8 +51,8 @@ public record FaultScript(List<TimedFault> faults) {
             for (RecordComponent component : timed.fault().getClass().getRecordComponents()) {
                 line.append(' ').append(component.getAccessor().invoke(timed.fault()));
             }
-        } catch (ReflectiveOperationException impossible) {
-            throw new IllegalStateException(impossible);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
         }
         return line.toString();
     }
@@ -77,28 +77,28 @@ public record FaultScript(List<TimedFault> faults) {
     }
 
     private static TimedFault parseLine(String line) {
-        String[] words = line.split(" +", -1);
+        String[] tokens = line.split(" +", -1);
         try {
-            int atMs = Integer.parseInt(words[0]);
+            int atMs = Integer.parseInt(tokens[0]);
             for (Class<?> type : Fault.class.getPermittedSubclasses()) {
-                if (name(type).equals(words[1])) {
-                    return new TimedFault(atMs, make(type, words));
+                if (name(type).equals(tokens[1])) {
+                    return new TimedFault(atMs, createFault(type, tokens));
                 }
             }
-        } catch (ReflectiveOperationException | RuntimeException unreadable) {
-            throw new IllegalArgumentException("invalid fault script line: " + line, unreadable);
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            throw new IllegalArgumentException("invalid fault script line: " + line, e);
         }
         throw new IllegalArgumentException("unknown fault type in line: " + line);
     }
 
-    private static Fault make(Class<?> type, String[] words) throws ReflectiveOperationException {
+    private static Fault createFault(Class<?> type, String[] tokens) throws ReflectiveOperationException {
         Class<?>[] types = Arrays.stream(type.getRecordComponents())
                 .map(RecordComponent::getType)
                 .toArray(Class<?>[]::new);
-        if (words.length != types.length + 2) {
+        if (tokens.length != types.length + 2) {
             throw new IllegalArgumentException(name(type) + " requires " + types.length + " integer arguments");
         }
-        Object[] values = Arrays.stream(words).skip(2).map(Integer::parseInt).toArray();
+        Object[] values = Arrays.stream(tokens).skip(2).map(Integer::parseInt).toArray();
         Constructor<?> constructor = type.getDeclaredConstructor(types);
         return (Fault) constructor.newInstance(values);
     }

@@ -9,12 +9,12 @@ import java.util.SplittableRandom;
  * at once masks some bugs (swarm testing; Groce et al., ISSTA 2012).
  */
 public final class ScriptGenerator {
-    private static final int PER_CENT = 100;
+    private static final int PERCENT = 100;
 
     private final SplittableRandom random;
     private final int nodes;
     private final int clients;
-    private final int lengthMs;
+    private final int durationMs;
     private final List<TimedFault> faults = new ArrayList<>();
 
     /**
@@ -23,13 +23,13 @@ public final class ScriptGenerator {
      * @param random source of randomness
      * @param nodes number of nodes
      * @param clients number of clients
-     * @param lengthMs duration of the fault injection phase
+     * @param durationMs duration of the fault injection phase
      */
-    public ScriptGenerator(SplittableRandom random, int nodes, int clients, int lengthMs) {
+    public ScriptGenerator(SplittableRandom random, int nodes, int clients, int durationMs) {
         this.random = random;
         this.nodes = nodes;
         this.clients = clients;
-        this.lengthMs = lengthMs;
+        this.durationMs = durationMs;
     }
 
     /** Generates a script. One in ten is empty, so that fault-free operation is also tested. */
@@ -37,186 +37,186 @@ public final class ScriptGenerator {
         if (random.nextInt(10) == 0) {
             return FaultScript.EMPTY;
         }
-        boolean changesMembers = maybe(30);
-        if (maybe(50)) {
-            weather();
+        boolean changesMembers = chance(30);
+        if (chance(50)) {
+            addNetworkDegradation();
         }
-        if (maybe(60)) {
-            crashes();
+        if (chance(60)) {
+            addCrashes();
         }
-        if (maybe(50)) {
-            partitions();
+        if (chance(50)) {
+            addPartitions();
         }
-        if (maybe(40)) {
-            cuts();
+        if (chance(40)) {
+            addLinkCuts();
         }
-        if (maybe(40)) {
-            resets();
+        if (chance(40)) {
+            addResets();
         }
-        if (maybe(40)) {
-            pauses();
+        if (chance(40)) {
+            addPauses();
         }
-        if (maybe(40)) {
-            clocks();
+        if (chance(40)) {
+            addClockFaults();
         }
-        if (maybe(40)) {
-            disks();
+        if (chance(40)) {
+            addDiskFaults();
         }
-        if (maybe(40)) {
-            transfers();
+        if (chance(40)) {
+            addLeadershipTransfers();
         }
         if (changesMembers) {
-            memberships();
-        } else if (maybe(20)) {
-            flips();
+            addMembershipChanges();
+        } else if (chance(20)) {
+            addBitFlips();
         }
         return new FaultScript(faults);
     }
 
-    private boolean maybe(int perCent) {
-        return random.nextInt(PER_CENT) < perCent;
+    private boolean chance(int percent) {
+        return random.nextInt(PERCENT) < percent;
     }
 
-    private int node() {
+    private int randomNode() {
         return random.nextInt(nodes);
     }
 
-    private int within(int from, int to) {
+    private int randomBetween(int from, int to) {
         return from + random.nextInt(to - from + 1);
     }
 
-    private int times(int most) {
-        return within(1, most);
+    private int randomCount(int max) {
+        return randomBetween(1, max);
     }
 
-    private int moment() {
-        return random.nextInt(lengthMs);
+    private int randomTimeMs() {
+        return random.nextInt(durationMs);
     }
 
     private void add(int atMs, Fault fault) {
-        faults.add(new TimedFault(Math.min(atMs, lengthMs), fault));
+        faults.add(new TimedFault(Math.min(atMs, durationMs), fault));
     }
 
-    private void weather() {
-        for (int i = times(3); i > 0; i--) {
-            int atMs = moment();
-            int lost = maybe(60) ? within(1, 150) : 0;
-            int doubled = maybe(50) ? within(1, 150) : 0;
-            int reordered = maybe(50) ? within(1, 300) : 0;
-            add(atMs, new Fault.Weather(lost, doubled, reordered, within(200, 20_000)));
-            add(atMs + within(100, lengthMs / 2), new Fault.Weather(0, 0, 0, 300));
+    private void addNetworkDegradation() {
+        for (int i = randomCount(3); i > 0; i--) {
+            int atMs = randomTimeMs();
+            int lost = chance(60) ? randomBetween(1, 150) : 0;
+            int duplicated = chance(50) ? randomBetween(1, 150) : 0;
+            int reordered = chance(50) ? randomBetween(1, 300) : 0;
+            add(atMs, new Fault.NetworkQuality(lost, duplicated, reordered, randomBetween(200, 20_000)));
+            add(atMs + randomBetween(100, durationMs / 2), new Fault.NetworkQuality(0, 0, 0, 300));
         }
     }
 
-    private void crashes() {
-        boolean power = maybe(70);
-        for (int i = times(5); i > 0; i--) {
-            int atMs = moment();
-            if (maybe(15)) {
-                everyone(atMs, power);
+    private void addCrashes() {
+        boolean powerLoss = chance(70);
+        for (int i = randomCount(5); i > 0; i--) {
+            int atMs = randomTimeMs();
+            if (chance(15)) {
+                addClusterCrash(atMs, powerLoss);
                 continue;
             }
-            int node = node();
-            add(atMs, new Fault.Crash(node, power ? 1 : 0));
-            add(atMs + within(5, 600), new Fault.Restart(node));
+            int node = randomNode();
+            add(atMs, new Fault.Crash(node, powerLoss ? 1 : 0));
+            add(atMs + randomBetween(5, 600), new Fault.Restart(node));
         }
     }
 
-    private void everyone(int atMs, boolean power) {
+    private void addClusterCrash(int atMs, boolean powerLoss) {
         for (int node = 0; node < nodes; node++) {
-            add(atMs, new Fault.Crash(node, power ? 1 : 0));
-            add(atMs + within(5, 300), new Fault.Restart(node));
+            add(atMs, new Fault.Crash(node, powerLoss ? 1 : 0));
+            add(atMs + randomBetween(5, 300), new Fault.Restart(node));
         }
     }
 
-    private void partitions() {
-        for (int i = times(4); i > 0; i--) {
-            int atMs = moment();
-            add(atMs, new Fault.Partition(within(1, (1 << nodes) - 2)));
-            add(atMs + within(50, 1_200), new Fault.Mend());
+    private void addPartitions() {
+        for (int i = randomCount(4); i > 0; i--) {
+            int atMs = randomTimeMs();
+            add(atMs, new Fault.Partition(randomBetween(1, (1 << nodes) - 2)));
+            add(atMs + randomBetween(50, 1_200), new Fault.RestoreLinks());
         }
     }
 
-    private void cuts() {
-        for (int i = times(4); i > 0; i--) {
-            int atMs = moment();
-            for (int j = times(3); j > 0; j--) {
-                boolean toClient = maybe(25);
-                int one = node();
-                int other = toClient
+    private void addLinkCuts() {
+        for (int i = randomCount(4); i > 0; i--) {
+            int atMs = randomTimeMs();
+            for (int j = randomCount(3); j > 0; j--) {
+                boolean toClient = chance(25);
+                int node = randomNode();
+                int peer = toClient
                         ? Fault.FIRST_CLIENT + random.nextInt(clients)
-                        : (one + 1 + random.nextInt(nodes - 1)) % nodes;
-                add(atMs, maybe(50) ? new Fault.Cut(one, other) : new Fault.Cut(other, one));
+                        : (node + 1 + random.nextInt(nodes - 1)) % nodes;
+                add(atMs, chance(50) ? new Fault.CutLink(node, peer) : new Fault.CutLink(peer, node));
             }
-            add(atMs + within(50, 1_200), new Fault.Mend());
+            add(atMs + randomBetween(50, 1_200), new Fault.RestoreLinks());
         }
     }
 
-    private void resets() {
-        for (int i = times(8); i > 0; i--) {
-            int other = maybe(30) ? Fault.FIRST_CLIENT + random.nextInt(clients) : node();
-            add(moment(), new Fault.Reset(node(), other));
+    private void addResets() {
+        for (int i = randomCount(8); i > 0; i--) {
+            int peer = chance(30) ? Fault.FIRST_CLIENT + random.nextInt(clients) : randomNode();
+            add(randomTimeMs(), new Fault.Reset(randomNode(), peer));
         }
     }
 
-    private void pauses() {
-        for (int i = times(5); i > 0; i--) {
-            add(moment(), new Fault.Pause(node(), maybe(70) ? within(1, 120) : within(120, 1_000)));
+    private void addPauses() {
+        for (int i = randomCount(5); i > 0; i--) {
+            add(randomTimeMs(), new Fault.Pause(randomNode(), chance(70) ? randomBetween(1, 120) : randomBetween(120, 1_000)));
         }
     }
 
-    private void clocks() {
-        for (int i = times(4); i > 0; i--) {
-            add(moment(), new Fault.ClockJump(node(), maybe(70) ? within(1, 200) : within(200, 5_000)));
-            add(moment(), new Fault.ClockDrift(node(), within(-50_000, 50_000)));
+    private void addClockFaults() {
+        for (int i = randomCount(4); i > 0; i--) {
+            add(randomTimeMs(), new Fault.ClockJump(randomNode(), chance(70) ? randomBetween(1, 200) : randomBetween(200, 5_000)));
+            add(randomTimeMs(), new Fault.ClockDrift(randomNode(), randomBetween(-50_000, 50_000)));
         }
     }
 
-    private void disks() {
-        for (int i = times(4); i > 0; i--) {
-            int node = node();
-            int atMs = moment();
+    private void addDiskFaults() {
+        for (int i = randomCount(4); i > 0; i--) {
+            int node = randomNode();
+            int atMs = randomTimeMs();
             switch (random.nextInt(3)) {
-                case 0 -> add(atMs, new Fault.FailForce(node));
+                case 0 -> add(atMs, new Fault.FailSync(node));
                 case 1 -> {
-                    add(atMs, new Fault.SlowForce(node, within(5, 300)));
-                    add(atMs + within(50, 1_500), new Fault.SlowForce(node, 0));
+                    add(atMs, new Fault.SlowSync(node, randomBetween(5, 300)));
+                    add(atMs + randomBetween(50, 1_500), new Fault.SlowSync(node, 0));
                 }
                 default -> {
                     add(atMs, new Fault.FullDisk(node, 1));
-                    add(atMs + within(50, 1_500), new Fault.FullDisk(node, 0));
+                    add(atMs + randomBetween(50, 1_500), new Fault.FullDisk(node, 0));
                 }
             }
         }
     }
 
-    private void transfers() {
-        for (int i = times(6); i > 0; i--) {
-            add(moment(), new Fault.Transfer(node()));
+    private void addLeadershipTransfers() {
+        for (int i = randomCount(6); i > 0; i--) {
+            add(randomTimeMs(), new Fault.TransferLeadership(randomNode()));
         }
     }
 
     /** Requests each change twice, because new voters must be added as learners first. */
-    private void memberships() {
-        for (int i = times(5); i > 0; i--) {
-            int atMs = moment();
-            int voters = within(1, (1 << nodes) - 1);
+    private void addMembershipChanges() {
+        for (int i = randomCount(5); i > 0; i--) {
+            int atMs = randomTimeMs();
+            int voters = randomBetween(1, (1 << nodes) - 1);
             int learners = random.nextInt(1 << nodes) & ~voters;
-            add(atMs, new Fault.Members(voters, learners));
-            add(atMs + within(50, 400), new Fault.Members(voters, learners));
+            add(atMs, new Fault.ChangeMembership(voters, learners));
+            add(atMs + randomBetween(50, 400), new Fault.ChangeMembership(voters, learners));
         }
     }
 
     /** Corrupts only a minority of the nodes, because a corrupt node may never restart. */
-    private void flips() {
-        int most = (nodes - 1) / 2;
-        int first = node();
-        for (int i = 0; i < most; i++) {
+    private void addBitFlips() {
+        int max = (nodes - 1) / 2;
+        int first = randomNode();
+        for (int i = 0; i < max; i++) {
             int node = (first + i) % nodes;
-            int atMs = moment();
+            int atMs = randomTimeMs();
             add(atMs, new Fault.Crash(node, 0));
             add(atMs + 1, new Fault.FlipBit(node));
-            add(atMs + within(5, 300), new Fault.Restart(node));
+            add(atMs + randomBetween(5, 300), new Fault.Restart(node));
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  */
 public final class ScriptMinimizer {
     private final Predicate<FaultScript> fails;
-    private int runsLeft;
+    private int remainingRuns;
 
     /**
      * Creates a minimizer.
@@ -20,35 +20,35 @@ public final class ScriptMinimizer {
      */
     public ScriptMinimizer(Predicate<FaultScript> fails, int maxRuns) {
         this.fails = fails;
-        this.runsLeft = maxRuns;
+        this.remainingRuns = maxRuns;
     }
 
     /** Returns a script that still fails. Unless the run limit was reached, no single fault can be removed from it. */
     public FaultScript minimize(FaultScript failing) {
-        List<TimedFault> kept = new ArrayList<>(failing.faults());
-        int piece = Math.max(1, kept.size() / 2);
-        while (runsLeft > 0) {
+        List<TimedFault> remaining = new ArrayList<>(failing.faults());
+        int chunkSize = Math.max(1, remaining.size() / 2);
+        while (remainingRuns > 0) {
             boolean isSmaller = false;
-            for (int from = 0; from < kept.size() && runsLeft > 0; ) {
-                List<TimedFault> candidate = new ArrayList<>(kept);
-                candidate.subList(from, Math.min(kept.size(), from + piece)).clear();
+            for (int from = 0; from < remaining.size() && remainingRuns > 0; ) {
+                List<TimedFault> candidate = new ArrayList<>(remaining);
+                candidate.subList(from, Math.min(remaining.size(), from + chunkSize)).clear();
                 if (stillFails(candidate)) {
-                    kept = candidate;
+                    remaining = candidate;
                     isSmaller = true;
                 } else {
-                    from += piece;
+                    from += chunkSize;
                 }
             }
-            if (piece == 1 && !isSmaller) {
+            if (chunkSize == 1 && !isSmaller) {
                 break;
             }
-            piece = Math.max(1, piece / 2);
+            chunkSize = Math.max(1, chunkSize / 2);
         }
-        return new FaultScript(kept);
+        return new FaultScript(remaining);
     }
 
     private boolean stillFails(List<TimedFault> candidate) {
-        runsLeft--;
+        remainingRuns--;
         return fails.test(new FaultScript(candidate));
     }
 }

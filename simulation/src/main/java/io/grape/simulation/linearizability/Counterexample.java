@@ -29,28 +29,28 @@ final class Counterexample {
     private final List<Operation> operations;
     private final KeySearch search;
 
-    Counterexample(List<Operation> history, Positions positions, KeySearch failed) {
+    Counterexample(List<Operation> history, Positions positions, KeySearch failedSearch) {
         this.positions = positions;
-        List<Operation> smallest = cut(history, failed.furthestAnswer());
-        if (!isImpossible(smallest)) {
+        List<Operation> minimized = truncate(history, failedSearch.blockingOperation());
+        if (!isNonLinearizable(minimized)) {
             // The violation was not confirmed within the search limit, so report the full history.
-            smallest = new ArrayList<>(history);
-        } else if (smallest.size() <= MAX_OPERATIONS_TO_SHRINK) {
-            shrink(smallest);
+            minimized = new ArrayList<>(history);
+        } else if (minimized.size() <= MAX_OPERATIONS_TO_SHRINK) {
+            shrink(minimized);
         }
-        operations = smallest;
+        operations = minimized;
         operations.sort(Comparator.comparingLong(Operation::invokedAt).thenComparingInt(Operation::id));
-        KeySearch again = new KeySearch(operations, positions, MAX_CONFIGURATIONS);
-        search = again.run() == KeySearch.Result.NOT_LINEARIZABLE ? again : failed;
+        KeySearch rerun = new KeySearch(operations, positions, MAX_CONFIGURATIONS);
+        search = rerun.run() == KeySearch.Result.NOT_LINEARIZABLE ? rerun : failedSearch;
     }
 
-    private static List<Operation> cut(List<Operation> history, Operation last) {
-        List<Operation> cut = new ArrayList<>();
+    private static List<Operation> truncate(List<Operation> history, Operation last) {
+        List<Operation> prefix = new ArrayList<>();
         for (Operation operation : history) {
             if (operation.returnedAt() <= last.returnedAt()) {
-                cut.add(operation);
+                prefix.add(operation);
             } else if (operation.invokedAt() <= last.returnedAt() && operation.call() instanceof Call.Write) {
-                cut.add(new Operation(
+                prefix.add(new Operation(
                         operation.id(),
                         operation.client(),
                         operation.key(),
@@ -60,56 +60,56 @@ final class Counterexample {
                         Operation.NEVER));
             }
         }
-        return cut;
+        return prefix;
     }
 
-    private void shrink(List<Operation> smallest) {
-        for (int at = smallest.size() - 1; at >= 0; at--) {
-            Operation operation = smallest.remove(at);
-            if (!mayBeLeftOut(operation, smallest) || !isImpossible(smallest)) {
-                smallest.add(at, operation);
+    private void shrink(List<Operation> minimized) {
+        for (int index = minimized.size() - 1; index >= 0; index--) {
+            Operation operation = minimized.remove(index);
+            if (!isRemovable(operation, minimized) || !isNonLinearizable(minimized)) {
+                minimized.add(index, operation);
             }
         }
     }
 
-    private static boolean mayBeLeftOut(Operation operation, List<Operation> others) {
+    private static boolean isRemovable(Operation operation, List<Operation> others) {
         if (!(operation.call() instanceof Call.Write write) || operation.outcome() instanceof Outcome.Mismatch) {
             return true;
         }
-        return others.stream().noneMatch(other -> mayShow(other, operation, write));
+        return others.stream().noneMatch(other -> mayObserve(other, operation, write));
     }
 
     /** Returns whether the response to {@code other} could depend on the write. */
-    private static boolean mayShow(Operation other, Operation operation, Call.Write write) {
+    private static boolean mayObserve(Operation other, Operation operation, Call.Write write) {
         return switch (other.outcome()) {
             case Outcome.Missing _ -> write instanceof Call.Delete;
-            case Outcome.Found found -> write instanceof Call.Upsert upsert && mayBe(found, operation, upsert);
+            case Outcome.Found found -> write instanceof Call.Upsert upsert && mayHaveRead(found, operation, upsert);
             case Outcome.Written written ->
-                isConditional(other) || (other.call() instanceof Call.Delete && written.changed() != Outcome.NOT_SAID);
+                isConditional(other) || (other.call() instanceof Call.Delete && written.changed() != Outcome.NOT_REPORTED);
             default -> isConditional(other);
         };
     }
 
-    private static boolean mayBe(Outcome.Found found, Operation operation, Call.Upsert upsert) {
-        boolean otherValue = found.value() != Outcome.NOT_SAID && found.value() != upsert.value();
-        boolean otherVersion = found.version() != Outcome.NOT_SAID
+    private static boolean mayHaveRead(Outcome.Found found, Operation operation, Call.Upsert upsert) {
+        boolean valueDiffers = found.value() != Outcome.NOT_REPORTED && found.value() != upsert.value();
+        boolean versionDiffers = found.version() != Outcome.NOT_REPORTED
                 && operation.outcome() instanceof Outcome.Written written
-                && written.version() != Outcome.NOT_SAID
+                && written.version() != Outcome.NOT_REPORTED
                 && written.version() != found.version();
-        return !otherValue && !otherVersion;
+        return !valueDiffers && !versionDiffers;
     }
 
     private static boolean isConditional(Operation operation) {
         return operation.call() instanceof Call.Write write && write.isConditional();
     }
 
-    private boolean isImpossible(List<Operation> candidate) {
+    private boolean isNonLinearizable(List<Operation> candidate) {
         return new KeySearch(candidate, positions, MAX_CONFIGURATIONS).run() == KeySearch.Result.NOT_LINEARIZABLE;
     }
 
     @Override
     public String toString() {
-        Operation blocked = search.furthestAnswer();
+        Operation blocked = search.blockingOperation();
         StringBuilder text = new StringBuilder()
                 .append("point ")
                 .append(blocked.key())
@@ -118,7 +118,7 @@ final class Counterexample {
         for (Operation operation : operations) {
             text.append("\n  ")
                     .append(operation.id() == blocked.id() ? "> " : "  ")
-                    .append(line(operation));
+                    .append(formatLine(operation));
         }
         String order = search.furthestOrder().stream()
                 .map(operation -> Integer.toString(operation.id()))
@@ -130,10 +130,10 @@ final class Counterexample {
                 .toString();
     }
 
-    private static String line(Operation operation) {
-        String until = operation.isAnswered() ? Long.toString(operation.returnedAt()) : "open";
+    private static String formatLine(Operation operation) {
+        String returnTime = operation.isCompleted() ? Long.toString(operation.returnedAt()) : "open";
         return "operation " + operation.id() + ", client " + operation.client() + " [" + operation.invokedAt() + ".."
-                + until + "] " + HistoryWriter.describe(operation.call()) + " -> "
+                + returnTime + "] " + HistoryWriter.describe(operation.call()) + " -> "
                 + HistoryWriter.describe(operation.outcome());
     }
 }

@@ -14,23 +14,23 @@ import java.util.stream.IntStream;
  * sort before all other events, because their staleness is unbounded.
  */
 final class EventList {
-    private final int operations;
+    private final int operationCount;
     private final int head;
     private final int[] next;
     private final int[] previous;
     /** Rank of each operation's response in time order. */
-    private final int[] answerRank;
+    private final int[] responseRank;
 
     EventList(List<Operation> history) {
-        operations = history.size();
-        head = 2 * operations;
+        operationCount = history.size();
+        head = 2 * operationCount;
         next = new int[head + 1];
         previous = new int[head + 1];
-        answerRank = new int[operations];
-        List<Integer> events = IntStream.range(0, 2 * operations)
-                .filter(event -> isCall(event) || history.get(operation(event)).isAnswered())
+        responseRank = new int[operationCount];
+        List<Integer> events = IntStream.range(0, 2 * operationCount)
+                .filter(event -> isCall(event) || history.get(operation(event)).isCompleted())
                 .boxed()
-                .sorted(Comparator.<Integer>comparingInt(event -> isBeforeAll(event, history) ? 0 : 1)
+                .sorted(Comparator.<Integer>comparingInt(event -> isStaleReadCall(event, history) ? 0 : 1)
                         .thenComparingLong(event -> time(event, history))
                         .thenComparingInt(event -> isCall(event) ? 0 : 1)
                         .thenComparingInt(event -> event))
@@ -42,14 +42,14 @@ final class EventList {
             previous[event] = last;
             last = event;
             if (!isCall(event)) {
-                answerRank[operation(event)] = rank;
+                responseRank[operation(event)] = rank;
             }
         }
         next[last] = head;
         previous[head] = last;
     }
 
-    private boolean isBeforeAll(int event, List<Operation> history) {
+    private boolean isStaleReadCall(int event, List<Operation> history) {
         return isCall(event) && history.get(event).call() instanceof Call.ReadAt;
     }
 
@@ -69,21 +69,21 @@ final class EventList {
     }
 
     boolean isCall(int event) {
-        return event < operations;
+        return event < operationCount;
     }
 
     /** Returns the operation that an event belongs to. */
     int operation(int event) {
-        return event < operations ? event : event - operations;
+        return event < operationCount ? event : event - operationCount;
     }
 
     /** Returns the rank of an operation's response among all events. */
-    int answerRank(int operation) {
-        return answerRank[operation];
+    int responseRank(int operation) {
+        return responseRank[operation];
     }
 
     /** Returns the remaining operation with the earliest response, or -1 if there is none. */
-    int firstAnswered() {
+    int firstCompleted() {
         int event = next[head];
         while (event != head && isCall(event)) {
             event = next[event];
@@ -92,17 +92,17 @@ final class EventList {
     }
 
     /** Removes an operation's call and response from the list. */
-    void lift(int operation, boolean answered) {
+    void lift(int operation, boolean completed) {
         unlink(operation);
-        if (answered) {
-            unlink(operations + operation);
+        if (completed) {
+            unlink(operationCount + operation);
         }
     }
 
     /** Restores the most recently lifted operation. */
-    void unlift(int operation, boolean answered) {
-        if (answered) {
-            relink(operations + operation);
+    void unlift(int operation, boolean completed) {
+        if (completed) {
+            relink(operationCount + operation);
         }
         relink(operation);
     }

@@ -37,16 +37,16 @@ final class KeySearch {
     private static final class Frame {
         private final PointState state;
         private final List<Choice> choices;
-        private int tried;
-        private int taken = -1;
+        private int nextChoice;
+        private int chosenOperation = -1;
 
         Frame(PointState state, List<Choice> choices) {
             this.state = state;
             this.choices = choices;
         }
 
-        void giveUp() {
-            tried = choices.size();
+        void skipRemainingChoices() {
+            nextChoice = choices.size();
         }
     }
 
@@ -56,16 +56,16 @@ final class KeySearch {
     private final EventList events;
     private final int maxConfigurations;
 
-    private final Set<Configuration> entered = new HashSet<>();
+    private final Set<Configuration> visited = new HashSet<>();
     private final Deque<Frame> frames = new ArrayDeque<>();
     private final long[] linearized;
     private PointState state = PointState.EMPTY;
-    private int answersLeft;
+    private int remainingResponses;
 
     private int furthestRank = -1;
     private List<Operation> furthestOrder = List.of();
     private PointState furthestState = PointState.EMPTY;
-    private @Nullable Operation furthestAnswer;
+    private @Nullable Operation blockingOperation;
 
     /**
      * Creates a search.
@@ -81,30 +81,30 @@ final class KeySearch {
         events = new EventList(operations);
         linearized = new long[(operations.size() + Long.SIZE - 1) / Long.SIZE];
         for (Operation operation : operations) {
-            answersLeft += operation.isAnswered() ? 1 : 0;
+            remainingResponses += operation.isCompleted() ? 1 : 0;
         }
     }
 
     /** Returns whether an operation constrains the search. Definite failures and reads without a response do not. */
     static boolean constrains(Operation operation) {
-        boolean unansweredRead = !operation.isAnswered() && !(operation.call() instanceof Call.Write);
-        return !(operation.outcome() instanceof Outcome.Failed) && !unansweredRead;
+        boolean isPendingRead = !operation.isCompleted() && !(operation.call() instanceof Call.Write);
+        return !(operation.outcome() instanceof Outcome.Failed) && !isPendingRead;
     }
 
     Result run() {
         frames.push(new Frame(state, choices()));
-        while (answersLeft > 0) {
+        while (remainingResponses > 0) {
             Frame frame = frames.element();
-            if (frame.tried == frame.choices.size()) {
-                noteHowFar();
+            if (frame.nextChoice == frame.choices.size()) {
+                recordFurthestProgress();
                 frames.pop();
                 if (frames.isEmpty()) {
                     return Result.NOT_LINEARIZABLE;
                 }
-                takeBack(frames.element());
+                backtrack(frames.element());
             } else {
                 tryNext(frame);
-                if (entered.size() > maxConfigurations) {
+                if (visited.size() > maxConfigurations) {
                     return Result.UNDECIDED;
                 }
             }
@@ -113,34 +113,34 @@ final class KeySearch {
     }
 
     private void tryNext(Frame frame) {
-        Choice choice = frame.choices.get(frame.tried++);
-        int at = choice.operation();
-        PointState next = model.step(state, operations.get(at), choice.version());
+        Choice choice = frame.choices.get(frame.nextChoice++);
+        int index = choice.operation();
+        PointState next = model.step(state, operations.get(index), choice.version());
         if (next == null) {
             return;
         }
-        if (next.allowsAllOf(state)) {
-            frame.giveUp();
+        if (next.subsumes(state)) {
+            frame.skipRemainingChoices();
         }
-        linearized[at >>> 6] ^= 1L << at;
-        if (entered.add(new Configuration(linearized, next))) {
-            boolean answered = operations.get(at).isAnswered();
-            answersLeft -= answered ? 1 : 0;
-            events.lift(at, answered);
-            frame.taken = at;
+        linearized[index >>> 6] ^= 1L << index;
+        if (visited.add(new Configuration(linearized, next))) {
+            boolean completed = operations.get(index).isCompleted();
+            remainingResponses -= completed ? 1 : 0;
+            events.lift(index, completed);
+            frame.chosenOperation = index;
             state = next;
             frames.push(new Frame(state, choices()));
         } else {
-            linearized[at >>> 6] ^= 1L << at;
+            linearized[index >>> 6] ^= 1L << index;
         }
     }
 
-    private void takeBack(Frame frame) {
-        int at = frame.taken;
-        boolean answered = operations.get(at).isAnswered();
-        answersLeft += answered ? 1 : 0;
-        events.unlift(at, answered);
-        linearized[at >>> 6] ^= 1L << at;
+    private void backtrack(Frame frame) {
+        int index = frame.chosenOperation;
+        boolean completed = operations.get(index).isCompleted();
+        remainingResponses += completed ? 1 : 0;
+        events.unlift(index, completed);
+        linearized[index >>> 6] ^= 1L << index;
         state = frame.state;
     }
 
@@ -150,14 +150,14 @@ final class KeySearch {
      */
     private List<Choice> choices() {
         List<Choice> choices = new ArrayList<>();
-        int needed = events.firstAnswered();
-        if (needed < 0) {
+        int required = events.firstCompleted();
+        if (required < 0) {
             return choices;
         }
-        addChoices(needed, choices);
-        for (boolean answered : new boolean[] {true, false}) {
+        addChoices(required, choices);
+        for (boolean completed : new boolean[] {true, false}) {
             for (int event = events.first(); events.isCall(event); event = events.after(event)) {
-                if (event != needed && operations.get(event).isAnswered() == answered) {
+                if (event != required && operations.get(event).isCompleted() == completed) {
                     addChoices(event, choices);
                 }
             }
@@ -165,13 +165,13 @@ final class KeySearch {
         return choices;
     }
 
-    private void addChoices(int at, List<Choice> choices) {
-        int before = plan.waitsFor(at);
-        if (before >= 0 && (linearized[before >>> 6] & 1L << before) == 0) {
+    private void addChoices(int index, List<Choice> choices) {
+        int predecessor = plan.predecessor(index);
+        if (predecessor >= 0 && (linearized[predecessor >>> 6] & 1L << predecessor) == 0) {
             return;
         }
-        for (long version : plan.versions(at)) {
-            choices.add(new Choice(at, version));
+        for (long version : plan.versions(index)) {
+            choices.add(new Choice(index, version));
         }
     }
 
@@ -179,20 +179,20 @@ final class KeySearch {
      * Records the furthest response reached. If the search fails, this is the first response that makes the history
      * non-linearizable.
      */
-    private void noteHowFar() {
-        int blocked = events.firstAnswered();
-        int rank = events.answerRank(blocked);
+    private void recordFurthestProgress() {
+        int blocked = events.firstCompleted();
+        int rank = events.responseRank(blocked);
         if (rank < furthestRank || (rank == furthestRank && frames.size() <= furthestOrder.size() + 1)) {
             return;
         }
         furthestRank = rank;
-        furthestAnswer = operations.get(blocked);
+        blockingOperation = operations.get(blocked);
         furthestState = state;
         List<Operation> order = new ArrayList<>(frames.size());
         for (Iterator<Frame> oldestFirst = frames.descendingIterator(); oldestFirst.hasNext(); ) {
             Frame frame = oldestFirst.next();
             if (oldestFirst.hasNext()) {
-                order.add(operations.get(frame.taken));
+                order.add(operations.get(frame.chosenOperation));
             }
         }
         furthestOrder = order;
@@ -200,15 +200,15 @@ final class KeySearch {
 
     /** Returns the number of configurations visited. */
     int configurations() {
-        return entered.size();
+        return visited.size();
     }
 
     /** Returns the operation whose response could not be linearized. */
-    Operation furthestAnswer() {
-        if (furthestAnswer == null) {
+    Operation blockingOperation() {
+        if (blockingOperation == null) {
             throw new IllegalStateException("the search did not fail");
         }
-        return furthestAnswer;
+        return blockingOperation;
     }
 
     /** Returns the longest valid order found before the blocking response. */

@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
  * The sequential specification of one point: the outcomes that are legal in each state, and the resulting states.
  *
  * <p>A write's index is known if its response reported it. Otherwise the caller chooses a version that appears
- * elsewhere in the history, or {@link PointState#UNNAMED}. An unknown index is treated as the lowest available one,
+ * elsewhere in the history, or {@link PointState#UNKNOWN_VERSION}. An unknown index is treated as the lowest available one,
  * which is the least restrictive choice.
  */
 final class PointModel {
-    private final boolean exact;
+    private final boolean exactPositions;
 
     PointModel(Positions positions) {
-        exact = positions == Positions.EXACT;
+        exactPositions = positions == Positions.EXACT;
     }
 
     /**
      * Applies an operation to a state.
      *
-     * @param version for a write, the index at which it is applied, or {@link PointState#UNNAMED}
+     * @param version for a write, the index at which it is applied, or {@link PointState#UNKNOWN_VERSION}
      * @return the resulting state, or null if the operation's outcome is illegal in this state
      */
     @Nullable
@@ -32,7 +32,7 @@ final class PointModel {
             case Call.Upsert upsert -> write(state, operation, upsert, version);
             case Call.Delete delete -> write(state, operation, delete, version);
             case Call.Read _ -> read(state, operation.outcome());
-            case Call.ReadAt read -> isBelow(read, operation.outcome()) ? null : read(state, operation.outcome());
+            case Call.ReadAt read -> isBelowMinPosition(read, operation.outcome()) ? null : read(state, operation.outcome());
         };
     }
 
@@ -40,79 +40,79 @@ final class PointModel {
         if (operation.outcome() instanceof Outcome.Mismatch mismatch) {
             return mismatch(state, write, mismatch);
         }
-        if (!state.meets(write.expectedVersion()) || isPointless(state, operation, write)) {
+        if (!state.satisfies(write.expectedVersion()) || overwritesUnobservedWrite(state, operation, write)) {
             return null;
         }
         boolean upsert = write instanceof Call.Upsert;
         if (operation.outcome() instanceof Outcome.Written written
-                && written.changed() != Outcome.NOT_SAID
+                && written.changed() != Outcome.NOT_REPORTED
                 && written.changed() != (upsert || state.isPresent() ? 1 : 0)) {
             return null;
         }
-        boolean named = version != PointState.UNNAMED;
-        if (named && version <= state.floor()) {
+        boolean isVersionKnown = version != PointState.UNKNOWN_VERSION;
+        if (isVersionKnown && version <= state.floor()) {
             return null;
         }
-        long index = named ? version : state.floor() + 1;
-        boolean unseen = !operation.isAnswered();
+        long index = isVersionKnown ? version : state.floor() + 1;
+        boolean unobserved = !operation.isCompleted();
         return write instanceof Call.Upsert stored
-                ? new PointState(version, stored.value(), index, unseen)
-                : new PointState(Call.ABSENT_VERSION, 0, index, unseen);
+                ? new PointState(version, stored.value(), index, unobserved)
+                : new PointState(Call.ABSENT_VERSION, 0, index, unobserved);
     }
 
     /**
      * Prunes orders in which a write with an unknown outcome is overwritten before it is observed. Such an order is
      * equivalent to omitting the write, and n such writes would otherwise produce 2^n configurations.
      */
-    private static boolean isPointless(PointState state, Operation operation, Call.Write write) {
-        if (!state.unseen() || write.isConditional()) {
+    private static boolean overwritesUnobservedWrite(PointState state, Operation operation, Call.Write write) {
+        if (!state.unobserved() || write.isConditional()) {
             return false;
         }
-        boolean tellsWhatItFound = write instanceof Call.Delete
+        boolean observesState = write instanceof Call.Delete
                 && operation.outcome() instanceof Outcome.Written written
-                && written.changed() != Outcome.NOT_SAID;
-        return !tellsWhatItFound;
+                && written.changed() != Outcome.NOT_REPORTED;
+        return !observesState;
     }
 
     private static @Nullable PointState mismatch(PointState state, Call.Write write, Outcome.Mismatch mismatch) {
-        boolean named = mismatch.currentVersion() != Outcome.NOT_SAID;
-        if (state.meets(write.expectedVersion()) || (named && mismatch.currentVersion() != state.version())) {
+        boolean isVersionKnown = mismatch.currentVersion() != Outcome.NOT_REPORTED;
+        if (state.satisfies(write.expectedVersion()) || (isVersionKnown && mismatch.currentVersion() != state.version())) {
             return null;
         }
-        return state.seen();
+        return state.markObserved();
     }
 
     private @Nullable PointState read(PointState state, Outcome outcome) {
         return switch (outcome) {
             case Outcome.Found found -> {
-                boolean same = state.isPresent()
-                        && (found.version() == Outcome.NOT_SAID || found.version() == state.version())
-                        && (found.value() == Outcome.NOT_SAID || found.value() == state.value());
-                yield same ? at(state, found.position()) : null;
+                boolean matches = state.isPresent()
+                        && (found.version() == Outcome.NOT_REPORTED || found.version() == state.version())
+                        && (found.value() == Outcome.NOT_REPORTED || found.value() == state.value());
+                yield matches ? observeAt(state, found.position()) : null;
             }
-            case Outcome.Missing missing -> state.isPresent() ? null : at(state, missing.position());
+            case Outcome.Missing missing -> state.isPresent() ? null : observeAt(state, missing.position());
             default -> throw new IllegalStateException("invalid outcome for a read: " + outcome);
         };
     }
 
-    private @Nullable PointState at(PointState state, long position) {
-        if (position == Outcome.NOT_SAID) {
-            return state.seen();
+    private @Nullable PointState observeAt(PointState state, long position) {
+        if (position == Outcome.NOT_REPORTED) {
+            return state.markObserved();
         }
-        return exact && state.floor() > position ? null : state.seen().raisedTo(position);
+        return exactPositions && state.floor() > position ? null : state.markObserved().withFloorAtLeast(position);
     }
 
-    private static boolean isBelow(Call.ReadAt read, Outcome outcome) {
+    private static boolean isBelowMinPosition(Call.ReadAt read, Outcome outcome) {
         long position = position(outcome);
-        return position != Outcome.NOT_SAID && position < read.minPosition();
+        return position != Outcome.NOT_REPORTED && position < read.minPosition();
     }
 
-    /** Returns the position reported by a read, or {@link Outcome#NOT_SAID}. */
+    /** Returns the position reported by a read, or {@link Outcome#NOT_REPORTED}. */
     static long position(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Found found -> found.position();
             case Outcome.Missing missing -> missing.position();
-            default -> Outcome.NOT_SAID;
+            default -> Outcome.NOT_REPORTED;
         };
     }
 }

@@ -5,16 +5,16 @@ import io.grape.simulation.linearizability.history.Call;
 /**
  * The model state of a point between two operations.
  *
- * @param version log index of the write that stored the point; {@link #UNNAMED} if no response reports it, or
+ * @param version log index of the write that stored the point; {@link #UNKNOWN_VERSION} if no response reports it, or
  *     {@link Call#ABSENT_VERSION} if the point is absent
  * @param value stored value; 0 if the point is absent
  * @param floor lower bound on the log index reached by the preceding writes and reads; the next write must have a
  *     higher index
- * @param unseen whether the last step was a write with an unknown outcome that has not been observed yet
+ * @param unobserved whether the last step was a write with an unknown outcome that has not been observed yet
  */
-record PointState(long version, long value, long floor, boolean unseen) {
+record PointState(long version, long value, long floor, boolean unobserved) {
     /** Placeholder for an index above the floor that no response reports. */
-    static final long UNNAMED = 0;
+    static final long UNKNOWN_VERSION = 0;
 
     /** The initial state, in which the point is absent. */
     static final PointState EMPTY = new PointState(Call.ABSENT_VERSION, 0, 0, false);
@@ -23,24 +23,24 @@ record PointState(long version, long value, long floor, boolean unseen) {
         return version != Call.ABSENT_VERSION;
     }
 
-    boolean meets(long expectedVersion) {
+    boolean satisfies(long expectedVersion) {
         return expectedVersion == Call.ANY_VERSION || expectedVersion == version;
     }
 
-    PointState seen() {
-        return unseen ? new PointState(version, value, floor, false) : this;
+    PointState markObserved() {
+        return unobserved ? new PointState(version, value, floor, false) : this;
     }
 
-    PointState raisedTo(long position) {
-        return position > floor ? new PointState(version, value, position, unseen) : this;
+    PointState withFloorAtLeast(long position) {
+        return position > floor ? new PointState(version, value, position, unobserved) : this;
     }
 
     /**
      * Returns whether every step that is legal from {@code other} is also legal from this state, with the same
      * result.
      */
-    boolean allowsAllOf(PointState other) {
-        return version == other.version && value == other.value && floor <= other.floor && (!unseen || other.unseen);
+    boolean subsumes(PointState other) {
+        return version == other.version && value == other.value && floor <= other.floor && (!unobserved || other.unobserved);
     }
 
     @Override
@@ -48,6 +48,6 @@ record PointState(long version, long value, long floor, boolean unseen) {
         if (!isPresent()) {
             return "absent";
         }
-        return "value " + value + (version == UNNAMED ? " at an unknown version" : " at version " + version);
+        return "value " + value + (version == UNKNOWN_VERSION ? " at an unknown version" : " at version " + version);
     }
 }

@@ -28,32 +28,32 @@ import java.util.stream.IntStream;
  */
 final class SearchPlan {
     private static final int NONE = -1;
-    private static final long[] UNNAMED = {PointState.UNNAMED};
+    private static final long[] UNKNOWN_VERSION_ONLY = {PointState.UNKNOWN_VERSION};
 
     private final List<Operation> operations;
-    private final int[] waitsFor;
+    private final int[] predecessors;
     private final long[][] versions;
 
     SearchPlan(List<Operation> operations, Positions positions) {
         this.operations = operations;
-        waitsFor = new int[operations.size()];
-        Arrays.fill(waitsFor, NONE);
-        chain(this::isVersionNamed, at -> namedVersion(operations.get(at)));
-        chain(at -> isReadAt(at) && foundVersion(at) != Outcome.NOT_SAID, at -> {
-            long position = PointModel.position(operations.get(at).outcome());
+        predecessors = new int[operations.size()];
+        Arrays.fill(predecessors, NONE);
+        chain(this::hasReportedVersion, index -> reportedVersion(operations.get(index)));
+        chain(index -> isReadAt(index) && foundVersion(index) != Outcome.NOT_REPORTED, index -> {
+            long position = PointModel.position(operations.get(index).outcome());
             // An unreported position is Long.MIN_VALUE, and an exact position is never below the version.
-            return positions == Positions.EXACT && position != Outcome.NOT_SAID
+            return positions == Positions.EXACT && position != Outcome.NOT_REPORTED
                     ? position
-                    : Math.max(foundVersion(at), position);
+                    : Math.max(foundVersion(index), position);
         });
         chain(
-                at -> isReadAt(at)
-                        && operations.get(at).outcome() instanceof Outcome.Missing missing
-                        && missing.position() != Outcome.NOT_SAID,
-                at -> PointModel.position(operations.get(at).outcome()));
+                index -> isReadAt(index)
+                        && operations.get(index).outcome() instanceof Outcome.Missing missing
+                        && missing.position() != Outcome.NOT_REPORTED,
+                index -> PointModel.position(operations.get(index).outcome()));
         versions = new long[operations.size()][];
-        for (int at = 0; at < versions.length; at++) {
-            versions[at] = versionsOf(operations.get(at));
+        for (int index = 0; index < versions.length; index++) {
+            versions[index] = candidateVersions(operations.get(index));
         }
     }
 
@@ -62,46 +62,46 @@ final class SearchPlan {
                 .filter(members)
                 .boxed()
                 .sorted(Comparator.<Integer>comparingLong(order::applyAsLong)
-                        .thenComparingLong(at -> operations.get(at).returnedAt()))
+                        .thenComparingLong(index -> operations.get(index).returnedAt()))
                 .mapToInt(Integer::intValue)
                 .toArray();
         for (int i = 1; i < chain.length; i++) {
-            waitsFor[chain[i]] = chain[i - 1];
+            predecessors[chain[i]] = chain[i - 1];
         }
     }
 
-    private boolean isVersionNamed(int at) {
-        return namedVersion(operations.get(at)) != Outcome.NOT_SAID;
+    private boolean hasReportedVersion(int index) {
+        return reportedVersion(operations.get(index)) != Outcome.NOT_REPORTED;
     }
 
-    private boolean isReadAt(int at) {
-        return operations.get(at).call() instanceof Call.ReadAt;
+    private boolean isReadAt(int index) {
+        return operations.get(index).call() instanceof Call.ReadAt;
     }
 
-    private long foundVersion(int at) {
-        return operations.get(at).outcome() instanceof Outcome.Found found ? found.version() : Outcome.NOT_SAID;
+    private long foundVersion(int index) {
+        return operations.get(index).outcome() instanceof Outcome.Found found ? found.version() : Outcome.NOT_REPORTED;
     }
 
-    private static long namedVersion(Operation operation) {
-        return operation.outcome() instanceof Outcome.Written written ? written.version() : Outcome.NOT_SAID;
+    private static long reportedVersion(Operation operation) {
+        return operation.outcome() instanceof Outcome.Written written ? written.version() : Outcome.NOT_REPORTED;
     }
 
-    private long[] versionsOf(Operation operation) {
-        long named = namedVersion(operation);
-        if (named != Outcome.NOT_SAID) {
-            return new long[] {named};
+    private long[] candidateVersions(Operation operation) {
+        long reported = reportedVersion(operation);
+        if (reported != Outcome.NOT_REPORTED) {
+            return new long[] {reported};
         }
         boolean mayHaveStored =
                 operation.call() instanceof Call.Upsert && !(operation.outcome() instanceof Outcome.Mismatch);
         if (!mayHaveStored) {
-            return UNNAMED;
+            return UNKNOWN_VERSION_ONLY;
         }
         long value = ((Call.Upsert) operation.call()).value();
         Set<Long> candidates = new TreeSet<>();
         for (Operation other : operations) {
             switch (other.outcome()) {
                 case Outcome.Found found -> {
-                    if (found.value() == value || found.value() == Outcome.NOT_SAID) {
+                    if (found.value() == value || found.value() == Outcome.NOT_REPORTED) {
                         candidates.add(found.version());
                     }
                 }
@@ -113,20 +113,20 @@ final class SearchPlan {
             }
         }
         for (Operation other : operations) {
-            candidates.remove(namedVersion(other));
+            candidates.remove(reportedVersion(other));
         }
         candidates.removeIf(version -> version <= 0);
-        candidates.add(PointState.UNNAMED);
+        candidates.add(PointState.UNKNOWN_VERSION);
         return candidates.stream().mapToLong(Long::longValue).toArray();
     }
 
     /** Returns the operation that must be linearized before this one, or -1. */
-    int waitsFor(int at) {
-        return waitsFor[at];
+    int predecessor(int index) {
+        return predecessors[index];
     }
 
-    /** Returns an operation's candidate versions, with {@link PointState#UNNAMED} first if present. */
-    long[] versions(int at) {
-        return versions[at];
+    /** Returns an operation's candidate versions, with {@link PointState#UNKNOWN_VERSION} first if present. */
+    long[] versions(int index) {
+        return versions[index];
     }
 }

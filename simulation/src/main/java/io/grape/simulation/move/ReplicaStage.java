@@ -5,17 +5,17 @@ import java.util.List;
 /** The numbered stages of a replica move, and of creating or retiring a group when a node joins or leaves. */
 public enum ReplicaStage {
     /** The metadata group assigns the target nodes. */
-    WANT(0),
+    ASSIGN(0),
     /** The group adds the target node as a learner. */
-    LEARN(1),
+    ADD_LEARNER(1),
     /** The leader finds that the learner has caught up enough to be promoted. */
     CATCH_UP(2),
     /** The leader transfers leadership because its own replica is being removed. */
     TRANSFER(3),
     /** The group enters joint consensus. */
-    JOINT(4),
+    ENTER_JOINT(4),
     /** The group leaves joint consensus: the target node is a voter and the source node is not. */
-    VOTE(5),
+    LEAVE_JOINT(5),
     /** The metadata group records the new membership. */
     REPORT(6),
     /** The metadata group marks a node as draining. */
@@ -23,7 +23,7 @@ public enum ReplicaStage {
     /** The metadata group creates a group. */
     CREATE(8),
     /** The new group bootstraps with its first voter. */
-    FOUND(9),
+    BOOTSTRAP(9),
     /** The metadata group marks a group as retiring, so that its shards migrate away. */
     RETIRE(10),
     /** The metadata group removes a retired group from the shard table. */
@@ -43,7 +43,7 @@ public enum ReplicaStage {
     }
 
     /** Returns whether the stage is a log entry, and so has separate append and apply phases. */
-    public boolean isEntry() {
+    public boolean hasLogEntry() {
         return this != CATCH_UP && this != TRANSFER;
     }
 

@@ -7,8 +7,8 @@ import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.raft.pipeline.EntryApplier;
-import io.grape.simulation.move.MoveCommand;
-import io.grape.simulation.move.ReplicaLog;
+import io.grape.simulation.move.LoggedMigrationCommand;
+import io.grape.simulation.move.ReplicaMoveTracker;
 import io.grape.simulation.world.ChunkLoss;
 import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
@@ -28,7 +28,7 @@ final class CheckedApplier implements EntryApplier, Replies {
 
     private static final int SEQUENCE_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + UpsertDecoder.sequenceEncodingOffset();
-    private static final int SKIPPED_ONE_IN = 100;
+    private static final int SKIP_INTERVAL = 100;
     private static final long PRIME = 0x100_0000_01B3L;
 
     private final int nodeId;
@@ -36,7 +36,7 @@ final class CheckedApplier implements EntryApplier, Replies {
     private final Replies replies;
     private final NodeObserver observer;
     private final Defect defect;
-    private final ChunkLoss chunks;
+    private final ChunkLoss chunkLoss;
     private final StateSample sample = new StateSample();
     private StateMachine state;
     private long clientId;
@@ -49,13 +49,13 @@ final class CheckedApplier implements EntryApplier, Replies {
      * @param observer notified of each applied entry and executed write
      */
     @SuppressWarnings("NullAway.Init") // state is set later to break a circular dependency
-    CheckedApplier(int nodeId, int groupId, Replies replies, NodeObserver observer, Defect defect, ChunkLoss chunks) {
+    CheckedApplier(int nodeId, int groupId, Replies replies, NodeObserver observer, Defect defect, ChunkLoss chunkLoss) {
         this.nodeId = nodeId;
         this.groupId = groupId;
         this.replies = replies;
         this.observer = observer;
         this.defect = defect;
-        this.chunks = chunks;
+        this.chunkLoss = chunkLoss;
     }
 
     void state(StateMachine machine) {
@@ -64,33 +64,33 @@ final class CheckedApplier implements EntryApplier, Replies {
 
     @Override
     public void apply(long index, short entryType, DirectBuffer payload, int offset, int length) {
-        boolean isCommand = entryType == EntryType.COMMAND.value() && isWrite(payload, offset);
-        if (isCommand) {
+        boolean isClientWrite = entryType == EntryType.COMMAND.value() && isWrite(payload, offset);
+        if (isClientWrite) {
             clientId = payload.getLong(offset + CLIENT_OFFSET, ByteOrder.LITTLE_ENDIAN);
             sequence = payload.getLong(offset + SEQUENCE_OFFSET, ByteOrder.LITTLE_ENDIAN);
         }
         boolean isLost = defect.losesChunks()
                 && entryType == EntryType.COMMAND.value()
-                && MoveCommand.templateOf(payload, offset) == ImportChunkDecoder.TEMPLATE_ID
-                && chunks.isLost(groupId, index);
+                && LoggedMigrationCommand.templateOf(payload, offset) == ImportChunkDecoder.TEMPLATE_ID
+                && chunkLoss.isLost(groupId, index);
         if (isLost) {
             state.apply(index, EntryType.NO_OP.value(), payload, offset, 0);
-        } else if (isCommand && defect == Defect.SKIPPED_APPLY && (index + nodeId) % SKIPPED_ONE_IN == 0) {
+        } else if (isClientWrite && defect == Defect.SKIPPED_APPLY && (index + nodeId) % SKIP_INTERVAL == 0) {
             state.apply(index, EntryType.NO_OP.value(), payload, offset, 0);
-        } else if (isCommand && defect == Defect.NO_DEDUPLICATION) {
-            state.apply(index, entryType, ofAnotherClient(index, payload, offset, length), 0, length);
+        } else if (isClientWrite && defect == Defect.NO_DEDUPLICATION) {
+            state.apply(index, entryType, withUniqueClientId(index, payload, offset, length), 0, length);
         } else {
             state.apply(index, entryType, payload, offset, length);
         }
         if (!state.sample(sample)) {
             throw new IllegalStateException("cannot sample the state of node " + nodeId + ": entry " + index + " is still being applied");
         }
-        if (entryType == EntryType.COMMAND.value() && MoveCommand.isOne(MoveCommand.templateOf(payload, offset))) {
-            observer.onMove(nodeId, groupId, index, payload, offset, length, state);
+        if (entryType == EntryType.COMMAND.value() && LoggedMigrationCommand.isMigrationTemplate(LoggedMigrationCommand.templateOf(payload, offset))) {
+            observer.onMigrationCommand(nodeId, groupId, index, payload, offset, length, state);
         }
-        if (ReplicaLog.isOne(entryType, payload, offset)) {
-            observer.onReplicas(
-                    new ReplicaLog.ReplicaEntry(nodeId, groupId, index, entryType, payload, offset, length));
+        if (ReplicaMoveTracker.isPlacementEntry(entryType, payload, offset)) {
+            observer.onPlacementEntry(
+                    new ReplicaMoveTracker.ReplicaEntry(nodeId, groupId, index, entryType, payload, offset, length));
         }
         observer.onApplied(nodeId, groupId, index, hash(entryType, payload, offset, length), sample.hash());
     }
@@ -104,7 +104,7 @@ final class CheckedApplier implements EntryApplier, Replies {
         return operation != null && operation.kind() == Operation.Kind.WRITE;
     }
 
-    private static DirectBuffer ofAnotherClient(long index, DirectBuffer payload, int offset, int length) {
+    private static DirectBuffer withUniqueClientId(long index, DirectBuffer payload, int offset, int length) {
         UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
         copy.putBytes(0, payload, offset, length);
         copy.putLong(CLIENT_OFFSET, -index, ByteOrder.LITTLE_ENDIAN);
@@ -128,12 +128,12 @@ final class CheckedApplier implements EntryApplier, Replies {
     }
 
     @Override
-    public void refused(long sessionId, long correlationId, ErrorCode code) {
-        replies.refused(sessionId, correlationId, code);
+    public void rejected(long sessionId, long correlationId, ErrorCode code) {
+        replies.rejected(sessionId, correlationId, code);
     }
 
     @Override
-    public void mismatched(long sessionId, long correlationId, int point, long currentVersion) {
-        replies.mismatched(sessionId, correlationId, point, currentVersion);
+    public void versionMismatch(long sessionId, long correlationId, int point, long currentVersion) {
+        replies.versionMismatch(sessionId, correlationId, point, currentVersion);
     }
 }

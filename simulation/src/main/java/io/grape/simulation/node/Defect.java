@@ -1,15 +1,15 @@
 package io.grape.simulation.node;
 
-import io.grape.shards.migration.HandoffGuards;
+import io.grape.shards.migration.MigrationGuards;
 
 /** Deliberate bugs that can be enabled in simulated nodes to verify that the checkers detect them. */
 public enum Defect {
     /** Unmodified production behaviour. */
     NONE,
     /** Written data is reported as durable before it is synced. */
-    FORCE_REPORTED_EARLY,
+    SYNC_REPORTED_EARLY,
     /** The disk acknowledges syncs without persisting data. */
-    DISK_FORGETS_FORCES,
+    DISK_IGNORES_SYNC,
     /** A retried write is applied again. */
     NO_DEDUPLICATION,
     /** The leader acknowledges a write on receipt, before it commits. */
@@ -38,13 +38,13 @@ public enum Defect {
     OPENS_TOO_EARLY;
 
     /** Returns the apply-time migration guards to use with this defect. */
-    HandoffGuards guards() {
+    MigrationGuards guards() {
         return switch (this) {
-            case ABORT_UNDOES_COMMIT -> HandoffGuardsWithout.COMMIT_FOR_EVER;
-            case COMMIT_UNDOES_ABORT -> HandoffGuardsWithout.ABORT_FOR_EVER;
-            case CHUNKS_WITH_GAPS -> HandoffGuardsWithout.CONTIGUOUS_CHUNKS;
-            case FORGETS_CLOSED_MIGRATIONS -> HandoffGuardsWithout.MEMORY_OF_THE_CLOSED;
-            default -> HandoffGuards.ALL;
+            case ABORT_UNDOES_COMMIT -> WeakenedMigrationGuards.ALLOW_ABORT_AFTER_COMMIT;
+            case COMMIT_UNDOES_ABORT -> WeakenedMigrationGuards.ALLOW_COMMIT_AFTER_ABORT;
+            case CHUNKS_WITH_GAPS -> WeakenedMigrationGuards.ALLOW_CHUNK_GAPS;
+            case FORGETS_CLOSED_MIGRATIONS -> WeakenedMigrationGuards.ALLOW_CLOSED_MIGRATIONS;
+            default -> MigrationGuards.ALL;
         };
     }
 
@@ -54,7 +54,7 @@ public enum Defect {
     }
 
     /** Returns whether nodes propose migration steps before their preconditions hold. */
-    boolean isHasty() {
+    boolean proposesPrematureSteps() {
         return this == UNSEALS_BY_TIMER
                 || this == READY_TOO_EARLY
                 || this == OWNS_BEFORE_COMMIT

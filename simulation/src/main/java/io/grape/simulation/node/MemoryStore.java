@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * An in-memory collection store with brute-force search, which simulated replicas use instead of memory-mapped files.
  */
 final class MemoryStore implements CollectionStore {
-    private static final long GOLDEN = 0x9E37_79B9_7F4A_7C15L;
+    private static final long GOLDEN_RATIO = 0x9E37_79B9_7F4A_7C15L;
 
-    private record Key(long most, long least) {}
+    private record Key(long high, long low) {}
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Point(long version, byte[] vector, byte[] payload, long hash) {}
@@ -44,8 +44,8 @@ final class MemoryStore implements CollectionStore {
 
     @Override
     public void upsert(
-            long idMost,
-            long idLeast,
+            long idHigh,
+            long idLow,
             long version,
             DirectBuffer vectors,
             int offset,
@@ -56,15 +56,15 @@ final class MemoryStore implements CollectionStore {
         vectors.getBytes(offset, vector);
         byte[] bytes = new byte[payloadLength];
         payload.getBytes(payloadOffset, bytes);
-        Key key = new Key(idMost, idLeast);
+        Key key = new Key(idHigh, idLow);
         Point point = new Point(version, vector, bytes, hash(key, version, vector));
         Point replaced = points.put(key, point);
         stateHash += point.hash - (replaced == null ? 0 : replaced.hash);
     }
 
     @Override
-    public boolean delete(long idMost, long idLeast, long version) {
-        Point removed = points.remove(new Key(idMost, idLeast));
+    public boolean delete(long idHigh, long idLow, long version) {
+        Point removed = points.remove(new Key(idHigh, idLow));
         if (removed != null) {
             stateHash -= removed.hash;
         }
@@ -76,18 +76,18 @@ final class MemoryStore implements CollectionStore {
         out.putInt(offset, dimension);
         out.putInt(offset + 4, metric.value());
         out.putInt(offset + 8, points.size());
-        int at = offset + 12;
+        int position = offset + 12;
         for (Map.Entry<Key, Point> entry : points.entrySet()) {
             Point point = entry.getValue();
-            out.putLong(at, entry.getKey().most);
-            out.putLong(at + 8, entry.getKey().least);
-            out.putLong(at + 16, point.version);
-            out.putInt(at + 24, point.payload.length);
-            out.putBytes(at + 28, point.vector);
-            out.putBytes(at + 28 + point.vector.length, point.payload);
-            at += 28 + point.vector.length + point.payload.length;
+            out.putLong(position, entry.getKey().high);
+            out.putLong(position + 8, entry.getKey().low);
+            out.putLong(position + 16, point.version);
+            out.putInt(position + 24, point.payload.length);
+            out.putBytes(position + 28, point.vector);
+            out.putBytes(position + 28 + point.vector.length, point.payload);
+            position += 28 + point.vector.length + point.payload.length;
         }
-        return at;
+        return position;
     }
 
     /** Returns an empty store with the dimension and metric serialized at {@code offset}. */
@@ -97,26 +97,26 @@ final class MemoryStore implements CollectionStore {
 
     /** Loads the points serialized at {@code offset} and returns the end offset. */
     int load(DirectBuffer in, int offset) {
-        int at = offset + 12;
+        int position = offset + 12;
         int vectorBytes = dimension * Float.BYTES;
         for (int count = in.getInt(offset + 8); count > 0; count--) {
-            int payloadLength = in.getInt(at + 24);
+            int payloadLength = in.getInt(position + 24);
             upsert(
-                    in.getLong(at),
-                    in.getLong(at + 8),
-                    in.getLong(at + 16),
+                    in.getLong(position),
+                    in.getLong(position + 8),
+                    in.getLong(position + 16),
                     in,
-                    at + 28,
+                    position + 28,
                     in,
-                    at + 28 + vectorBytes,
+                    position + 28 + vectorBytes,
                     payloadLength);
-            at += 28 + vectorBytes + payloadLength;
+            position += 28 + vectorBytes + payloadLength;
         }
-        return at;
+        return position;
     }
 
     private static long hash(Key key, long version, byte[] vector) {
-        long hash = mix(mix(mix(key.most + GOLDEN) ^ key.least) ^ version);
+        long hash = mix(mix(mix(key.high + GOLDEN_RATIO) ^ key.low) ^ version);
         return mix(hash ^ java.util.Arrays.hashCode(vector));
     }
 
@@ -127,7 +127,7 @@ final class MemoryStore implements CollectionStore {
     }
 
     @Override
-    public ErrorCode admission(long newPoints, long payloadBytes) {
+    public ErrorCode checkCapacity(long newPoints, long payloadBytes) {
         return ErrorCode.OK;
     }
 
@@ -161,21 +161,21 @@ final class MemoryStore implements CollectionStore {
         private long scanned;
 
         @Override
-        public int search(DirectBuffer vector, int offset, int k, SearchParameters how) {
-            List<Hit> all = new ArrayList<>();
+        public int search(DirectBuffer vector, int offset, int k, SearchParameters parameters) {
+            List<Hit> candidates = new ArrayList<>();
             points.forEach((key, point) -> {
                 Hit hit = new Hit(key, point, score(point, vector, offset));
-                if (how.accepts(0, key.most, key.least) && !isWorse(hit.score, how.scoreLimit())) {
-                    all.add(hit);
+                if (parameters.accepts(0, key.high, key.low) && !isWorse(hit.score, parameters.scoreLimit())) {
+                    candidates.add(hit);
                 }
             });
-            Comparator<Hit> nearest = metric == Metric.EUCLIDEAN
+            Comparator<Hit> nearestFirst = metric == Metric.EUCLIDEAN
                     ? Comparator.comparingDouble(Hit::score)
                     : Comparator.comparingDouble(hit -> -hit.score);
-            all.sort(nearest.thenComparing(hit -> hit.key.most, Long::compareUnsigned)
-                    .thenComparing(hit -> hit.key.least, Long::compareUnsigned));
-            scanned = all.size();
-            hits = all.subList(0, Math.min(k, all.size()));
+            candidates.sort(nearestFirst.thenComparing(hit -> hit.key.high, Long::compareUnsigned)
+                    .thenComparing(hit -> hit.key.low, Long::compareUnsigned));
+            scanned = candidates.size();
+            hits = candidates.subList(0, Math.min(k, candidates.size()));
             return hits.size();
         }
 
@@ -189,25 +189,25 @@ final class MemoryStore implements CollectionStore {
         }
 
         @Override
-        public int beam() {
+        public int ef() {
             return 0;
         }
 
         private float score(Point point, DirectBuffer query, int offset) {
             UnsafeBuffer row = new UnsafeBuffer(point.vector);
             double dot = 0;
-            double squared = 0;
-            double norms = 0;
+            double squaredDistance = 0;
+            double squaredNorm = 0;
             for (int i = 0; i < dimension; i++) {
                 float a = row.getFloat(i * Float.BYTES, ByteOrder.LITTLE_ENDIAN);
                 float b = query.getFloat(offset + i * Float.BYTES, ByteOrder.LITTLE_ENDIAN);
                 dot += a * b;
-                squared += (a - b) * (a - b);
-                norms += a * a;
+                squaredDistance += (a - b) * (a - b);
+                squaredNorm += a * a;
             }
             return switch (metric) {
-                case EUCLIDEAN -> (float) Math.sqrt(squared);
-                case COSINE -> (float) (dot / Math.sqrt(norms));
+                case EUCLIDEAN -> (float) Math.sqrt(squaredDistance);
+                case COSINE -> (float) (dot / Math.sqrt(squaredNorm));
                 default -> (float) dot;
             };
         }
@@ -218,13 +218,13 @@ final class MemoryStore implements CollectionStore {
         }
 
         @Override
-        public long idMost(int i) {
-            return hits.get(i).key.most;
+        public long idHigh(int i) {
+            return hits.get(i).key.high;
         }
 
         @Override
-        public long idLeast(int i) {
-            return hits.get(i).key.least;
+        public long idLow(int i) {
+            return hits.get(i).key.low;
         }
 
         @Override
@@ -247,64 +247,64 @@ final class MemoryStore implements CollectionStore {
     }
 
     private final class Reader implements StoreReader {
-        private Point found = new Point(0, new byte[0], new byte[0], 0);
-        private @Nullable Iterator<Map.Entry<Key, Point>> visit;
-        private Key at = new Key(0, 0);
+        private Point currentPoint = new Point(0, new byte[0], new byte[0], 0);
+        private @Nullable Iterator<Map.Entry<Key, Point>> iterator;
+        private Key currentKey = new Key(0, 0);
 
         @Override
         public void rewind() {
-            visit = null;
+            iterator = null;
         }
 
         @Override
-        public PointReader.Visit next(int maxRows) {
-            if (visit == null) {
-                visit = List.copyOf(points.entrySet()).iterator();
+        public PointReader.IterationResult next(int maxRows) {
+            if (iterator == null) {
+                iterator = List.copyOf(points.entrySet()).iterator();
             }
-            if (!visit.hasNext()) {
-                return PointReader.Visit.END;
+            if (!iterator.hasNext()) {
+                return PointReader.IterationResult.END;
             }
-            at = visit.next().getKey();
-            return get(at.most, at.least) ? PointReader.Visit.POINT : PointReader.Visit.PAUSE;
+            currentKey = iterator.next().getKey();
+            return get(currentKey.high, currentKey.low) ? PointReader.IterationResult.POINT : PointReader.IterationResult.PAUSE;
         }
 
         @Override
-        public long idMost() {
-            return at.most;
+        public long idHigh() {
+            return currentKey.high;
         }
 
         @Override
-        public long idLeast() {
-            return at.least;
+        public long idLow() {
+            return currentKey.low;
         }
 
         @Override
-        public boolean get(long idMost, long idLeast) {
-            Point point = points.get(new Key(idMost, idLeast));
+        public boolean get(long idHigh, long idLow) {
+            Point point = points.get(new Key(idHigh, idLow));
             if (point != null) {
-                found = point;
+                currentPoint = point;
             }
             return point != null;
         }
 
         @Override
         public long version() {
-            return found.version;
+            return currentPoint.version;
         }
 
         @Override
         public DirectBuffer vector() {
-            return new UnsafeBuffer(found.vector);
+            return new UnsafeBuffer(currentPoint.vector);
         }
 
         @Override
         public DirectBuffer payload() {
-            return new UnsafeBuffer(found.payload);
+            return new UnsafeBuffer(currentPoint.payload);
         }
 
         @Override
         public int payloadLength() {
-            return found.payload.length;
+            return currentPoint.payload.length;
         }
 
         @Override

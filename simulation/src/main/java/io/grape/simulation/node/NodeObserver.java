@@ -1,6 +1,6 @@
 package io.grape.simulation.node;
 
-import io.grape.simulation.move.ReplicaLog;
+import io.grape.simulation.move.ReplicaMoveTracker;
 import io.grape.store.state.StateMachine;
 import org.agrona.DirectBuffer;
 
@@ -28,11 +28,11 @@ public interface NodeObserver {
      * @param frame the encoded command
      * @param state the group's state machine after the command
      */
-    void onMove(int nodeId, int groupId, long index, DirectBuffer frame, int offset, int length, StateMachine state);
+    void onMigrationCommand(int nodeId, int groupId, long index, DirectBuffer frame, int offset, int length, StateMachine state);
 
     /** Called after a node applies a Raft configuration or a placement command. */
-    void onReplicas(ReplicaLog.ReplicaEntry entry);
+    void onPlacementEntry(ReplicaMoveTracker.ReplicaEntry entry);
 
     /** Called when everything written to a node's journal has become durable. */
-    void onForced(int nodeId);
+    void onSynced(int nodeId);
 }

@@ -1,14 +1,14 @@
 package io.grape.simulation.node;
 
 import io.grape.cluster.MemberConfig;
-import io.grape.cluster.placement.PlacementRules;
+import io.grape.cluster.placement.PlacementPolicy;
 import io.grape.raft.core.RaftLimits;
 import io.grape.raft.core.RaftTiming;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.raft.pipeline.PipelineConfig;
 import io.grape.shards.ShardTable;
-import io.grape.shards.migration.HandoffLimits;
-import io.grape.shards.table.FirstTable;
+import io.grape.shards.migration.MigrationLimits;
+import io.grape.shards.table.InitialShardTable;
 import io.grape.store.config.NodeLimits;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,21 +21,21 @@ import java.util.stream.IntStream;
  * @param nodes total number of nodes, including those that join later
  * @param voters number of initial voters, which are the nodes with the lowest ids
  * @param groups number of data groups at bootstrap
- * @param capacity maximum number of data groups
+ * @param maxGroups maximum number of data groups
  * @param replicas replicas per group; see {@link PlacementConfig}
  * @param shards number of shards
  * @param leases whether leaders serve lease reads
  * @param defect deliberate defect to enable
  */
 public record NodeSettings(
-        int nodes, int voters, int groups, int capacity, int replicas, int shards, boolean leases, Defect defect) {
+        int nodes, int voters, int groups, int maxGroups, int replicas, int shards, boolean leases, Defect defect) {
     /** Group count at which sizes are scaled up, because this many groups cannot share a journal of a few KiB. */
-    private static final int MANY_GROUPS = 17;
+    private static final int LARGE_CLUSTER_MIN_GROUPS = 17;
 
-    private static final int LARGER = 64;
+    private static final int LARGE_CLUSTER_SCALE = 64;
 
     /** Uses small chunks so that even a few rows need several, and a second copy round even if nothing changed. */
-    static final HandoffLimits HANDOFF = new HandoffLimits(1, 4, 64, 120, Long.MAX_VALUE);
+    static final MigrationLimits MIGRATION_LIMITS = new MigrationLimits(1, 4, 64, 120, Long.MAX_VALUE);
 
     /** Journal directory on a node's virtual disk. */
     public static final Path JOURNAL = Path.of("journal");
@@ -73,13 +73,13 @@ public record NodeSettings(
     }
 
     /** Returns the voters of the initial membership. */
-    List<Integer> firstVoters() {
+    List<Integer> initialVoters() {
         return IntStream.range(0, voters).boxed().toList();
     }
 
     /** Returns a group's initial voters; empty for a group created after bootstrap. */
-    List<Integer> firstVoters(int groupId) {
-        return groupId <= groups ? firstVoters() : List.of();
+    List<Integer> initialVoters(int groupId) {
+        return groupId <= groups ? initialVoters() : List.of();
     }
 
     /**
@@ -87,11 +87,11 @@ public record NodeSettings(
      * replication.
      */
     List<Integer> knownVoters(int groupId, int nodeId) {
-        return nodeId < voters ? firstVoters(groupId) : List.of();
+        return nodeId < voters ? initialVoters(groupId) : List.of();
     }
 
     /** Returns whether automatic replica placement is enabled. */
-    boolean isPlaced() {
+    boolean isPlacementEnabled() {
         return replicas != PlacementConfig.FIXED_MEMBERS;
     }
 
@@ -100,13 +100,13 @@ public record NodeSettings(
     }
 
     /** Returns the rules for replica placement. */
-    PlacementRules rules() {
-        return new PlacementRules(replicas, capacity > groups, capacity, 0, TIMING.electionTimeoutNs());
+    PlacementPolicy placementRules() {
+        return new PlacementPolicy(replicas, maxGroups > groups, maxGroups, 0, TIMING.electionTimeoutNs());
     }
 
     /** Returns the shard table at bootstrap. */
-    public ShardTable firstTable() {
-        return FirstTable.of(shards, groups, firstVoters());
+    public ShardTable initialTable() {
+        return InitialShardTable.of(shards, groups, initialVoters());
     }
 
     /** Returns the endpoint of a node. */
@@ -120,7 +120,7 @@ public record NodeSettings(
     }
 
     private int scale() {
-        return groups < MANY_GROUPS ? 1 : LARGER;
+        return groups < LARGE_CLUSTER_MIN_GROUPS ? 1 : LARGE_CLUSTER_SCALE;
     }
 
     int ringSlots() {

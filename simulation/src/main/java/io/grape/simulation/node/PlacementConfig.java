@@ -1,17 +1,17 @@
 package io.grape.simulation.node;
 
-import io.grape.shards.replicas.PlacementPlan;
+import io.grape.shards.replicas.ReplicaPlanner;
 
 /**
  * The membership changes and replica placement of a run.
  *
  * @param joins number of nodes that join after bootstrap
  * @param leaves number of initial members to drain and remove
- * @param replicas replicas per group, {@link PlacementPlan#EVERY_NODE} or {@link #FIXED_MEMBERS}
+ * @param replicas replicas per group, {@link ReplicaPlanner#ALL_NODES} or {@link #FIXED_MEMBERS}
  * @param moves number of manual replica moves
- * @param guests number of joining nodes that are drained and removed shortly afterwards
+ * @param transientNodes number of joining nodes that are drained and removed shortly afterwards
  */
-public record PlacementConfig(int joins, int leaves, int replicas, int moves, int guests) {
+public record PlacementConfig(int joins, int leaves, int replicas, int moves, int transientNodes) {
     /** Replica count that disables automatic placement, so that only the fault script changes membership. */
     public static final int FIXED_MEMBERS = -1;
 
@@ -23,8 +23,8 @@ public record PlacementConfig(int joins, int leaves, int replicas, int moves, in
         if (joins < 0 || leaves < 0 || moves < 0 || replicas < FIXED_MEMBERS || replicas > 9) {
             throw new IllegalArgumentException("counts must not be negative and replicas must be -1 to 9: joins=" + joins + " leaves=" + leaves + " moves=" + moves + " replicas=" + replicas);
         }
-        if (guests < 0 || guests > joins) {
-            throw new IllegalArgumentException("transient nodes must be between 0 and the number of joins (" + joins + "): " + guests);
+        if (transientNodes < 0 || transientNodes > joins) {
+            throw new IllegalArgumentException("transient nodes must be between 0 and the number of joins (" + joins + "): " + transientNodes);
         }
         if (replicas == FIXED_MEMBERS && (joins > 0 || leaves > 0 || moves > 0)) {
             throw new IllegalArgumentException("joins, leaves and replica moves require a replica count; set --replicas");
@@ -32,7 +32,7 @@ public record PlacementConfig(int joins, int leaves, int replicas, int moves, in
     }
 
     /** Returns whether automatic replica placement is enabled. */
-    public boolean isOn() {
+    public boolean isEnabled() {
         return replicas != FIXED_MEMBERS;
     }
 }

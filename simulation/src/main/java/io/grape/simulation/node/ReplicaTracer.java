@@ -12,15 +12,15 @@ public interface ReplicaTracer {
     /** A tracer that records nothing. */
     ReplicaTracer NONE = new ReplicaTracer() {
         @Override
-        public RaftTrace starting(int nodeId, GroupLog recovered) {
+        public RaftTrace onStart(int nodeId, GroupLog recovered) {
             return RaftTrace.NONE;
         }
 
         @Override
-        public void turnBegins(int nodeId, long durablePosition) {}
+        public void onCycleStart(int nodeId, long durablePosition) {}
 
         @Override
-        public void turnEnded(int nodeId, long writtenPosition) {}
+        public void onCycleEnd(int nodeId, long writtenPosition) {}
     };
 
     /**
@@ -28,11 +28,11 @@ public interface ReplicaTracer {
      *
      * @return the trace that receives the replica's events during this incarnation
      */
-    RaftTrace starting(int nodeId, GroupLog recovered);
+    RaftTrace onStart(int nodeId, GroupLog recovered);
 
     /** Called before a pipeline duty cycle, with the durable position that the pipeline will observe. */
-    void turnBegins(int nodeId, long durablePosition);
+    void onCycleStart(int nodeId, long durablePosition);
 
     /** Called after a pipeline duty cycle, with the position written so far, which may not be durable yet. */
-    void turnEnded(int nodeId, long writtenPosition);
+    void onCycleEnd(int nodeId, long writtenPosition);
 }

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimNode {
     /** Agents run in a uniformly random order, and each is skipped in one cycle out of eight. */
-    private static final int AGENTS = 6;
+    private static final int AGENT_COUNT = 6;
 
-    private static final int MISSED_ONE_IN = 8;
+    private static final int SKIP_ONE_IN = 8;
     private static final long NO_SESSION = -1;
 
     /** The lifecycle state of a node. */
@@ -37,17 +37,17 @@ public final class SimNode {
         /** The process is stopped and can be started. */
         DOWN,
         /** Startup failed because the disk is corrupt; manual repair would be required. */
-        DAMAGED
+        CORRUPT
     }
 
     private final int nodeId;
     private final SplittableRandom random;
     private final VirtualDisk disk;
     private final LocalClock clock;
-    private final List<SimSnapshots> snapshots = new ArrayList<>();
-    private final VirtualClock world;
-    private final NodeProcess.Surroundings surroundings;
-    private final int[] order = new int[AGENTS];
+    private final List<SimSnapshotStore> snapshots = new ArrayList<>();
+    private final VirtualClock globalClock;
+    private final NodeProcess.Environment environment;
+    private final int[] agentOrder = new int[AGENT_COUNT];
     private State state = State.DOWN;
     private long incarnation;
     private long pausedUntilNs;
@@ -61,26 +61,26 @@ public final class SimNode {
     public SimNode(
             NodeSettings settings,
             int nodeId,
-            VirtualClock world,
+            VirtualClock globalClock,
             VirtualNetwork network,
             NodeObserver observer,
             ReplicaTracer tracer,
             SplittableRandom random) {
         this.nodeId = nodeId;
         this.random = random;
-        this.world = world;
+        this.globalClock = globalClock;
         this.disk = new VirtualDisk(settings.diskBytes(), random.split());
-        this.clock = new LocalClock(world, random.nextLong(1L << 50));
-        for (int groupId = 0; groupId <= settings.capacity(); groupId++) {
-            snapshots.add(new SimSnapshots());
+        this.clock = new LocalClock(globalClock, random.nextLong(1L << 50));
+        for (int groupId = 0; groupId <= settings.maxGroups(); groupId++) {
+            snapshots.add(new SimSnapshotStore());
         }
-        this.surroundings =
-                new NodeProcess.Surroundings(settings, nodeId, disk, snapshots, clock, network, observer, tracer);
-        if (settings.defect() == Defect.DISK_FORGETS_FORCES) {
-            disk.forgetForces();
+        this.environment =
+                new NodeProcess.Environment(settings, nodeId, disk, snapshots, clock, network, observer, tracer);
+        if (settings.defect() == Defect.DISK_IGNORES_SYNC) {
+            disk.ignoreSyncs();
         }
-        for (int i = 0; i < AGENTS; i++) {
-            order[i] = i;
+        for (int i = 0; i < AGENT_COUNT; i++) {
+            agentOrder[i] = i;
         }
     }
 
@@ -95,29 +95,29 @@ public final class SimNode {
         }
         try {
             incarnation++;
-            process = new NodeProcess(surroundings, incarnation, random);
+            process = new NodeProcess(environment, incarnation, random);
             state = State.UP;
             pausedUntilNs = 0;
             return null;
-        } catch (FaultException refused) {
-            if (refused.code() == ErrorCode.DATA_CORRUPT) {
-                state = State.DAMAGED;
+        } catch (FaultException fault) {
+            if (fault.code() == ErrorCode.DATA_CORRUPT) {
+                state = State.CORRUPT;
             }
-            return refused;
+            return fault;
         }
     }
 
     /**
      * Terminates the process abruptly.
      *
-     * @param power true for a power loss, false for a process kill, which preserves the page cache
+     * @param powerLoss true for a power loss, false for a process kill, which preserves the page cache
      */
-    public void crash(boolean power) {
+    public void crash(boolean powerLoss) {
         process = null;
         if (state == State.UP) {
             state = State.DOWN;
         }
-        if (power) {
+        if (powerLoss) {
             disk.cutPower();
         } else {
             disk.kill();
@@ -129,15 +129,15 @@ public final class SimNode {
      *
      * @return a fatal fault, or null; after a fault the caller checks the node's state and then calls {@link #crash}
      */
-    public @Nullable FaultException turn() {
+    public @Nullable FaultException runCycle() {
         NodeProcess running = process;
         if (running == null || isPaused()) {
             return null;
         }
         shuffle();
-        for (int agent : order) {
-            if (random.nextInt(MISSED_ONE_IN) != 0) {
-                FaultException fault = turn(running, agent);
+        for (int agent : agentOrder) {
+            if (random.nextInt(SKIP_ONE_IN) != 0) {
+                FaultException fault = runCycle(running, agent);
                 if (fault != null) {
                     return fault;
                 }
@@ -146,46 +146,46 @@ public final class SimNode {
         return null;
     }
 
-    private @Nullable FaultException turn(NodeProcess running, int agent) {
+    private @Nullable FaultException runCycle(NodeProcess running, int agent) {
         try {
-            running.turn(agent, world.nanoTime());
+            running.runAgent(agent, globalClock.nanoTime());
             return null;
         } catch (FaultException fault) {
             return fault;
-        } catch (AgentTerminationException ended) {
-            if (ended.getCause() instanceof FaultException fault) {
+        } catch (AgentTerminationException termination) {
+            if (termination.getCause() instanceof FaultException fault) {
                 return fault;
             }
-            throw new IllegalStateException("agent on node " + nodeId + " terminated: " + ended.getCause(), ended);
-        } catch (Exception broken) {
-            throw new IllegalStateException("node " + nodeId + " threw " + broken, broken);
+            throw new IllegalStateException("agent on node " + nodeId + " terminated: " + termination.getCause(), termination);
+        } catch (Exception failure) {
+            throw new IllegalStateException("node " + nodeId + " threw " + failure, failure);
         }
     }
 
     private void shuffle() {
-        for (int i = AGENTS - 1; i > 0; i--) {
+        for (int i = AGENT_COUNT - 1; i > 0; i--) {
             int j = random.nextInt(i + 1);
-            int swapped = order[i];
-            order[i] = order[j];
-            order[j] = swapped;
+            int swapped = agentOrder[i];
+            agentOrder[i] = agentOrder[j];
+            agentOrder[j] = swapped;
         }
     }
 
     /** Delivers a packet, or drops it if the process is not running. */
-    public void arrived(int channel, byte[] bytes) {
+    public void onPacket(int channel, byte[] bytes) {
         if (process != null) {
-            process.streams.arrived(channel, bytes);
+            process.streams.onPacket(channel, bytes);
         }
     }
 
     /** Pauses the process, simulating a garbage collection pause or a suspended machine. */
     public void pause(long durationNs) {
-        pausedUntilNs = world.nanoTime() + durationNs;
+        pausedUntilNs = globalClock.nanoTime() + durationNs;
     }
 
     /** Returns whether the process is paused. */
     public boolean isPaused() {
-        return world.nanoTime() < pausedUntilNs;
+        return globalClock.nanoTime() < pausedUntilNs;
     }
 
     /** Resumes a paused process. */
@@ -194,9 +194,9 @@ public final class SimNode {
     }
 
     /** Sets the additional latency of every sync in the current process. */
-    public void slowForces(long byNs) {
+    public void setExtraSyncLatency(long latencyNs) {
         if (process != null) {
-            process.force.slow(byNs);
+            process.journalSync.setExtraLatency(latencyNs);
         }
     }
 
@@ -232,10 +232,10 @@ public final class SimNode {
 
     /** Returns the number of snapshots installed from peers. */
     public long installedSnapshots() {
-        return snapshots.stream().mapToLong(SimSnapshots::installedCount).sum();
+        return snapshots.stream().mapToLong(SimSnapshotStore::installedCount).sum();
     }
 
-    private NodeProcess running() {
+    private NodeProcess requireProcess() {
         if (process == null) {
             throw new IllegalStateException("node " + nodeId + " is down");
         }
@@ -244,36 +244,36 @@ public final class SimNode {
 
     /** Returns a group's Raft core. The node must be running. */
     public RaftGroup raft(int groupId) {
-        return running().groups.get(groupId).raft();
+        return requireProcess().groups.get(groupId).raft();
     }
 
     /** Returns a group's state machine. The node must be running. */
     public StateMachine state(int groupId) {
-        return running().groups.get(groupId).state();
+        return requireProcess().groups.get(groupId).state();
     }
 
     /** Returns the node's latest shard table. The node must be running. */
     public ShardTable table() {
-        return running().router.table();
+        return requireProcess().router.table();
     }
 
     /** Offers a command to the inbound ring as a local proposal. The command is dropped if the ring is full. */
     public void propose(int groupId, byte[] command) {
-        running().ring.offerProposal(groupId, NO_SESSION, 0, new UnsafeBuffer(command), 0, command.length);
+        requireProcess().ring.offerProposal(groupId, NO_SESSION, 0, new UnsafeBuffer(command), 0, command.length);
     }
 
     /** Returns a group's log. The node must be running. */
     public GroupLog log(int groupId) {
-        return running().groups.get(groupId).log();
+        return requireProcess().groups.get(groupId).log();
     }
 
     /** Returns whether the journal has staged records that are not yet written. */
     public boolean hasStaged() {
-        return running().journal.hasStaged();
+        return requireProcess().journal.hasStaged();
     }
 
     /** Returns a group's applied index. The node must be running. */
     public long appliedIndex(int groupId) {
-        return running().groups.get(groupId).applied().get();
+        return requireProcess().groups.get(groupId).applied().get();
     }
 }

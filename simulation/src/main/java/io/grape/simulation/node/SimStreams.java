@@ -42,13 +42,13 @@ public final class SimStreams implements NodeStreams, PeerSender {
         return CHANNEL_PREFIX + address;
     }
 
-    void arrived(int channel, byte[] bytes) {
+    void onPacket(int channel, byte[] bytes) {
         (channel == RAFT ? raft : ingress).add(bytes);
     }
 
     @Override
-    public long refusals(int peer) {
-        return network.refuses() ? network.refusals(nodeId, peer) : UNTOLD;
+    public long portUnreachableCount(int peer) {
+        return network.reportsUnreachablePorts() ? network.portUnreachableCount(nodeId, peer) : UNKNOWN;
     }
 
     @Override

@@ -2,7 +2,7 @@
  * Simulated nodes, which run production components in a virtual environment.
  *
  * <p>The production components are {@code InboundAgent} with request dispatch and sessions, {@code ConsensusAgent},
- * {@code ForceAgent}, {@code Journal} with recovery and segment recycling, {@code ApplyAgent}, {@code StateMachine}
+ * {@code JournalSyncAgent}, {@code Journal} with recovery and segment recycling, {@code ApplyAgent}, {@code StateMachine}
  * and {@code QueryAgent}.
  *
  * <p>{@link io.grape.simulation.world.VirtualNetwork} replaces Aeron, {@link io.grape.simulation.world.VirtualDisk}

@@ -30,38 +30,38 @@ final class PendingOperation implements ReplyHandler {
         READ
     }
 
-    private final SimClient owner;
+    private final SimClient client;
     private final HistoryRecorder history;
     private final NanoClock clock;
     private final Kind kind;
     private final long[] keys;
-    private final int[] rows;
+    private final int[] operationIds;
     /**
      * The group queried for each key according to the pinned shard table. Empty except for non-linearizable searches.
      */
     private final int[] groups;
 
-    private final Map<Integer, Long> parts = new HashMap<>();
+    private final Map<Integer, Long> indexByGroup = new HashMap<>();
 
-    PendingOperation(SimClient owner, HistoryRecorder history, NanoClock clock, Kind kind, long[] keys, int[] rows) {
-        this(owner, history, clock, kind, keys, rows, new int[0]);
+    PendingOperation(SimClient client, HistoryRecorder history, NanoClock clock, Kind kind, long[] keys, int[] operationIds) {
+        this(client, history, clock, kind, keys, operationIds, new int[0]);
     }
 
     PendingOperation(
-            SimClient owner,
+            SimClient client,
             HistoryRecorder history,
             NanoClock clock,
             Kind kind,
             long[] keys,
-            int[] rows,
+            int[] operationIds,
             int[] groups) {
         this.groups = groups;
-        this.owner = owner;
+        this.client = client;
         this.history = history;
         this.clock = clock;
         this.kind = kind;
         this.keys = keys;
-        this.rows = rows;
+        this.operationIds = operationIds;
     }
 
     @Override
@@ -72,19 +72,19 @@ final class PendingOperation implements ReplyHandler {
             case SearchReplyDecoder.TEMPLATE_ID -> onHits(buffer, offset);
             default -> throw new IllegalStateException("unexpected response template id: " + templateId);
         }
-        owner.ended(true);
+        client.onCompleted(true);
     }
 
     private void onWritten(DirectBuffer buffer, int offset) {
         WriteReplyDecoder reply =
                 new WriteReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         LongUnaryOperator versions =
-                owner.acknowledged(reply.correlationId(), reply.groupId(), reply.index(), reply.changed(), kind);
-        for (int i = 0; i < rows.length; i++) {
+                client.onAcknowledged(reply.correlationId(), reply.groupId(), reply.index(), reply.changed(), kind);
+        for (int i = 0; i < operationIds.length; i++) {
             history.written(
-                    rows[i],
+                    operationIds[i],
                     versions.applyAsLong(keys[i]),
-                    rows.length == 1 ? reply.changed() : Outcome.NOT_SAID,
+                    operationIds.length == 1 ? reply.changed() : Outcome.NOT_REPORTED,
                     clock.nanoTime());
         }
     }
@@ -100,22 +100,22 @@ final class PendingOperation implements ReplyHandler {
             if (points.id() != keys[i]) {
                 throw new IllegalStateException("requested point " + keys[i] + " but received " + points.id());
             }
-            owner.sawVersion(keys[i], points.version());
-            long position = owner.position(points.groupId(), keys[i], points.index());
+            client.observeVersion(keys[i], points.version());
+            long position = client.position(points.groupId(), keys[i], points.index());
             if (points.isPresent()) {
                 points.copyPayload(payload);
                 long value = new UnsafeBuffer(payload).getLong(0);
-                history.found(rows[i], points.version(), value, position, clock.nanoTime());
+                history.found(operationIds[i], points.version(), value, position, clock.nanoTime());
             } else {
-                history.missing(rows[i], position, clock.nanoTime());
+                history.missing(operationIds[i], position, clock.nanoTime());
             }
         }
-        owner.saw(points.groupId(), points.index());
+        client.observeIndex(points.groupId(), points.index());
     }
 
     @Override
     public void onPart(int groupId, long index) {
-        parts.put(groupId, index);
+        indexByGroup.put(groupId, index);
     }
 
     /** Records a search result that the production client merged from the per-group responses. */
@@ -124,33 +124,33 @@ final class PendingOperation implements ReplyHandler {
         Map<Long, Long> versions = new HashMap<>();
         while (hits.next()) {
             if (versions.put(hits.id(), hits.version()) != null) {
-                throw new Violation(Violation.Rule.ONE_OWNER, "search returned point " + hits.id() + " twice");
+                throw new Violation(Violation.Invariant.ONE_OWNER, "search returned point " + hits.id() + " twice");
             }
         }
         for (int i = 0; i < keys.length; i++) {
             long position = groups.length == 0
-                    ? newest(keys[i])
-                    : owner.position(groups[i], keys[i], parts.getOrDefault(groups[i], 0L));
+                    ? latestPosition(keys[i])
+                    : client.position(groups[i], keys[i], indexByGroup.getOrDefault(groups[i], 0L));
             Long version = versions.remove(keys[i]);
             if (version == null) {
-                history.missing(rows[i], position, clock.nanoTime());
+                history.missing(operationIds[i], position, clock.nanoTime());
             } else {
-                history.found(rows[i], version, Outcome.NOT_SAID, position, clock.nanoTime());
+                history.found(operationIds[i], version, Outcome.NOT_REPORTED, position, clock.nanoTime());
             }
         }
         if (!versions.isEmpty()) {
             throw new IllegalStateException("search returned points that were never written: " + versions);
         }
-        parts.forEach(owner::saw);
+        indexByGroup.forEach(client::observeIndex);
     }
 
     /** Returns the highest position among the responding groups, which is that of the shard's most recent owner. */
-    private long newest(long key) {
-        long newest = 0;
-        for (Map.Entry<Integer, Long> part : parts.entrySet()) {
-            newest = Math.max(newest, owner.position(part.getKey(), key, part.getValue()));
+    private long latestPosition(long key) {
+        long latest = 0;
+        for (Map.Entry<Integer, Long> part : indexByGroup.entrySet()) {
+            latest = Math.max(latest, client.position(part.getKey(), key, part.getValue()));
         }
-        return newest;
+        return latest;
     }
 
     @Override
@@ -158,8 +158,8 @@ final class PendingOperation implements ReplyHandler {
         if (code == ErrorCode.VERSION_MISMATCH) {
             // Retries get the same deduplicated outcome, so no attempt was executed. Only single-point writes are
             // conditional.
-            history.mismatch(rows[0], Outcome.NOT_SAID, clock.nanoTime());
+            history.mismatch(operationIds[0], Outcome.NOT_REPORTED, clock.nanoTime());
         }
-        owner.ended(false);
+        client.onCompleted(false);
     }
 }

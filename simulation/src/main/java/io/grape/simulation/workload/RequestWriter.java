@@ -50,16 +50,16 @@ final class RequestWriter {
                     .payloadLength(Long.BYTES)
                     .expectedVersion(expectedVersion)
                     .id()
-                    .most(0)
-                    .least(key);
+                    .high(0)
+                    .low(key);
         }
-        int vectors = keys.length * DIMENSION * Float.BYTES;
+        int vectorBytes = keys.length * DIMENSION * Float.BYTES;
         for (int i = 0; i < keys.length; i++) {
             scratch.putFloat(i * DIMENSION * Float.BYTES, (float) keys[i], ByteOrder.LITTLE_ENDIAN);
             scratch.putFloat(i * DIMENSION * Float.BYTES + Float.BYTES, (float) value, ByteOrder.LITTLE_ENDIAN);
-            scratch.putLong(vectors + i * Long.BYTES, value);
+            scratch.putLong(vectorBytes + i * Long.BYTES, value);
         }
-        upsert.putVectors(scratch, 0, vectors).putPayloads(scratch, vectors, keys.length * Long.BYTES);
+        upsert.putVectors(scratch, 0, vectorBytes).putPayloads(scratch, vectorBytes, keys.length * Long.BYTES);
         return upsert.limit();
     }
 
@@ -68,7 +68,7 @@ final class RequestWriter {
         delete.tableEpoch(0).collectionId(collectionId);
         DeleteEncoder.PointsEncoder points = delete.pointsCount(keys.length);
         for (long key : keys) {
-            points.next().expectedVersion(expectedVersion).id().most(0).least(key);
+            points.next().expectedVersion(expectedVersion).id().high(0).low(key);
         }
         return delete.limit();
     }
@@ -81,7 +81,7 @@ final class RequestWriter {
                 .withVectors(BooleanType.TRUE);
         GetEncoder.PointsEncoder points = get.pointsCount(keys.length);
         for (long key : keys) {
-            points.next().id().most(0).least(key);
+            points.next().id().high(0).low(key);
         }
         return get.limit();
     }

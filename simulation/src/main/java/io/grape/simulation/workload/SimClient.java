@@ -47,12 +47,12 @@ public final class SimClient {
     private static final int FIRST_COLLECTION = 1;
     private static final int MAX_IN_FLIGHT = 3;
     private static final long MS = 1_000_000;
-    private static final long ATTEMPT_NS = 250 * MS;
+    private static final long ATTEMPT_TIMEOUT_NS = 250 * MS;
     private static final long TIMEOUT_NS = 1_500 * MS;
-    private static final long MAX_THINK_NS = 25 * MS;
+    private static final long MAX_THINK_TIME_NS = 25 * MS;
 
     private final long clientId;
-    private final NanoClock world;
+    private final NanoClock globalClock;
     private final SplittableRandom random;
     private final HistoryRecorder history;
     private final WorkloadListener listener;
@@ -63,15 +63,15 @@ public final class SimClient {
     private final long[] versions = new long[KEYS + 1];
 
     private int collectionId;
-    private final Long2LongHashMap seenIndexes = new Long2LongHashMap(0);
+    private final Long2LongHashMap observedIndexes = new Long2LongHashMap(0);
     private long nextRequestNs;
-    private boolean isQuiet;
+    private boolean isWorkloadStopped;
     private Goal goal = Goal.NONE;
     private boolean isGoalInFlight;
     private boolean isGoalMet;
     private long goalKey = 1;
     private long completed;
-    private long values;
+    private long valueCounter;
     private int inFlight;
     private final int nodes;
 
@@ -85,13 +85,13 @@ public final class SimClient {
     public SimClient(
             int address,
             int nodes,
-            NanoClock world,
+            NanoClock globalClock,
             VirtualNetwork network,
             HistoryRecorder history,
             WorkloadListener listener,
             SplittableRandom random) {
         this.clientId = address;
-        this.world = world;
+        this.globalClock = globalClock;
         this.random = random;
         this.nodes = nodes;
         this.history = history;
@@ -103,17 +103,17 @@ public final class SimClient {
             endpoints.add(NodeSettings.endpoint((node + address) % nodes));
         }
         SessionConfig config =
-                new SessionConfig(endpoints, clientId, 1, ATTEMPT_NS, MAX_IN_FLIGHT * KEYS, false, new byte[0]);
+                new SessionConfig(endpoints, clientId, 1, ATTEMPT_TIMEOUT_NS, MAX_IN_FLIGHT * KEYS, false, new byte[0]);
         this.core = new ClientCore(
                 config,
                 this.network,
-                new LocalClock(world, random.nextLong(1L << 50)),
+                new LocalClock(globalClock, random.nextLong(1L << 50)),
                 new YieldingIdleStrategy(),
                 random.nextLong());
     }
 
     /** Returns the shards that contain the workload's points. */
-    public static List<Integer> shardsOfKeys(int shardCount) {
+    public static List<Integer> workloadShards(int shardCount) {
         int bits = Integer.numberOfTrailingZeros(shardCount);
         return LongStream.rangeClosed(1, KEYS)
                 .mapToObj(key -> ShardHash.shardOf(ShardHash.hash(FIRST_COLLECTION, 0, key), bits))
@@ -122,28 +122,28 @@ public final class SimClient {
     }
 
     /** Delivers a packet to the client. */
-    public void arrived(byte[] bytes) {
-        network.arrived(bytes);
+    public void onPacket(byte[] bytes) {
+        network.onPacket(bytes);
     }
 
     /** Stops issuing random requests. */
-    public void quiet() {
-        isQuiet = true;
+    public void stopWorkload() {
+        isWorkloadStopped = true;
     }
 
     /** Runs one duty cycle of the client core and sends a request if one is due. */
-    public void turn() {
+    public void doWork() {
         core.doWork();
-        if (isQuiet && goal != Goal.NONE && !isGoalMet && inFlight == 0) {
-            pursueGoal();
+        if (isWorkloadStopped && goal != Goal.NONE && !isGoalMet && inFlight == 0) {
+            sendGoalRequest();
         }
-        if (!isQuiet && world.nanoTime() >= nextRequestNs && inFlight < MAX_IN_FLIGHT) {
-            ask();
-            nextRequestNs = world.nanoTime() + random.nextLong(MAX_THINK_NS);
+        if (!isWorkloadStopped && globalClock.nanoTime() >= nextRequestNs && inFlight < MAX_IN_FLIGHT) {
+            sendRandomRequest();
+            nextRequestNs = globalClock.nanoTime() + random.nextLong(MAX_THINK_TIME_NS);
         }
     }
 
-    private void ask() {
+    private void sendRandomRequest() {
         if (collectionId == 0) {
             if (inFlight == 0) {
                 submit(
@@ -159,35 +159,35 @@ public final class SimClient {
         if (core.table() == null) {
             return;
         }
-        int lot = random.nextInt(100);
-        if (lot < 28) {
-            upsert(someKeys(), Call.ANY_VERSION);
-        } else if (lot < 40) {
+        int roll = random.nextInt(100);
+        if (roll < 28) {
+            upsert(randomKeys(), Call.ANY_VERSION);
+        } else if (roll < 40) {
             long key = 1L + random.nextInt(KEYS);
             upsert(new long[] {key}, versions[(int) key]);
-        } else if (lot < 46) {
-            delete(someKeys(), Call.ANY_VERSION);
-        } else if (lot < 50) {
+        } else if (roll < 46) {
+            delete(randomKeys(), Call.ANY_VERSION);
+        } else if (roll < 50) {
             long key = 1L + random.nextInt(KEYS);
             delete(new long[] {key}, versions[(int) key]);
-        } else if (lot < 75) {
-            get(someKeys(), Consistency.LINEARIZABLE, 0);
-        } else if (lot < 82) {
-            get(someKeys(), Consistency.LOCAL, 0);
-        } else if (lot < 90) {
-            long[] keys = someKeys();
-            get(keys, Consistency.AT_LEAST_POSITION, seenIndexes.get(groupOf(keys[0])));
+        } else if (roll < 75) {
+            get(randomKeys(), Consistency.LINEARIZABLE, 0);
+        } else if (roll < 82) {
+            get(randomKeys(), Consistency.LOCAL, 0);
+        } else if (roll < 90) {
+            long[] keys = randomKeys();
+            get(keys, Consistency.AT_LEAST_POSITION, observedIndexes.get(groupOf(keys[0])));
         } else {
             search(random.nextBoolean() ? Consistency.LINEARIZABLE : Consistency.AT_LEAST_POSITION);
         }
     }
 
     /** Returns one key, or two keys in the same group, because each request targets a single group. */
-    private long[] someKeys() {
+    private long[] randomKeys() {
         long first = 1L + random.nextInt(KEYS);
         long second = first % KEYS + 1;
-        boolean isTwo = random.nextInt(4) == 0 && groupOf(first) == groupOf(second);
-        return isTwo ? new long[] {first, second} : new long[] {first};
+        boolean useBoth = random.nextInt(4) == 0 && groupOf(first) == groupOf(second);
+        return useBoth ? new long[] {first, second} : new long[] {first};
     }
 
     private ShardTable table() {
@@ -204,40 +204,40 @@ public final class SimClient {
     }
 
     private void upsert(long[] keys, long expectedVersion) {
-        long value = clientId << 32 | ++values;
-        int[] rows = new int[keys.length];
+        long value = clientId << 32 | ++valueCounter;
+        int[] operationIds = new int[keys.length];
         for (int i = 0; i < keys.length; i++) {
-            rows[i] = history.upsert(clientId, 0, keys[i], value, expectedVersion, world.nanoTime());
+            operationIds[i] = history.upsert(clientId, 0, keys[i], value, expectedVersion, globalClock.nanoTime());
         }
         submit(
                 PendingOperation.Kind.WRITE,
                 keys,
-                rows,
+                operationIds,
                 RequestSlot.LEADER,
                 groupOf(keys[0]),
                 buffer -> writer.upsert(buffer, collectionId, keys, value, expectedVersion));
     }
 
     private void delete(long[] keys, long expectedVersion) {
-        int[] rows = new int[keys.length];
+        int[] operationIds = new int[keys.length];
         for (int i = 0; i < keys.length; i++) {
-            rows[i] = history.delete(clientId, 0, keys[i], expectedVersion, world.nanoTime());
+            operationIds[i] = history.delete(clientId, 0, keys[i], expectedVersion, globalClock.nanoTime());
         }
         submit(
                 PendingOperation.Kind.WRITE,
                 keys,
-                rows,
+                operationIds,
                 RequestSlot.LEADER,
                 groupOf(keys[0]),
                 buffer -> writer.delete(buffer, collectionId, keys, expectedVersion));
     }
 
     private void get(long[] keys, Consistency consistency, long minPosition) {
-        int[] rows = readRows(keys, consistency, minPosition);
+        int[] operationIds = recordReads(keys, consistency, minPosition);
         submit(
                 PendingOperation.Kind.READ,
                 keys,
-                rows,
+                operationIds,
                 target(consistency),
                 groupOf(keys[0]),
                 buffer -> writer.get(buffer, collectionId, keys, consistency, minPosition));
@@ -255,18 +255,18 @@ public final class SimClient {
                 .toArray();
         int[] groups = Arrays.stream(keys).mapToInt(this::groupOf).toArray();
         int[] parts = Arrays.stream(groups).distinct().toArray();
-        int[] rows = new int[keys.length];
+        int[] operationIds = new int[keys.length];
         for (int i = 0; i < keys.length; i++) {
-            rows[i] = readRow(keys[i], consistency, groups[i], seenIndexes.get(groups[i]));
+            operationIds[i] = recordRead(keys[i], consistency, groups[i], observedIndexes.get(groups[i]));
         }
-        boolean isNewest = consistency == Consistency.LINEARIZABLE;
+        boolean isLinearizable = consistency == Consistency.LINEARIZABLE;
         PendingOperation operation = new PendingOperation(
-                this, history, world, PendingOperation.Kind.READ, keys, rows, isNewest ? new int[0] : groups);
-        SearchGather gather = new SearchGather(operation, table, parts.length, KEYS * 2, true, isNewest);
+                this, history, globalClock, PendingOperation.Kind.READ, keys, operationIds, isLinearizable ? new int[0] : groups);
+        SearchGather gather = new SearchGather(operation, table, parts.length, KEYS * 2, true, isLinearizable);
         inFlight++;
         for (int part = 0; part < parts.length; part++) {
             int groupId = parts[part];
-            long minPosition = seenIndexes.get(groupId);
+            long minPosition = observedIndexes.get(groupId);
             send(
                     false,
                     target(consistency),
@@ -283,12 +283,12 @@ public final class SimClient {
     private void submit(
             PendingOperation.Kind kind,
             long[] keys,
-            int[] rows,
+            int[] operationIds,
             int target,
             int groupId,
             ToIntFunction<MutableDirectBuffer> encoder) {
         inFlight++;
-        PendingOperation operation = new PendingOperation(this, history, world, kind, keys, rows);
+        PendingOperation operation = new PendingOperation(this, history, globalClock, kind, keys, operationIds);
         send(kind != PendingOperation.Kind.READ, target, groupId, operation, encoder);
     }
 
@@ -305,12 +305,12 @@ public final class SimClient {
         core.submit(slot, encoder.applyAsInt(slot.buffer()), isWrite, target, groupId, handler, TIMEOUT_NS);
     }
 
-    LongUnaryOperator acknowledged(
+    LongUnaryOperator onAcknowledged(
             long correlationId, int groupId, long index, int changed, PendingOperation.Kind kind) {
         if (kind == PendingOperation.Kind.CREATE) {
             collectionId = changed;
         }
-        saw(groupId, index);
+        observeIndex(groupId, index);
         return listener.onAcknowledged(collectionId, groupId, clientId, network.sequenceOf(correlationId), index);
     }
 
@@ -319,13 +319,13 @@ public final class SimClient {
         return listener.position(groupId, collectionId, key, index);
     }
 
-    void saw(int groupId, long index) {
-        seenIndexes.put(groupId, Math.max(seenIndexes.get(groupId), index));
+    void observeIndex(int groupId, long index) {
+        observedIndexes.put(groupId, Math.max(observedIndexes.get(groupId), index));
     }
 
-    void ended(boolean isAnswered) {
+    void onCompleted(boolean isSuccess) {
         inFlight--;
-        if (isAnswered) {
+        if (isSuccess) {
             completed++;
             goalKey += isGoalInFlight ? 1 : 0;
             isGoalMet |= isGoalInFlight && (goal == Goal.WRITE || goalKey > KEYS);
@@ -344,26 +344,26 @@ public final class SimClient {
     }
 
     /** Records the version that a read returned for a point. */
-    void sawVersion(long key, long version) {
+    void observeVersion(long key, long version) {
         versions[(int) key] = version;
     }
 
-    private int[] readRows(long[] keys, Consistency consistency, long minPosition) {
-        int[] rows = new int[keys.length];
+    private int[] recordReads(long[] keys, Consistency consistency, long minPosition) {
+        int[] operationIds = new int[keys.length];
         for (int i = 0; i < keys.length; i++) {
-            rows[i] = readRow(keys[i], consistency, groupOf(keys[i]), minPosition);
+            operationIds[i] = recordRead(keys[i], consistency, groupOf(keys[i]), minPosition);
         }
-        return rows;
+        return operationIds;
     }
 
-    private int readRow(long key, Consistency consistency, int groupId, long minPosition) {
+    private int recordRead(long key, Consistency consistency, int groupId, long minPosition) {
         return consistency == Consistency.LINEARIZABLE
-                ? history.read(clientId, 0, key, world.nanoTime())
-                : history.readAt(clientId, 0, key, position(groupId, key, minPosition), world.nanoTime());
+                ? history.read(clientId, 0, key, globalClock.nanoTime())
+                : history.readAt(clientId, 0, key, position(groupId, key, minPosition), globalClock.nanoTime());
     }
 
     /** Sets the final operation, which is retried until it succeeds once the random workload has stopped. */
-    public void finish(Goal newGoal) {
+    public void setGoal(Goal newGoal) {
         goal = newGoal;
         isGoalMet = false;
         goalKey = 1;
@@ -374,9 +374,9 @@ public final class SimClient {
         return isGoalMet;
     }
 
-    private void pursueGoal() {
+    private void sendGoalRequest() {
         if (collectionId == 0 || core.table() == null) {
-            ask();
+            sendRandomRequest();
             return;
         }
         isGoalInFlight = true;

@@ -32,12 +32,12 @@ final class SimClientNetwork implements ClientNetwork {
     }
 
     /** Records the sequence number of an outgoing write, which the client core does not expose. */
-    private void noteSequence(DirectBuffer buffer, int offset) {
+    private void recordSequence(DirectBuffer buffer, int offset) {
         Operation operation = Operation.of(header.wrap(buffer, offset).templateId());
         if (operation != null && operation.kind() == Operation.Kind.WRITE) {
-            int body = offset + MessageHeaderDecoder.ENCODED_LENGTH;
-            long correlationId = buffer.getLong(body + UpsertDecoder.correlationIdEncodingOffset(), LITTLE_ENDIAN);
-            long sequence = buffer.getLong(body + UpsertDecoder.sequenceEncodingOffset(), LITTLE_ENDIAN);
+            int bodyOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH;
+            long correlationId = buffer.getLong(bodyOffset + UpsertDecoder.correlationIdEncodingOffset(), LITTLE_ENDIAN);
+            long sequence = buffer.getLong(bodyOffset + UpsertDecoder.sequenceEncodingOffset(), LITTLE_ENDIAN);
             sequences.put(correlationId, sequence);
         }
     }
@@ -47,7 +47,7 @@ final class SimClientNetwork implements ClientNetwork {
         return sequences.get(correlationId);
     }
 
-    void arrived(byte[] bytes) {
+    void onPacket(byte[] bytes) {
         inbox.add(bytes);
     }
 
@@ -60,7 +60,7 @@ final class SimClientNetwork implements ClientNetwork {
                 if (network.isCut(address, node)) {
                     return SendOutcome.NOT_CONNECTED;
                 }
-                noteSequence(buffer, offset);
+                recordSequence(buffer, offset);
                 network.send(address, node, SimStreams.INGRESS, buffer, offset, length);
                 return SendOutcome.SENT;
             }

@@ -9,49 +9,49 @@ import org.agrona.concurrent.NanoClock;
 public final class LocalClock implements NanoClock {
     private static final long MILLION = 1_000_000;
 
-    private final NanoClock world;
-    private long driftPerMillion;
-    private long worldBaseNs;
+    private final NanoClock globalClock;
+    private long driftPpm;
+    private long globalBaseNs;
     private long localBaseNs;
 
     /**
      * Creates a clock.
      *
-     * @param world the global simulation clock
+     * @param globalClock the global simulation clock
      * @param startNs initial reading of this clock
      */
-    public LocalClock(NanoClock world, long startNs) {
-        this.world = world;
-        this.worldBaseNs = world.nanoTime();
+    public LocalClock(NanoClock globalClock, long startNs) {
+        this.globalClock = globalClock;
+        this.globalBaseNs = globalClock.nanoTime();
         this.localBaseNs = startNs;
     }
 
     @Override
     public long nanoTime() {
-        long elapsedNs = world.nanoTime() - worldBaseNs;
-        return localBaseNs + elapsedNs + elapsedNs * driftPerMillion / MILLION;
+        long elapsedNs = globalClock.nanoTime() - globalBaseNs;
+        return localBaseNs + elapsedNs + elapsedNs * driftPpm / MILLION;
     }
 
     /** Moves the clock forward by the given amount. */
-    public void jump(long byNs) {
-        if (byNs < 0) {
-            throw new IllegalArgumentException("clock jump must not be negative: " + byNs + " ns");
+    public void jump(long deltaNs) {
+        if (deltaNs < 0) {
+            throw new IllegalArgumentException("clock jump must not be negative: " + deltaNs + " ns");
         }
         rebase();
-        localBaseNs += byNs;
+        localBaseNs += deltaNs;
     }
 
     /** Sets the drift in parts per million. A negative value makes the clock run slow. */
-    public void drift(long perMillion) {
-        if (perMillion <= -MILLION) {
-            throw new IllegalArgumentException("clock drift must be greater than -1000000 ppm: " + perMillion);
+    public void drift(long ppm) {
+        if (ppm <= -MILLION) {
+            throw new IllegalArgumentException("clock drift must be greater than -1000000 ppm: " + ppm);
         }
         rebase();
-        driftPerMillion = perMillion;
+        driftPpm = ppm;
     }
 
     private void rebase() {
         localBaseNs = nanoTime();
-        worldBaseNs = world.nanoTime();
+        globalBaseNs = globalClock.nanoTime();
     }
 }

@@ -12,10 +12,10 @@ public final class VirtualClock implements NanoClock {
     }
 
     /** Advances the clock by the given amount. */
-    public void advance(long byNs) {
-        if (byNs < 0) {
-            throw new IllegalArgumentException("time step must not be negative: " + byNs + " ns");
+    public void advance(long deltaNs) {
+        if (deltaNs < 0) {
+            throw new IllegalArgumentException("time step must not be negative: " + deltaNs + " ns");
         }
-        nowNs += byNs;
+        nowNs += deltaNs;
     }
 }

@@ -26,10 +26,10 @@ public final class VirtualDisk implements FileOps {
     private final SplittableRandom random;
     private final long capacityBytes;
     private TreeMap<Path, VirtualFile> files = new TreeMap<>();
-    private TreeMap<Path, VirtualFile> forcedNames = new TreeMap<>();
+    private TreeMap<Path, VirtualFile> syncedEntries = new TreeMap<>();
     private boolean isFull;
-    private boolean failsNextForce;
-    private boolean forgetsForces;
+    private boolean failsNextSync;
+    private boolean ignoresSyncs;
 
     /**
      * Creates an empty disk.
@@ -47,32 +47,32 @@ public final class VirtualDisk implements FileOps {
     }
 
     /** Sets whether the disk reports no free space. */
-    public void full(boolean newFull) {
+    public void setFull(boolean newFull) {
         isFull = newFull;
     }
 
     /** Makes the next sync fail. */
-    public void failNextForce() {
-        failsNextForce = true;
+    public void failNextSync() {
+        failsNextSync = true;
     }
 
     /** Cancels a pending sync failure. */
-    public void noFailure() {
-        failsNextForce = false;
+    public void clearPendingFailure() {
+        failsNextSync = false;
     }
 
     /** Makes all later syncs report success without persisting anything. */
-    public void forgetForces() {
-        forgetsForces = true;
+    public void ignoreSyncs() {
+        ignoresSyncs = true;
     }
 
-    boolean forgetsForces() {
-        return forgetsForces;
+    boolean ignoresSyncs() {
+        return ignoresSyncs;
     }
 
-    boolean mustFailForce() {
-        boolean fails = failsNextForce;
-        failsNextForce = false;
+    boolean consumeSyncFailure() {
+        boolean fails = failsNextSync;
+        failsNextSync = false;
         return fails;
     }
 
@@ -85,25 +85,25 @@ public final class VirtualDisk implements FileOps {
     /** Simulates a power loss, discarding a random subset of the unsynced changes. */
     public void cutPower() {
         TreeMap<Path, VirtualFile> survivors = new TreeMap<>();
-        TreeMap<Path, VirtualFile> all = new TreeMap<>(forcedNames);
+        TreeMap<Path, VirtualFile> all = new TreeMap<>(syncedEntries);
         all.putAll(files);
         for (Map.Entry<Path, VirtualFile> entry : all.entrySet()) {
-            boolean isCertain = entry.getValue() == files.get(entry.getKey())
-                    && entry.getValue() == forcedNames.get(entry.getKey());
-            if (isCertain || random.nextBoolean()) {
+            boolean isDurable = entry.getValue() == files.get(entry.getKey())
+                    && entry.getValue() == syncedEntries.get(entry.getKey());
+            if (isDurable || random.nextBoolean()) {
                 survivors.put(entry.getKey(), entry.getValue());
             }
         }
         survivors.values().forEach(file -> file.cutPower(random));
         files = survivors;
-        forcedNames = new TreeMap<>(survivors);
-        failsNextForce = false;
+        syncedEntries = new TreeMap<>(survivors);
+        failsNextSync = false;
     }
 
     /** Simulates a process kill, which preserves the page cache. */
     public void kill() {
         files.values().forEach(VirtualFile::kill);
-        failsNextForce = false;
+        failsNextSync = false;
     }
 
     /**
@@ -111,29 +111,29 @@ public final class VirtualDisk implements FileOps {
      * for a torn write.
      *
      * @param suffix file name suffix of the candidates
-     * @param age extracts a file's sequence number from its content
+     * @param sequenceOf extracts a file's sequence number from its content
      * @return whether a bit was flipped
      */
-    public boolean flipBit(String suffix, ToLongFunction<ByteBuffer> age) {
-        List<VirtualFile> found = files.values().stream()
+    public boolean flipBit(String suffix, ToLongFunction<ByteBuffer> sequenceOf) {
+        List<VirtualFile> sortedFiles = files.values().stream()
                 .filter(file -> file.path().toString().endsWith(suffix))
                 .sorted(Comparator.comparingLong(file ->
-                        age.applyAsLong(file.map(false, (int) file.length()).order(ByteOrder.LITTLE_ENDIAN))))
+                        sequenceOf.applyAsLong(file.map(false, (int) file.length()).order(ByteOrder.LITTLE_ENDIAN))))
                 .toList();
-        int followed = found.size() - 1;
-        if (followed > 0 && !found.getLast().isForced()) {
-            followed--;
+        int candidateCount = sortedFiles.size() - 1;
+        if (candidateCount > 0 && !sortedFiles.getLast().isSynced()) {
+            candidateCount--;
         }
-        if (followed <= 0) {
+        if (candidateCount <= 0) {
             return false;
         }
-        VirtualFile file = found.get(random.nextInt(followed));
+        VirtualFile file = sortedFiles.get(random.nextInt(candidateCount));
         return file.flipBit(random, (int) file.length());
     }
 
     /** Returns whether any file still contains a flipped bit. */
-    public boolean isDamaged() {
-        return files.values().stream().anyMatch(VirtualFile::isDamaged);
+    public boolean isCorrupt() {
+        return files.values().stream().anyMatch(VirtualFile::isCorrupt);
     }
 
     @Override
@@ -172,9 +172,9 @@ public final class VirtualDisk implements FileOps {
     }
 
     @Override
-    public void forceDirectory(Path directory) {
-        if (!forgetsForces) {
-            forcedNames = new TreeMap<>(files);
+    public void syncDirectory(Path directory) {
+        if (!ignoresSyncs) {
+            syncedEntries = new TreeMap<>(files);
         }
     }
 
@@ -183,10 +183,10 @@ public final class VirtualDisk implements FileOps {
         if (isFull) {
             return 0;
         }
-        long used = 0;
+        long usedBytes = 0;
         for (VirtualFile file : files.values()) {
-            used += file.length();
+            usedBytes += file.length();
         }
-        return capacityBytes - used;
+        return capacityBytes - usedBytes;
     }
 }

@@ -12,14 +12,14 @@ import java.util.SplittableRandom;
  */
 final class VirtualFile implements JournalFile {
     private static final int SECTOR_BYTES = VirtualDisk.SECTOR_BYTES;
-    private static final int SALVAGE_TRIES = 16;
+    private static final int MAX_FLIP_ATTEMPTS = 16;
 
     private final VirtualDisk disk;
     private final Path path;
-    private ByteBuffer cache = ByteBuffer.allocate(0);
-    private byte[] platter = new byte[0];
-    private final BitSet unforced = new BitSet();
-    private final BitSet bad = new BitSet();
+    private ByteBuffer pageCache = ByteBuffer.allocate(0);
+    private byte[] durableBytes = new byte[0];
+    private final BitSet dirtySectors = new BitSet();
+    private final BitSet corruptSectors = new BitSet();
 
     VirtualFile(VirtualDisk disk, Path path) {
         this.disk = disk;
@@ -32,73 +32,73 @@ final class VirtualFile implements JournalFile {
 
     @Override
     public long length() {
-        return cache.capacity();
+        return pageCache.capacity();
     }
 
     @Override
     public void write(ByteBuffer source, long position) throws IOException {
         int end = (int) position + source.remaining();
-        disk.onWrite(path, Math.max(0, end - cache.capacity()));
-        if (end > cache.capacity()) {
-            ByteBuffer longer = ByteBuffer.allocate(end);
-            longer.put(0, cache, 0, cache.capacity());
-            cache = longer;
+        disk.onWrite(path, Math.max(0, end - pageCache.capacity()));
+        if (end > pageCache.capacity()) {
+            ByteBuffer expanded = ByteBuffer.allocate(end);
+            expanded.put(0, pageCache, 0, pageCache.capacity());
+            pageCache = expanded;
         }
         if (source.hasRemaining()) {
-            unforced.set((int) position / SECTOR_BYTES, (end + SECTOR_BYTES - 1) / SECTOR_BYTES);
+            dirtySectors.set((int) position / SECTOR_BYTES, (end + SECTOR_BYTES - 1) / SECTOR_BYTES);
         }
-        cache.put((int) position, source, source.position(), source.remaining());
+        pageCache.put((int) position, source, source.position(), source.remaining());
         source.position(source.limit());
     }
 
     @Override
-    public void force() throws IOException {
-        if (disk.mustFailForce()) {
+    public void sync() throws IOException {
+        if (disk.consumeSyncFailure()) {
             // A failed fsync marks pages clean even though they may never be persisted.
-            surviveInPart(disk.random());
+            persistRandomSectors(disk.random());
             throw new IOException("Input/output error (simulated sync of " + path + ")");
         }
-        if (disk.forgetsForces()) {
+        if (disk.ignoresSyncs()) {
             return;
         }
-        if (platter.length < cache.capacity()) {
-            platter = java.util.Arrays.copyOf(platter, cache.capacity());
+        if (durableBytes.length < pageCache.capacity()) {
+            durableBytes = java.util.Arrays.copyOf(durableBytes, pageCache.capacity());
         }
-        for (int sector = unforced.nextSetBit(0); sector >= 0; sector = unforced.nextSetBit(sector + 1)) {
-            store(sector);
+        for (int sector = dirtySectors.nextSetBit(0); sector >= 0; sector = dirtySectors.nextSetBit(sector + 1)) {
+            persistSector(sector);
         }
-        unforced.clear();
+        dirtySectors.clear();
     }
 
-    private void store(int sector) {
-        int at = sector * SECTOR_BYTES;
-        cache.get(at, platter, at, Math.min(SECTOR_BYTES, platter.length - at));
-        bad.clear(sector);
+    private void persistSector(int sector) {
+        int offset = sector * SECTOR_BYTES;
+        pageCache.get(offset, durableBytes, offset, Math.min(SECTOR_BYTES, durableBytes.length - offset));
+        corruptSectors.clear(sector);
     }
 
-    private void surviveInPart(SplittableRandom random) {
-        int length = platter.length;
-        if (length < cache.capacity() && random.nextBoolean()) {
-            platter = java.util.Arrays.copyOf(platter, cache.capacity());
-            length = platter.length;
+    private void persistRandomSectors(SplittableRandom random) {
+        int length = durableBytes.length;
+        if (length < pageCache.capacity() && random.nextBoolean()) {
+            durableBytes = java.util.Arrays.copyOf(durableBytes, pageCache.capacity());
+            length = durableBytes.length;
         }
-        for (int sector = unforced.nextSetBit(0); sector >= 0; sector = unforced.nextSetBit(sector + 1)) {
+        for (int sector = dirtySectors.nextSetBit(0); sector >= 0; sector = dirtySectors.nextSetBit(sector + 1)) {
             if (sector * SECTOR_BYTES < length && random.nextBoolean()) {
-                store(sector);
+                persistSector(sector);
             }
         }
-        unforced.clear();
+        dirtySectors.clear();
     }
 
     /** Simulates a power loss: each dirty sector is randomly persisted or lost. */
     void cutPower(SplittableRandom random) {
-        surviveInPart(random);
-        cache = ByteBuffer.wrap(platter.clone());
+        persistRandomSectors(random);
+        pageCache = ByteBuffer.wrap(durableBytes.clone());
     }
 
     /** Simulates a process kill: detaches existing mappings and preserves the page cache. */
     void kill() {
-        cache = ByteBuffer.wrap(java.util.Arrays.copyOf(cache.array(), cache.capacity()));
+        pageCache = ByteBuffer.wrap(java.util.Arrays.copyOf(pageCache.array(), pageCache.capacity()));
     }
 
     /**
@@ -107,13 +107,13 @@ final class VirtualFile implements JournalFile {
      * @return whether such a byte was found before {@code limit}
      */
     boolean flipBit(SplittableRandom random, int limit) {
-        int sectors = Math.min(limit, platter.length) / SECTOR_BYTES;
-        for (int attempt = 0; attempt < SALVAGE_TRIES && sectors > 0; attempt++) {
+        int sectors = Math.min(limit, durableBytes.length) / SECTOR_BYTES;
+        for (int attempt = 0; attempt < MAX_FLIP_ATTEMPTS && sectors > 0; attempt++) {
             int sector = random.nextInt(sectors);
-            int at = sector * SECTOR_BYTES + random.nextInt(SECTOR_BYTES);
-            if (!unforced.get(sector) && platter[at] != 0) {
-                platter[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-                bad.set(sector);
+            int offset = sector * SECTOR_BYTES + random.nextInt(SECTOR_BYTES);
+            if (!dirtySectors.get(sector) && durableBytes[offset] != 0) {
+                durableBytes[offset] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+                corruptSectors.set(sector);
                 return true;
             }
         }
@@ -121,13 +121,13 @@ final class VirtualFile implements JournalFile {
     }
 
     /** Returns whether the file has no dirty sectors. */
-    boolean isForced() {
-        return unforced.isEmpty();
+    boolean isSynced() {
+        return dirtySectors.isEmpty();
     }
 
     /** Returns whether the file still contains a flipped bit. */
-    boolean isDamaged() {
-        return !bad.isEmpty();
+    boolean isCorrupt() {
+        return !corruptSectors.isEmpty();
     }
 
     /** Does nothing, because read errors are not simulated. */
@@ -142,12 +142,12 @@ final class VirtualFile implements JournalFile {
         if (writable) {
             throw new UnsupportedOperationException("writable mappings are not supported: dirty sectors cannot be tracked");
         }
-        return cache.duplicate().limit(lengthBytes).slice();
+        return pageCache.duplicate().limit(lengthBytes).slice();
     }
 
     /** Unsupported, because {@link #map} never returns a writable mapping. */
     @Override
-    public void forceMapped(ByteBuffer mapping, int offset, int lengthBytes) {
+    public void syncMapped(ByteBuffer mapping, int offset, int lengthBytes) {
         throw new UnsupportedOperationException("writable mappings are not supported");
     }
 

@@ -28,35 +28,35 @@ public final class VirtualNetwork {
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Packet(long atNs, long ordinal, int from, int to, int channel, int stream, byte[] bytes)
+    private record Packet(long deliveryNs, long ordinal, int from, int to, int channel, int stream, byte[] bytes)
             implements Comparable<Packet> {
         @Override
         public int compareTo(Packet other) {
-            return atNs != other.atNs ? Long.compare(atNs, other.atNs) : Long.compare(ordinal, other.ordinal);
+            return deliveryNs != other.deliveryNs ? Long.compare(deliveryNs, other.deliveryNs) : Long.compare(ordinal, other.ordinal);
         }
     }
 
     /** Selects which dropped packets produce an ICMP "port unreachable" error at the sender. */
-    public enum Refusing {
+    public enum IcmpMode {
         /** No errors are reported, as when a firewall filters ICMP. */
         NEVER,
         /** Errors are reported for packets that reach a machine with no running process. */
         CLOSED_PORTS,
         /** Errors are also reported for cut links, as when a firewall rejects packets to a live process. */
-        CUT_LINKS_TOO;
+        CLOSED_PORTS_AND_CUT_LINKS;
 
         /** Selects a mode: half of the seeds report closed ports, and half of those also report cut links. */
-        public static Refusing ofSeed(long seed) {
+        public static IcmpMode ofSeed(long seed) {
             return switch (Math.floorMod(seed, 4)) {
                 case 1 -> CLOSED_PORTS;
-                case 3 -> CUT_LINKS_TOO;
+                case 3 -> CLOSED_PORTS_AND_CUT_LINKS;
                 default -> NEVER;
             };
         }
     }
 
     private static final class Link {
-        private long refusals;
+        private long portUnreachableCount;
         private boolean isCut;
         private int stream;
         private long lastDeliveryNs;
@@ -68,11 +68,11 @@ public final class VirtualNetwork {
     private final PriorityQueue<Packet> inTransit = new PriorityQueue<>();
     private final Long2ObjectHashMap<Link> links = new Long2ObjectHashMap<>();
     private final ChunkLoss chunkLoss = new ChunkLoss();
-    private LinkQuality quality = LinkQuality.GOOD;
-    private Refusing refusing = Refusing.NEVER;
+    private LinkQuality quality = LinkQuality.HEALTHY;
+    private IcmpMode icmpMode = IcmpMode.NEVER;
     private long nextOrdinal;
-    private long sent;
-    private long delivered;
+    private long packetsSent;
+    private long packetsDelivered;
 
     /**
      * Creates a network.
@@ -106,25 +106,25 @@ public final class VirtualNetwork {
     }
 
     /** Sets which dropped packets are reported to their sender. */
-    public void refusing(Refusing newRefusing) {
-        refusing = newRefusing;
+    public void icmpMode(IcmpMode mode) {
+        icmpMode = mode;
     }
 
     /** Returns whether senders can receive "port unreachable" errors. */
-    public boolean refuses() {
-        return refusing != Refusing.NEVER;
+    public boolean reportsUnreachablePorts() {
+        return icmpMode != IcmpMode.NEVER;
     }
 
     /** Records a packet sent to a stopped process. The sender gets an error only if the reverse link is up. */
     public void onClosedPort(int from, int to) {
-        if (refuses() && !isCut(to, from)) {
-            link(from, to).refusals++;
+        if (reportsUnreachablePorts() && !isCut(to, from)) {
+            link(from, to).portUnreachableCount++;
         }
     }
 
     /** Returns the number of "port unreachable" errors on a link. */
-    public long refusals(int from, int to) {
-        return link(from, to).refusals;
+    public long portUnreachableCount(int from, int to) {
+        return link(from, to).portUnreachableCount;
     }
 
     /** Cuts or restores a link. */
@@ -148,7 +148,7 @@ public final class VirtualNetwork {
     }
 
     /** Restores all cut links. */
-    public void mend() {
+    public void restoreLinks() {
         links.values().forEach(link -> link.isCut = false);
     }
 
@@ -157,34 +157,34 @@ public final class VirtualNetwork {
         return chunkLoss;
     }
 
-    /** Restores all links and resets their quality to {@link LinkQuality#GOOD}. */
+    /** Restores all links and resets their quality to {@link LinkQuality#HEALTHY}. */
     public void heal() {
-        mend();
-        quality = LinkQuality.GOOD;
+        restoreLinks();
+        quality = LinkQuality.HEALTHY;
         links.values().forEach(link -> link.quality = null);
     }
 
     /** Sends a copy of the bytes. */
     public void send(int from, int to, int channel, DirectBuffer buffer, int offset, int length) {
-        sent++;
+        packetsSent++;
         Link link = link(from, to);
         LinkQuality current = link.quality == null ? quality : link.quality;
-        if (link.isCut && refusing == Refusing.CUT_LINKS_TOO) {
-            link.refusals++;
+        if (link.isCut && icmpMode == IcmpMode.CLOSED_PORTS_AND_CUT_LINKS) {
+            link.portUnreachableCount++;
         }
-        if (link.isCut || happens(current.lostPerMille())) {
+        if (link.isCut || chance(current.lostPerMille())) {
             return;
         }
         byte[] bytes = new byte[length];
         buffer.getBytes(offset, bytes);
-        int copies = happens(current.doubledPerMille()) ? 2 : 1;
+        int copies = chance(current.duplicatedPerMille()) ? 2 : 1;
         for (int i = 0; i < copies; i++) {
-            long atNs = clock.nanoTime() + delayNs(current);
-            if (!happens(current.reorderedPerMille())) {
-                atNs = Math.max(atNs, link.lastDeliveryNs);
-                link.lastDeliveryNs = atNs;
+            long deliveryNs = clock.nanoTime() + delayNs(current);
+            if (!chance(current.reorderedPerMille())) {
+                deliveryNs = Math.max(deliveryNs, link.lastDeliveryNs);
+                link.lastDeliveryNs = deliveryNs;
             }
-            inTransit.add(new Packet(atNs, nextOrdinal++, from, to, channel, link.stream, bytes));
+            inTransit.add(new Packet(deliveryNs, nextOrdinal++, from, to, channel, link.stream, bytes));
         }
     }
 
@@ -192,7 +192,7 @@ public final class VirtualNetwork {
         return current.minDelayNs() + random.nextLong(current.maxDelayNs() - current.minDelayNs() + 1);
     }
 
-    private boolean happens(int perMille) {
+    private boolean chance(int perMille) {
         return perMille > 0 && random.nextInt(PER_MILLE) < perMille;
     }
 
@@ -203,12 +203,12 @@ public final class VirtualNetwork {
      */
     public int deliver(Receiver receiver) {
         int count = 0;
-        for (Packet next = inTransit.peek(); next != null && next.atNs <= clock.nanoTime(); next = inTransit.peek()) {
+        for (Packet next = inTransit.peek(); next != null && next.deliveryNs <= clock.nanoTime(); next = inTransit.peek()) {
             inTransit.poll();
             Link link = link(next.from, next.to);
             if (!link.isCut && link.stream == next.stream) {
                 receiver.onPacket(next.from, next.to, next.channel, next.bytes);
-                delivered++;
+                packetsDelivered++;
                 count++;
             }
         }
@@ -216,12 +216,12 @@ public final class VirtualNetwork {
     }
 
     /** Returns the number of packets sent. */
-    public long sent() {
-        return sent;
+    public long packetsSent() {
+        return packetsSent;
     }
 
     /** Returns the number of packets delivered. */
-    public long delivered() {
-        return delivered;
+    public long packetsDelivered() {
+        return packetsDelivered;
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class SimulateCommandTest {
-    private static final String WALK = "--crash-each-step --nodes 5 --groups 5 --shards 1024 --replicas 3 --joins 2 --leaves 1";
+    private static final String SWEEP_OPTIONS = "--crash-each-step --nodes 5 --groups 5 --shards 1024 --replicas 3 --joins 2 --leaves 1";
 
     @TempDir
     Path directory;
@@ -22,7 +22,7 @@ class SimulateCommandTest {
     private final StringWriter out = new StringWriter();
 
     @Test
-    void seedsRunOneAfterTheOtherAndTheSpeedIsTold() {
+    void runsSeedRangeAndReportsSpeed() {
         assertThat(run("--seeds", "2", "--from", "5", "--fault-ms", "300", "--clients", "1"))
                 .isEqualTo(ExitCode.OK);
         assertThat(out.toString())
@@ -31,32 +31,32 @@ class SimulateCommandTest {
     }
 
     @Test
-    void aFailureTellsTheFaultsThatItTakesAndTheCommandThatRepeatsIt() throws IOException {
+    void failurePrintsMinimizedScriptAndReproductionCommand() throws IOException {
         assertThat(run("--defect", "DISK_IGNORES_SYNC", "--seeds", "10")).isEqualTo(ExitCode.CHECK_FAILED);
         String text = out.toString();
         assertThat(text)
                 .contains(
                         "failed: SYNCED_IS_DURABLE", "faults reproduce the failure:", " Crash ", "Most recent events:");
-        String again = text.lines()
+        String reproduceLine = text.lines()
                 .filter(line -> line.startsWith("To reproduce: "))
                 .findFirst()
                 .orElseThrow();
         String script = text.substring(text.indexOf("failure:\n") + 9, text.indexOf("Most recent events"));
         Path file = Files.writeString(directory.resolve("faults"), script);
-        String[] words = (again.substring("To reproduce: ./grape simulate ".length()) + " --script " + file).split(" ", -1);
-        assertThat(run(words)).isEqualTo(ExitCode.CHECK_FAILED);
+        String[] arguments = (reproduceLine.substring("To reproduce: ./grape simulate ".length()) + " --script " + file).split(" ", -1);
+        assertThat(run(arguments)).isEqualTo(ExitCode.CHECK_FAILED);
         String hash = hash(text);
         assertThat(hash(out.toString())).as("event hash of the reproduced run").isEqualTo(hash);
     }
 
     @Test
-    void oneSeedIsTold() {
+    void singleSeedPrintsOutcomeAndEventHash() {
         assertThat(run("--seed", "3", "--fault-ms", "300")).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains("All checks passed", "Seed 3, event hash ");
     }
 
     @Test
-    void eachStepHasARunAndThoseThatMissItAreNamed() {
+    void eachStepModeListsRunsThatMissTheirStep() {
         assertThat(run(
                         "--each-step",
                         "--nodes",
@@ -78,27 +78,27 @@ class SimulateCommandTest {
     }
 
     @Test
-    void aWalkCutsThePowerOfEachVictimAtEachStep() {
-        assertThat(run((WALK + " --seeds 1").split(" ", -1))).as(out::toString).isEqualTo(ExitCode.OK);
+    void sweepCoversEveryCrashPoint() {
+        assertThat(run((SWEEP_OPTIONS + " --seeds 1").split(" ", -1))).as(out::toString).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains("Seed 1: 242 of 242 crash points", "All checks passed: ");
     }
 
     @Test
-    void aWalkFindsADefectAndTellsTheCommandThatRepeatsIt() {
-        assertThat(run((WALK + " --seeds 1 --defect OWNS_BEFORE_COMMIT").split(" ", -1)))
+    void sweepDetectsDefectAndPrintsReproductionCommand() {
+        assertThat(run((SWEEP_OPTIONS + " --seeds 1 --defect OWNS_BEFORE_COMMIT").split(" ", -1)))
                 .isEqualTo(ExitCode.CHECK_FAILED);
         List<String> lines = out.toString().lines().toList();
-        String rule = lines.get(lines.size() - 2).substring("Seed 1 failed: ".length());
+        String violation = lines.get(lines.size() - 2).substring("Seed 1 failed: ".length());
 
         assertThat(run(lines.getLast()
                         .substring("To reproduce: ./grape simulate ".length())
                         .split(" ", -1)))
                 .isEqualTo(ExitCode.CHECK_FAILED);
-        assertThat(out.toString()).contains("Most recent events:", rule);
+        assertThat(out.toString()).contains("Most recent events:", violation);
     }
 
     @Test
-    void whatCannotBeRunIsRefused() throws IOException {
+    void rejectsInvalidArguments() throws IOException {
         assertThat(run("--crash-each-step", "--groups", "3", "--replicas", "3")).isEqualTo(ExitCode.USAGE);
         assertThat(run("--nodes", "1")).isEqualTo(ExitCode.USAGE);
         Path file = Files.writeString(directory.resolve("faults"), "10 Melt 1");
@@ -106,8 +106,8 @@ class SimulateCommandTest {
     }
 
     private static String hash(String text) {
-        int at = text.lastIndexOf("event hash");
-        return text.substring(at, text.indexOf(',', at));
+        int start = text.lastIndexOf("event hash");
+        return text.substring(start, text.indexOf(',', start));
     }
 
     private int run(String... arguments) {

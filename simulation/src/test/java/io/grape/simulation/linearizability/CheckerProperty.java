@@ -13,7 +13,7 @@ class CheckerProperty {
     private static final LinearizabilityChecker CHECKER = new LinearizabilityChecker();
 
     @SeededTest(cases = 500)
-    void whatARealRegisterDidIsAccepted(
+    void acceptsHistoriesOfCorrectRegister(
             long seed,
             @Range(min = 1, max = 8) int clients,
             @Range(min = 1, max = 40) int values) {
@@ -24,35 +24,35 @@ class CheckerProperty {
     }
 
     @SeededTest(cases = 3_000)
-    void theCheckerAndBruteForceAgreeOnMutatedHistories(
+    void agreesWithBruteForceOnMutatedHistories(
             long seed, @Range(min = 1, max = 3) int mutations) {
-        History history = mutated(seed, mutations);
+        History history = mutatedHistory(seed, mutations);
         CheckReport report = CHECKER.check(history);
         assertThat(report.isLinearizable())
                 .as(() -> history.operations() + "\n" + report)
-                .isEqualTo(new BruteForce(history).isLinearizable());
+                .isEqualTo(new BruteForceChecker(history).isLinearizable());
     }
 
     @SeededTest(cases = 1_000)
-    void theCheckerAndBruteForceAgreeWhenPositionsAreLowerBounds(long seed) {
+    void agreesWithBruteForceWhenPositionsAreLowerBounds(long seed) {
         History history =
-                new History(History.Positions.AT_LEAST, mutated(seed, 2).operations());
+                new History(History.Positions.AT_LEAST, mutatedHistory(seed, 2).operations());
         CheckReport report = CHECKER.check(history);
         assertThat(report.isLinearizable())
                 .as(() -> history.operations() + "\n" + report)
-                .isEqualTo(new BruteForce(history).isLinearizable());
+                .isEqualTo(new BruteForceChecker(history).isLinearizable());
     }
 
     @Test
-    void bothKindsOfHistoriesAreAmongTheMutatedOnes() {
-        int good = 0;
+    void mutationProducesBothValidAndInvalidHistories() {
+        int linearizableCount = 0;
         for (long seed = 0; seed < 1_000; seed++) {
-            good += new BruteForce(mutated(seed, 2)).isLinearizable() ? 1 : 0;
+            linearizableCount += new BruteForceChecker(mutatedHistory(seed, 2)).isLinearizable() ? 1 : 0;
         }
-        assertThat(good).isBetween(200, 800);
+        assertThat(linearizableCount).isBetween(200, 800);
     }
 
-    private static History mutated(long seed, int mutations) {
+    private static History mutatedHistory(long seed, int mutations) {
         SplittableRandom random = new SplittableRandom(seed);
         History history = new RandomHistories(random, 1 + random.nextInt(6)).run(2 + random.nextInt(5), 3);
         for (int i = 0; i < mutations && !history.operations().isEmpty(); i++) {

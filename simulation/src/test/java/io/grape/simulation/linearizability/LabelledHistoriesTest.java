@@ -1,7 +1,7 @@
 package io.grape.simulation.linearizability;
 
 import static io.grape.simulation.linearizability.history.Call.ABSENT_VERSION;
-import static io.grape.simulation.linearizability.history.Outcome.NOT_SAID;
+import static io.grape.simulation.linearizability.history.Outcome.NOT_REPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.simulation.linearizability.CheckReport.Verdict;
@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the checker on hand-written histories with known verdicts. */
 class LabelledHistoriesTest {
-    private static PointHistory history() {
-        return new PointHistory();
+    private static HistoryBuilder history() {
+        return new HistoryBuilder();
     }
 
     static Stream<Arguments> goodWritesAndUnknownOutcomes() {
@@ -23,7 +23,7 @@ class LabelledHistoriesTest {
                 Arguments.of("empty history", history().exact()),
                 Arguments.of(
                         "read of a point that was never written",
-                        history().readNothing(0, 1).exact()),
+                        history().readMissing(0, 1).exact()),
                 Arguments.of(
                         "read after write",
                         history().write(0, 1, 7, 5).read(2, 3, 7, 5).exact()),
@@ -32,10 +32,10 @@ class LabelledHistoriesTest {
                         history().write(0, 10, 7, 5).read(1, 2, 7, 5).exact()),
                 Arguments.of(
                         "read does not observe a concurrent write",
-                        history().write(0, 10, 7, 5).readNothing(1, 2).exact()),
+                        history().write(0, 10, 7, 5).readMissing(1, 2).exact()),
                 Arguments.of(
                         "call and response with equal timestamps are concurrent",
-                        history().write(0, 5, 7, 5).readNothing(5, 6).exact()),
+                        history().write(0, 5, 7, 5).readMissing(5, 6).exact()),
                 Arguments.of(
                         "concurrent writes are ordered by version, not by call time",
                         history()
@@ -46,7 +46,7 @@ class LabelledHistoriesTest {
                 Arguments.of(
                         "pending write takes effect late",
                         history()
-                                .openWrite(0, 1)
+                                .pendingWrite(0, 1)
                                 .write(1, 2, 2, 5)
                                 .read(3, 4, 2, 5)
                                 .read(5, 6, 1, 9)
@@ -54,7 +54,7 @@ class LabelledHistoriesTest {
                 Arguments.of(
                         "pending write never takes effect",
                         history()
-                                .openWrite(0, 1)
+                                .pendingWrite(0, 1)
                                 .write(1, 2, 2, 5)
                                 .read(3, 4, 2, 5)
                                 .read(50, 60, 2, 5)
@@ -63,20 +63,20 @@ class LabelledHistoriesTest {
                         "pending delete takes effect between two reads",
                         history()
                                 .write(0, 1, 2, 5)
-                                .openDelete(2)
+                                .pendingDelete(2)
                                 .read(3, 4, 2, 5)
-                                .readNothing(5, 6)
+                                .readMissing(5, 6)
                                 .exact()),
                 Arguments.of(
                         "failed write has no effect",
-                        history().failedWrite(0, 1, 7).readNothing(2, 3).exact()),
+                        history().failedWrite(0, 1, 7).readMissing(2, 3).exact()),
                 Arguments.of(
                         "a chain of compare-and-sets",
                         history()
-                                .swap(0, 1, ABSENT_VERSION, 1, 5)
-                                .swap(2, 3, 5, 2, 8)
+                                .compareAndSet(0, 1, ABSENT_VERSION, 1, 5)
+                                .compareAndSet(2, 3, 5, 2, 8)
                                 .deleteIf(4, 5, 8, 9)
-                                .swap(6, 7, ABSENT_VERSION, 3, 12)
+                                .compareAndSet(6, 7, ABSENT_VERSION, 3, 12)
                                 .exact()));
     }
 
@@ -86,16 +86,16 @@ class LabelledHistoriesTest {
                         "one of two compare-and-sets on the same version is rejected",
                         history()
                                 .write(0, 1, 1, 5)
-                                .swap(2, 9, 5, 2, 7)
-                                .refusedSwap(3, 8, 5, 3, 7)
+                                .compareAndSet(2, 9, 5, 2, 7)
+                                .rejectedCompareAndSet(3, 8, 5, 3, 7)
                                 .read(10, 11, 2, 7)
                                 .exact()),
                 Arguments.of(
                         "pending compare-and-set causes another to be rejected",
                         history()
                                 .write(0, 1, 1, 5)
-                                .openSwap(2, 5, 2)
-                                .refusedSwap(3, 4, 5, 3, NOT_SAID)
+                                .pendingCompareAndSet(2, 5, 2)
+                                .rejectedCompareAndSet(3, 4, 5, 3, NOT_REPORTED)
                                 .exact()),
                 Arguments.of(
                         "second delete finds nothing",
@@ -117,7 +117,7 @@ class LabelledHistoriesTest {
                                 .write(0, 1, 1, 5)
                                 .write(2, 3, 2, 8)
                                 .search(4, 5, 8, 9, 8)
-                                .searchNothing(6, 7, 0, 4)
+                                .searchMissing(6, 7, 0, 4)
                                 .search(8, 9, 5, 5, 5)
                                 .exact()),
                 Arguments.of(
@@ -132,7 +132,7 @@ class LabelledHistoriesTest {
                         history()
                                 .write(0, 1, 1, 5)
                                 .delete(2, 6, 8, 1)
-                                .searchNothing(3, 7, 5, 7)
+                                .searchMissing(3, 7, 5, 7)
                                 .atLeast()));
     }
 
@@ -140,12 +140,12 @@ class LabelledHistoriesTest {
         return Stream.of(
                 Arguments.of(
                         "read without a response",
-                        history().openRead(0).write(1, 2, 1, 5).exact()),
+                        history().pendingRead(0).write(1, 2, 1, 5).exact()),
                 Arguments.of(
                         "pending write is read without a version, then with one",
                         history()
-                                .openWrite(0, 1)
-                                .read(1, 2, 1, NOT_SAID)
+                                .pendingWrite(0, 1)
+                                .read(1, 2, 1, NOT_REPORTED)
                                 .read(3, 4, 1, 6)
                                 .write(5, 6, 2, 7)
                                 .exact()),
@@ -155,7 +155,7 @@ class LabelledHistoriesTest {
                                 .point(1)
                                 .write(0, 1, 1, 5)
                                 .point(2)
-                                .readNothing(2, 3)
+                                .readMissing(2, 3)
                                 .write(4, 5, 9, 6)
                                 .point(1)
                                 .read(6, 7, 1, 5)
@@ -173,7 +173,7 @@ class LabelledHistoriesTest {
                                 .exact()),
                 Arguments.of(
                         "lost update",
-                        history().write(0, 1, 1, 5).readNothing(2, 3).exact()),
+                        history().write(0, 1, 1, 5).readMissing(2, 3).exact()),
                 Arguments.of(
                         "read of a value that was never written",
                         history().write(0, 1, 1, 5).read(2, 3, 9, 6).exact()),
@@ -184,7 +184,7 @@ class LabelledHistoriesTest {
                         "an unacknowledged write was read and then vanished",
                         history()
                                 .write(0, 1, 1, 5)
-                                .openWrite(2, 2)
+                                .pendingWrite(2, 2)
                                 .read(3, 4, 2, 6)
                                 .read(5, 6, 1, 5)
                                 .exact()),
@@ -192,24 +192,24 @@ class LabelledHistoriesTest {
                         "both compare-and-sets on one version succeed",
                         history()
                                 .write(0, 1, 1, 5)
-                                .swap(2, 9, 5, 2, 6)
-                                .swap(2, 9, 5, 3, 7)
+                                .compareAndSet(2, 9, 5, 2, 6)
+                                .compareAndSet(2, 9, 5, 3, 7)
                                 .exact()),
                 Arguments.of(
                         "both inserts of an absent point succeed",
                         history()
-                                .swap(0, 9, ABSENT_VERSION, 1, 5)
-                                .swap(0, 9, ABSENT_VERSION, 2, 6)
+                                .compareAndSet(0, 9, ABSENT_VERSION, 1, 5)
+                                .compareAndSet(0, 9, ABSENT_VERSION, 2, 6)
                                 .exact()),
                 Arguments.of(
                         "compare-and-set is rejected although the version matches",
                         history()
                                 .write(0, 1, 1, 5)
-                                .refusedSwap(2, 3, 5, 2, NOT_SAID)
+                                .rejectedCompareAndSet(2, 3, 5, 2, NOT_REPORTED)
                                 .exact()),
                 Arguments.of(
                         "rejection reports a version that the point never had",
-                        history().write(0, 1, 1, 5).refusedSwap(2, 3, 4, 2, 6).exact()),
+                        history().write(0, 1, 1, 5).rejectedCompareAndSet(2, 3, 4, 2, 6).exact()),
                 Arguments.of(
                         "a failed write is read",
                         history().failedWrite(0, 1, 7).read(2, 3, 7, 5).exact()));
@@ -242,7 +242,7 @@ class LabelledHistoriesTest {
                 Arguments.of(
                         "pending write is applied twice",
                         history()
-                                .openWrite(0, 1)
+                                .pendingWrite(0, 1)
                                 .read(1, 2, 1, 5)
                                 .write(3, 4, 2, 6)
                                 .read(5, 6, 1, 7)
@@ -251,10 +251,10 @@ class LabelledHistoriesTest {
                         "pending delete is applied twice",
                         history()
                                 .write(0, 1, 1, 5)
-                                .openDelete(2)
-                                .readNothing(3, 4)
+                                .pendingDelete(2)
+                                .readMissing(3, 4)
                                 .write(5, 6, 2, 8)
-                                .readNothing(7, 8)
+                                .readMissing(7, 8)
                                 .exact()),
                 Arguments.of(
                         "delete of an existing point reports no change",
@@ -278,18 +278,18 @@ class LabelledHistoriesTest {
                 Arguments.of(
                         "two reads disagree about the order of two writes",
                         history()
-                                .write(0, 20, 1, NOT_SAID)
-                                .write(0, 20, 2, NOT_SAID)
-                                .read(1, 2, 1, NOT_SAID)
-                                .read(3, 4, 2, NOT_SAID)
-                                .read(5, 6, 1, NOT_SAID)
+                                .write(0, 20, 1, NOT_REPORTED)
+                                .write(0, 20, 2, NOT_REPORTED)
+                                .read(1, 2, 1, NOT_REPORTED)
+                                .read(3, 4, 2, NOT_REPORTED)
+                                .read(5, 6, 1, NOT_REPORTED)
                                 .exact()),
                 Arguments.of(
                         "a search misses a write below its position",
-                        history().write(0, 1, 1, 5).searchNothing(2, 3, 0, 6).exact()),
+                        history().write(0, 1, 1, 5).searchMissing(2, 3, 0, 6).exact()),
                 Arguments.of(
                         "a search misses a write below its position, which is a lower bound",
-                        history().write(0, 1, 1, 5).searchNothing(2, 3, 0, 6).atLeast()),
+                        history().write(0, 1, 1, 5).searchMissing(2, 3, 0, 6).atLeast()),
                 Arguments.of(
                         "search returns a version that was overwritten before its position",
                         history()
@@ -313,7 +313,7 @@ class LabelledHistoriesTest {
                                 .exact()),
                 Arguments.of(
                         "search position is below the requested minimum",
-                        history().write(0, 1, 1, 5).searchNothing(2, 3, 5, 4).exact()),
+                        history().write(0, 1, 1, 5).searchMissing(2, 3, 5, 4).exact()),
                 Arguments.of(
                         "search observes a write that was called after its response",
                         history().search(0, 1, 0, 5, 5).write(2, 3, 1, 5).exact()),
@@ -331,13 +331,13 @@ class LabelledHistoriesTest {
                                 .write(0, 1, 1, 5)
                                 .point(2)
                                 .write(2, 3, 1, 6)
-                                .readNothing(4, 5)
+                                .readMissing(4, 5)
                                 .exact()));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource({"goodWritesAndUnknownOutcomes", "goodConditionsAndPositions", "goodOpenReadsAndTwoPoints"})
-    void aGoodHistoryIsAccepted(String label, History history) {
+    void acceptsLinearizableHistory(String label, History history) {
         CheckReport report = new LinearizabilityChecker().check(history);
         assertThat(report.violations()).as(label).isEmpty();
         assertThat(report.verdict()).isEqualTo(Verdict.LINEARIZABLE);
@@ -345,7 +345,7 @@ class LabelledHistoriesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource({"badReadsAndConditions", "badOrdersAndRepeats", "badPositions"})
-    void aBadHistoryIsRefusedAndExplained(String label, History history) {
+    void rejectsNonLinearizableHistoryWithExplanation(String label, History history) {
         CheckReport report = new LinearizabilityChecker().check(history);
         assertThat(report.verdict()).as(label).isEqualTo(Verdict.NOT_LINEARIZABLE);
         assertThat(report.violations())
@@ -355,7 +355,7 @@ class LabelledHistoriesTest {
     }
 
     @Test
-    void theExplanationHoldsTheOperationsThatMatterAndNoOthers() {
+    void explanationContainsOnlyRelevantOperations() {
         History history = history()
                 .write(0, 1, 1, 5)
                 .read(2, 3, 1, 5)
@@ -377,16 +377,16 @@ class LabelledHistoriesTest {
     }
 
     @Test
-    void aSearchThatMeetsItsLimitSaysNothingOfThePoint() {
-        PointHistory history = history();
+    void verdictIsUndecidedWhenSearchLimitIsReached() {
+        HistoryBuilder history = history();
         for (int i = 0; i < 12; i++) {
-            history.write(0, 100, i, NOT_SAID);
+            history.write(0, 100, i, NOT_REPORTED);
         }
-        History impossible = history.read(101, 102, 99, NOT_SAID).exact();
-        assertThat(new LinearizabilityChecker(1_000).check(impossible))
+        History invalidHistory = history.read(101, 102, 99, NOT_REPORTED).exact();
+        assertThat(new LinearizabilityChecker(1_000).check(invalidHistory))
                 .satisfies(report -> assertThat(report.verdict()).isEqualTo(Verdict.UNDECIDED))
                 .satisfies(report -> assertThat(report.isLinearizable()).isFalse())
                 .satisfies(report -> assertThat(report.undecidedKeys()).hasSize(1));
-        assertThat(new LinearizabilityChecker().check(impossible).verdict()).isEqualTo(Verdict.NOT_LINEARIZABLE);
+        assertThat(new LinearizabilityChecker().check(invalidHistory).verdict()).isEqualTo(Verdict.NOT_LINEARIZABLE);
     }
 }

@@ -1,6 +1,6 @@
 package io.grape.simulation.linearizability;
 
-import static io.grape.simulation.linearizability.history.Outcome.NOT_SAID;
+import static io.grape.simulation.linearizability.history.Outcome.NOT_REPORTED;
 
 import io.grape.simulation.linearizability.history.Call;
 import io.grape.simulation.linearizability.history.History;
@@ -18,11 +18,11 @@ import java.util.random.RandomGenerator;
 final class RandomHistories {
     private final RandomGenerator random;
     private final HistoryRecorder recorder = new HistoryRecorder(64);
-    private final List<Busy> busy = new ArrayList<>();
-    private final int values;
+    private final List<PendingCall> pendingCalls = new ArrayList<>();
+    private final int valueCount;
 
     /** Every state of the register, as (log index, version, value). */
-    private final List<long[]> past = new ArrayList<>();
+    private final List<long[]> states = new ArrayList<>();
 
     private long index;
     private long version = Call.ABSENT_VERSION;
@@ -30,12 +30,12 @@ final class RandomHistories {
     private long now;
 
     /** An in-flight call. Once it has taken effect, running {@code response} records its result in the history. */
-    private static final class Busy {
+    private static final class PendingCall {
         private final int id;
         private final Call call;
-        private Runnable answer;
+        private Runnable response;
 
-        Busy(int id, Call call) {
+        PendingCall(int id, Call call) {
             this.id = id;
             this.call = call;
         }
@@ -44,34 +44,34 @@ final class RandomHistories {
     /**
      * Creates a generator.
      *
-     * @param values number of distinct values to write; fewer values make histories more ambiguous
+     * @param valueCount number of distinct values to write; fewer values make histories more ambiguous
      */
-    RandomHistories(RandomGenerator random, int values) {
+    RandomHistories(RandomGenerator random, int valueCount) {
         this.random = random;
-        this.values = values;
+        this.valueCount = valueCount;
     }
 
     History run(int operations, int clients) {
-        past.add(new long[] {0, version, value});
-        while (recorder.size() < operations || !busy.isEmpty()) {
+        states.add(new long[] {0, version, value});
+        while (recorder.size() < operations || !pendingCalls.isEmpty()) {
             now++;
-            boolean mayCall = recorder.size() < operations && busy.size() < clients;
-            if (mayCall && (busy.isEmpty() || random.nextInt(3) == 0)) {
-                busy.add(call());
+            boolean mayCall = recorder.size() < operations && pendingCalls.size() < clients;
+            if (mayCall && (pendingCalls.isEmpty() || random.nextInt(3) == 0)) {
+                pendingCalls.add(call());
             } else {
-                step(busy.get(random.nextInt(busy.size())));
+                step(pendingCalls.get(random.nextInt(pendingCalls.size())));
             }
         }
         return recorder.history(History.Positions.EXACT);
     }
 
-    private Busy call() {
+    private PendingCall call() {
         long client = random.nextInt(4);
         Call call = switch (random.nextInt(8)) {
-            case 0, 1 -> new Call.Upsert(random.nextInt(values), Call.ANY_VERSION);
-            case 2 -> new Call.Upsert(random.nextInt(values), expected());
+            case 0, 1 -> new Call.Upsert(random.nextInt(valueCount), Call.ANY_VERSION);
+            case 2 -> new Call.Upsert(random.nextInt(valueCount), randomExpectedVersion());
             case 3 -> new Call.Delete(Call.ANY_VERSION);
-            case 4 -> new Call.Delete(expected());
+            case 4 -> new Call.Delete(randomExpectedVersion());
             case 5 -> new Call.ReadAt(random.nextLong(index + 1));
             default -> new Call.Read();
         };
@@ -81,62 +81,62 @@ final class RandomHistories {
             case Call.Read _ -> recorder.read(client, 0, 1, now);
             case Call.ReadAt read -> recorder.readAt(client, 0, 1, read.minPosition(), now);
         };
-        return new Busy(id, call);
+        return new PendingCall(id, call);
     }
 
-    private long expected() {
+    private long randomExpectedVersion() {
         return random.nextInt(4) == 0 ? random.nextLong(index + 2) + 1 : version;
     }
 
-    private void step(Busy operation) {
-        if (operation.answer != null) {
+    private void step(PendingCall operation) {
+        if (operation.response != null) {
             if (random.nextInt(5) != 0) {
-                operation.answer.run();
+                operation.response.run();
             }
-            busy.remove(operation);
+            pendingCalls.remove(operation);
         } else if (random.nextInt(12) == 0) {
             // The request is lost before it takes effect. The client sees either a failure or no response.
             if (random.nextBoolean()) {
                 recorder.failed(operation.id, now);
             }
-            busy.remove(operation);
+            pendingCalls.remove(operation);
         } else {
             takeEffect(operation);
         }
     }
 
-    private void takeEffect(Busy operation) {
+    private void takeEffect(PendingCall operation) {
         int id = operation.id;
-        boolean silent = random.nextInt(4) == 0;
+        boolean omitDetails = random.nextInt(4) == 0;
         switch (operation.call) {
             case Call.Read _ -> {
-                long position = silent ? NOT_SAID : index;
-                operation.answer = show(id, new long[] {0, version, value}, position, silent);
+                long position = omitDetails ? NOT_REPORTED : index;
+                operation.response = readResponse(id, new long[] {0, version, value}, position, omitDetails);
             }
             case Call.ReadAt read -> {
                 long position = random.nextLong(read.minPosition(), index + 1);
-                long[] then = past.stream()
+                long[] snapshot = states.stream()
                         .filter(state -> state[0] <= position)
                         .toList()
                         .getLast();
-                operation.answer = show(id, then, position, false);
+                operation.response = readResponse(id, snapshot, position, false);
             }
-            case Call.Write write -> operation.answer = write(id, write, silent);
+            case Call.Write write -> operation.response = write(id, write, omitDetails);
         }
     }
 
-    private Runnable show(int id, long[] state, long position, boolean silent) {
+    private Runnable readResponse(int id, long[] state, long position, boolean omitDetails) {
         if (state[1] == Call.ABSENT_VERSION) {
             return () -> recorder.missing(id, position, now);
         }
-        return () -> recorder.found(id, silent ? NOT_SAID : state[1], state[2], position, now);
+        return () -> recorder.found(id, omitDetails ? NOT_REPORTED : state[1], state[2], position, now);
     }
 
-    private Runnable write(int id, Call.Write write, boolean silent) {
+    private Runnable write(int id, Call.Write write, boolean omitDetails) {
         index += 1 + random.nextInt(2);
-        long before = version;
+        long previousVersion = version;
         if (write.isConditional() && write.expectedVersion() != version) {
-            return () -> recorder.mismatch(id, silent ? NOT_SAID : before, now);
+            return () -> recorder.mismatch(id, omitDetails ? NOT_REPORTED : previousVersion, now);
         }
         if (write instanceof Call.Upsert upsert) {
             version = index;
@@ -144,68 +144,68 @@ final class RandomHistories {
         } else {
             version = Call.ABSENT_VERSION;
         }
-        past.add(new long[] {index, version, value});
+        states.add(new long[] {index, version, value});
         long applied = index;
-        long changed = write instanceof Call.Upsert || before != Call.ABSENT_VERSION ? 1 : 0;
-        return () -> recorder.written(id, silent ? NOT_SAID : applied, silent ? NOT_SAID : changed, now);
+        long changed = write instanceof Call.Upsert || previousVersion != Call.ABSENT_VERSION ? 1 : 0;
+        return () -> recorder.written(id, omitDetails ? NOT_REPORTED : applied, omitDetails ? NOT_REPORTED : changed, now);
     }
 
     /** Removes one random operation, or changes its timing or outcome. */
     static History mutate(History history, RandomGenerator random) {
         List<Operation> operations = new ArrayList<>(history.operations());
-        int at = random.nextInt(operations.size());
-        Operation old = operations.get(at);
+        int target = random.nextInt(operations.size());
+        Operation original = operations.get(target);
         long delta = random.nextBoolean() ? 1 : -1;
         switch (random.nextInt(8)) {
-            case 0 -> operations.remove(at);
+            case 0 -> operations.remove(target);
             case 1 -> {
-                long later = old.invokedAt() + random.nextInt(4);
-                operations.set(at, with(old, later, old.outcome(), Math.max(later, old.returnedAt())));
+                long later = original.invokedAt() + random.nextInt(4);
+                operations.set(target, copyWith(original, later, original.outcome(), Math.max(later, original.returnedAt())));
             }
             case 2 -> {
-                long sooner = Math.max(old.invokedAt(), old.returnedAt() - random.nextInt(6));
-                operations.set(at, with(old, old.invokedAt(), old.outcome(), sooner));
+                long earlier = Math.max(original.invokedAt(), original.returnedAt() - random.nextInt(6));
+                operations.set(target, copyWith(original, original.invokedAt(), original.outcome(), earlier));
             }
-            default -> operations.set(at, with(old, old.invokedAt(), lie(old, delta, random), old.returnedAt()));
+            default -> operations.set(target, copyWith(original, original.invokedAt(), mutateOutcome(original, delta, random), original.returnedAt()));
         }
         return new History(history.positions(), operations);
     }
 
-    private static Operation with(Operation old, long invokedAt, Outcome outcome, long returnedAt) {
-        return new Operation(old.id(), old.client(), old.key(), old.call(), invokedAt, outcome, returnedAt);
+    private static Operation copyWith(Operation original, long invokedAt, Outcome outcome, long returnedAt) {
+        return new Operation(original.id(), original.client(), original.key(), original.call(), invokedAt, outcome, returnedAt);
     }
 
-    private static Outcome lie(Operation operation, long delta, RandomGenerator random) {
-        int which = random.nextInt(3);
+    private static Outcome mutateOutcome(Operation operation, long delta, RandomGenerator random) {
+        int variant = random.nextInt(3);
         return switch (operation.outcome()) {
             case Outcome.Found found ->
-                switch (which) {
+                switch (variant) {
                     case 0 -> new Outcome.Missing(found.position());
                     case 1 -> new Outcome.Found(found.version(), found.value() + delta, found.position());
-                    default -> new Outcome.Found(moved(found.version(), delta), found.value(), found.position());
+                    default -> new Outcome.Found(shift(found.version(), delta), found.value(), found.position());
                 };
-            case Outcome.Missing missing -> new Outcome.Missing(moved(missing.position(), delta));
+            case Outcome.Missing missing -> new Outcome.Missing(shift(missing.position(), delta));
             case Outcome.Written written -> {
-                boolean refuse = which == 0 && ((Call.Write) operation.call()).isConditional();
-                yield refuse
-                        ? new Outcome.Mismatch(NOT_SAID)
+                boolean reject = variant == 0 && ((Call.Write) operation.call()).isConditional();
+                yield reject
+                        ? new Outcome.Mismatch(NOT_REPORTED)
                         : new Outcome.Written(
-                                moved(written.version(), delta),
+                                shift(written.version(), delta),
                                 operation.call() instanceof Call.Delete && written.changed() >= 0
                                         ? 1 - written.changed()
                                         : written.changed());
             }
             case Outcome.Mismatch mismatch ->
-                which == 0
-                        ? new Outcome.Written(NOT_SAID, NOT_SAID)
-                        : new Outcome.Mismatch(moved(mismatch.currentVersion(), delta));
+                variant == 0
+                        ? new Outcome.Written(NOT_REPORTED, NOT_REPORTED)
+                        : new Outcome.Mismatch(shift(mismatch.currentVersion(), delta));
             case Outcome.Failed failed -> failed;
             case Outcome.Unknown unknown -> unknown;
         };
     }
 
     /** Adds {@code delta} to a number without changing or producing a sentinel value. */
-    private static long moved(long number, long delta) {
-        return number == NOT_SAID || number == Call.ABSENT_VERSION ? number : Math.max(1, number + delta);
+    private static long shift(long number, long delta) {
+        return number == NOT_REPORTED || number == Call.ABSENT_VERSION ? number : Math.max(1, number + delta);
     }
 }

@@ -16,16 +16,16 @@ import org.junit.jupiter.api.Test;
 class PendingOperationTest {
     /** Reads without a response are not checked, so an omitted point would otherwise go undetected. */
     @Test
-    void anAnswerWithFewerPointsThanWereAskedForIsFoundOut() {
+    void detectsResponseWithMissingPoints() {
         PendingOperation operation = read(new long[] {1, 2});
         ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
-        GetReplyEncoder answer = new GetReplyEncoder()
+        GetReplyEncoder encoder = new GetReplyEncoder()
                 .wrapAndApplyHeader(reply, 0, new MessageHeaderEncoder())
                 .groupId(1)
                 .index(7);
-        answer.pointsCount(1).next().version(-1).id().least(1).most(0);
-        answer.putVectors(new byte[0], 0, 0).putPayloads(new byte[0], 0, 0);
-        int length = MessageHeaderEncoder.ENCODED_LENGTH + answer.encodedLength();
+        encoder.pointsCount(1).next().version(-1).id().low(1).high(0);
+        encoder.putVectors(new byte[0], 0, 0).putPayloads(new byte[0], 0, 0);
+        int length = MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
         assertThatThrownBy(() -> operation.onReply(GetReplyDecoder.TEMPLATE_ID, reply, 0, length))
                 .hasMessageContaining("requested 2 points but received 1");
     }
@@ -34,16 +34,16 @@ class PendingOperationTest {
         VirtualClock clock = new VirtualClock();
         SplittableRandom random = new SplittableRandom(1);
         HistoryRecorder history = new HistoryRecorder(keys.length);
-        int[] rows = new int[keys.length];
+        int[] operationIds = new int[keys.length];
         for (int i = 0; i < keys.length; i++) {
-            rows[i] = history.read(1, 0, keys[i], clock.nanoTime());
+            operationIds[i] = history.read(1, 0, keys[i], clock.nanoTime());
         }
         VirtualNetwork network = new VirtualNetwork(clock, random);
-        SimClient client = new SimClient(100, 3, clock, network, history, new Nobody(), random);
-        return new PendingOperation(client, history, clock, PendingOperation.Kind.READ, keys, rows);
+        SimClient client = new SimClient(100, 3, clock, network, history, new NoOpListener(), random);
+        return new PendingOperation(client, history, clock, PendingOperation.Kind.READ, keys, operationIds);
     }
 
-    private static final class Nobody implements WorkloadListener {
+    private static final class NoOpListener implements WorkloadListener {
         @Override
         public LongUnaryOperator onAcknowledged(
                 int collectionId, int groupId, long clientId, long sequence, long index) {

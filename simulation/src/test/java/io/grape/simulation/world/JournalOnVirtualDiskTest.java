@@ -22,38 +22,38 @@ class JournalOnVirtualDiskTest {
             JournalConfig.defaults(Path.of("journal"), 0, 0).withSizes(4 << 10, 2 << 10, 1 << 10);
 
     @Test
-    void whatAFailedForceLeftInThePageCacheIsWrittenAgainByTheNextProcess() {
+    void recoveryRewritesPagesLeftInCacheByFailedSync() {
         for (int seed = 0; seed < 60; seed++) {
             VirtualDisk disk = new VirtualDisk(1 << 20, new SplittableRandom(seed));
-            int before = 1 + seed % 12;
+            int entryCount = 1 + seed % 12;
             try (Journal journal = open(disk, 1)) {
-                for (int i = 1; i < before; i++) {
+                for (int i = 1; i < entryCount; i++) {
                     append(journal);
-                    journal.force();
+                    journal.sync();
                 }
                 append(journal);
-                disk.failNextForce();
-                assertThatThrownBy(journal::force).isInstanceOf(FaultException.class);
+                disk.failNextSync();
+                assertThatThrownBy(journal::sync).isInstanceOf(FaultException.class);
             }
             disk.kill();
-            long recovered;
+            long recoveredIndex;
             try (Journal journal = open(disk, 2)) {
-                recovered = journal.group(0).lastIndex();
+                recoveredIndex = journal.group(0).lastIndex();
                 append(journal);
-                journal.force();
+                journal.sync();
             }
             disk.cutPower();
             try (Journal journal = open(disk, 3)) {
-                assertThat(journal.group(0).lastIndex()).as("seed %d", seed).isEqualTo(recovered + 1);
+                assertThat(journal.group(0).lastIndex()).as("seed %d", seed).isEqualTo(recoveredIndex + 1);
             }
         }
     }
 
     @Test
-    void withoutAThreadAFullDiskIsTriedAgainByMaintenance() {
+    void threadlessJournalRetriesFullDiskDuringMaintenance() {
         VirtualDisk disk = new VirtualDisk(1 << 20, new SplittableRandom(1));
         try (Journal journal = open(disk, 1)) {
-            disk.full(true);
+            disk.setFull(true);
             assertThatThrownBy(() -> {
                         while (true) {
                             append(journal);
@@ -61,12 +61,12 @@ class JournalOnVirtualDiskTest {
                     })
                     .isInstanceOfSatisfying(
                             FaultException.class,
-                            full -> assertThat(full.code()).isEqualTo(ErrorCode.STORAGE_FULL));
+                            fault -> assertThat(fault.code()).isEqualTo(ErrorCode.STORAGE_FULL));
             journal.maintain();
-            assertThat(journal.admission()).isEqualTo(ErrorCode.STORAGE_FULL);
-            disk.full(false);
+            assertThat(journal.checkAdmission()).isEqualTo(ErrorCode.STORAGE_FULL);
+            disk.setFull(false);
             journal.maintain();
-            assertThat(journal.admission()).isEqualTo(ErrorCode.OK);
+            assertThat(journal.checkAdmission()).isEqualTo(ErrorCode.OK);
             journal.flush();
             assertThat(journal.hasStaged()).isFalse();
         }

@@ -20,14 +20,14 @@ class VirtualDiskTest {
     private final VirtualDisk disk = new VirtualDisk(1 << 20, new SplittableRandom(7));
 
     @Test
-    void whatWasForcedSurvivesAPowerCutAndTheRestSurvivesSectorBySector() throws IOException {
-        BitSet kinds = new BitSet();
+    void powerLossKeepsSyncedDataAndRandomUnsyncedSectors() throws IOException {
+        BitSet survivalPatterns = new BitSet();
         for (int i = 0; i < 50; i++) {
-            VirtualDisk each = new VirtualDisk(1 << 20, new SplittableRandom(i));
-            JournalFile file = made(each);
+            VirtualDisk seededDisk = new VirtualDisk(1 << 20, new SplittableRandom(i));
+            JournalFile file = createSyncedFile(seededDisk);
             file.write(filled(LENGTH, 2), 0);
-            each.cutPower();
-            ByteBuffer after = each.open(FILE, false).map(false, LENGTH);
+            seededDisk.cutPower();
+            ByteBuffer after = seededDisk.open(FILE, false).map(false, LENGTH);
             int survivors = 0;
             for (int sector = 0; sector < SECTORS; sector++) {
                 byte first = after.get(sector * VirtualDisk.SECTOR_BYTES);
@@ -36,79 +36,79 @@ class VirtualDiskTest {
                 assertThat(first).isIn((byte) 1, (byte) 2);
                 survivors |= (first == 2 ? 1 : 0) << sector;
             }
-            kinds.set(survivors);
+            survivalPatterns.set(survivors);
         }
-        assertThat(kinds.cardinality()).as("distinct survival patterns").isGreaterThan(30);
+        assertThat(survivalPatterns.cardinality()).as("distinct survival patterns").isGreaterThan(30);
     }
 
     @Test
-    void aKilledProcessLosesNothing() throws IOException {
-        made(disk).write(filled(100, 9), 1000);
+    void processKillPreservesUnsyncedWrites() throws IOException {
+        createSyncedFile(disk).write(filled(100, 9), 1000);
         disk.kill();
         assertThat(disk.open(FILE, false).map(false, LENGTH).get(1099)).isEqualTo((byte) 9);
     }
 
     @Test
-    void aFailedForceLeavesPagesThatLookCleanAndMayBeLost() throws IOException {
+    void failedSyncLeavesCleanPagesThatMayBeLost() throws IOException {
         int lost = 0;
         for (int i = 0; i < 40; i++) {
-            VirtualDisk each = new VirtualDisk(1 << 20, new SplittableRandom(i));
-            JournalFile file = made(each);
+            VirtualDisk seededDisk = new VirtualDisk(1 << 20, new SplittableRandom(i));
+            JournalFile file = createSyncedFile(seededDisk);
             file.write(filled(10, 5), 0);
-            each.failNextForce();
-            assertThatThrownBy(file::force).isInstanceOf(IOException.class);
-            file.force();
+            seededDisk.failNextSync();
+            assertThatThrownBy(file::sync).isInstanceOf(IOException.class);
+            file.sync();
             assertThat(file.map(false, LENGTH).get(0))
                     .as("page cache still contains the write")
                     .isEqualTo((byte) 5);
-            each.cutPower();
-            lost += each.open(FILE, false).map(false, LENGTH).get(0) == 5 ? 0 : 1;
+            seededDisk.cutPower();
+            lost += seededDisk.open(FILE, false).map(false, LENGTH).get(0) == 5 ? 0 : 1;
         }
         assertThat(lost).isBetween(5, 35);
     }
 
     @Test
-    void aNameThatWasNotForcedMayBeLostAndARemovedOneMayReturn() throws IOException {
+    void powerLossMayRevertUnsyncedCreatesAndDeletes() throws IOException {
         int lost = 0;
-        int returned = 0;
+        int reappeared = 0;
         for (int i = 0; i < 40; i++) {
-            VirtualDisk each = new VirtualDisk(1 << 20, new SplittableRandom(i));
-            made(each);
-            each.create(DIRECTORY.resolve("b.journal")).force();
-            each.delete(FILE);
-            each.cutPower();
-            lost += each.list(DIRECTORY, "b.journal").isEmpty() ? 1 : 0;
-            returned += each.list(DIRECTORY, "a.journal").size();
+            VirtualDisk seededDisk = new VirtualDisk(1 << 20, new SplittableRandom(i));
+            createSyncedFile(seededDisk);
+            seededDisk.create(DIRECTORY.resolve("b.journal")).sync();
+            seededDisk.delete(FILE);
+            seededDisk.cutPower();
+            lost += seededDisk.list(DIRECTORY, "b.journal").isEmpty() ? 1 : 0;
+            reappeared += seededDisk.list(DIRECTORY, "a.journal").size();
         }
         assertThat(lost).isBetween(5, 35);
-        assertThat(returned).isBetween(5, 35);
+        assertThat(reappeared).isBetween(5, 35);
     }
 
     @Test
-    void aFullDiskRefusesToGrowAndTakesWritesInPlace() throws IOException {
-        JournalFile file = made(disk);
-        disk.full(true);
+    void fullDiskRejectsGrowthButAllowsOverwrites() throws IOException {
+        JournalFile file = createSyncedFile(disk);
+        disk.setFull(true);
         assertThat(disk.usableBytes(DIRECTORY)).isZero();
         assertThatThrownBy(() -> file.write(filled(10, 1), LENGTH)).hasMessageContaining("No space left");
         file.write(filled(10, 3), 0);
-        disk.full(false);
+        disk.setFull(false);
         file.write(filled(10, 1), LENGTH);
         assertThat(file.length()).isEqualTo(LENGTH + 10);
         assertThat(disk.usableBytes(DIRECTORY)).isEqualTo((1 << 20) - LENGTH - 10);
     }
 
     @Test
-    void aFlippedBitShowsAfterTheRestartOnly() throws IOException {
-        JournalFile file = made(disk);
-        JournalFile later = made(disk, DIRECTORY.resolve("b.journal"));
+    void flippedBitIsVisibleOnlyAfterPowerLoss() throws IOException {
+        JournalFile file = createSyncedFile(disk);
+        JournalFile later = createSyncedFile(disk, DIRECTORY.resolve("b.journal"));
         later.write(filled(1, 7), 0);
         assertThat(disk.flipBit(".journal", content -> content.get(0)))
                 .as("no bit is flipped while the following file is unsynced")
                 .isFalse();
-        later.force();
+        later.sync();
         ByteBuffer before = file.map(false, LENGTH);
         assertThat(disk.flipBit(".journal", content -> content.get(0))).isTrue();
-        assertThat(disk.isDamaged()).isTrue();
+        assertThat(disk.isCorrupt()).isTrue();
         assertThat(before.equals(filled(LENGTH, 1))).isTrue();
         disk.cutPower();
         ByteBuffer after = disk.open(FILE, true).map(false, LENGTH);
@@ -120,40 +120,40 @@ class VirtualDiskTest {
     }
 
     @Test
-    void aDiskThatForgetsItsForcesLosesWhatItSwore() throws IOException {
-        disk.forgetForces();
-        made(disk);
+    void diskThatIgnoresSyncsLosesDataOnPowerLoss() throws IOException {
+        disk.ignoreSyncs();
+        createSyncedFile(disk);
         disk.cutPower();
-        int forced = 0;
+        int persistedBytes = 0;
         if (!disk.list(DIRECTORY, ".journal").isEmpty()) {
             ByteBuffer after =
                     disk.open(FILE, true).map(false, (int) disk.open(FILE, true).length());
             while (after.hasRemaining()) {
-                forced += after.get();
+                persistedBytes += after.get();
             }
         }
-        assertThat(forced).isLessThan(LENGTH);
+        assertThat(persistedBytes).isLessThan(LENGTH);
     }
 
     @Test
-    void namesAreUniqueAndMissingFilesAreRefused() throws IOException {
-        made(disk);
+    void rejectsDuplicateNamesMissingFilesAndWritableMappings() throws IOException {
+        createSyncedFile(disk);
         assertThatThrownBy(() -> disk.create(FILE)).hasMessageContaining("exists");
         assertThatThrownBy(() -> disk.open(DIRECTORY.resolve("c"), true)).hasMessageContaining("does not exist");
         assertThatThrownBy(() -> disk.open(FILE, false).map(true, 10))
                 .isInstanceOf(UnsupportedOperationException.class);
     }
 
-    private static JournalFile made(VirtualDisk on) throws IOException {
-        return made(on, FILE);
+    private static JournalFile createSyncedFile(VirtualDisk target) throws IOException {
+        return createSyncedFile(target, FILE);
     }
 
-    private static JournalFile made(VirtualDisk on, Path path) throws IOException {
-        on.createDirectories(DIRECTORY);
-        JournalFile file = on.create(path);
+    private static JournalFile createSyncedFile(VirtualDisk target, Path path) throws IOException {
+        target.createDirectories(DIRECTORY);
+        JournalFile file = target.create(path);
         file.write(filled(LENGTH, 1), 0);
-        file.force();
-        on.forceDirectory(DIRECTORY);
+        file.sync();
+        target.syncDirectory(DIRECTORY);
         return file;
     }
 

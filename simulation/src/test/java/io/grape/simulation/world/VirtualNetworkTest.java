@@ -15,32 +15,32 @@ class VirtualNetworkTest {
 
     private final VirtualClock clock = new VirtualClock();
     private final VirtualNetwork network = new VirtualNetwork(clock, new SplittableRandom(1));
-    private final List<Integer> arrived = new ArrayList<>();
+    private final List<Integer> received = new ArrayList<>();
 
     @Test
-    void packetsArriveInOrderAndNotBeforeTheirTime() {
+    void packetsArriveInOrderAfterMinimumDelay() {
         network.quality(SLOW);
         send(0, 1, 100);
         clock.advance(MS - 1);
         network.deliver(this::onPacket);
-        assertThat(arrived).isEmpty();
+        assertThat(received).isEmpty();
         deliver(10);
-        assertThat(arrived).isEqualTo(IntStream.range(0, 100).boxed().toList());
-        assertThat(network.delivered()).isEqualTo(100);
+        assertThat(received).isEqualTo(IntStream.range(0, 100).boxed().toList());
+        assertThat(network.packetsDelivered()).isEqualTo(100);
     }
 
     @Test
-    void packetsAreLostDoubledAndReorderedAsOftenAsIsAsked() {
+    void dropsDuplicatesAndReordersAtConfiguredRates() {
         network.quality(new LinkQuality(100, 100, 300, 0, MS));
         send(0, 1, 2_000);
         deliver(10);
-        assertThat(arrived).hasSizeBetween(1_800, 2_150);
-        assertThat(arrived.stream().distinct().count()).isBetween(1_700L, 1_880L);
-        assertThat(arrived).isNotEqualTo(arrived.stream().sorted().toList());
+        assertThat(received).hasSizeBetween(1_800, 2_150);
+        assertThat(received.stream().distinct().count()).isBetween(1_700L, 1_880L);
+        assertThat(received).isNotEqualTo(received.stream().sorted().toList());
     }
 
     @Test
-    void aCutLosesWhatIsSentAndWhatIsOnItsWayInOneDirectionOnly() {
+    void cutDropsNewAndInFlightPacketsInOneDirection() {
         network.quality(SLOW);
         send(0, 1, 5);
         network.cut(0, 1, true);
@@ -49,41 +49,41 @@ class VirtualNetworkTest {
         deliver(10);
         assertThat(network.isCut(0, 1)).isTrue();
         assertThat(network.isCut(1, 0)).isFalse();
-        assertThat(arrived).hasSize(3);
-        network.mend();
+        assertThat(received).hasSize(3);
+        network.restoreLinks();
         send(0, 1, 2);
         deliver(10);
-        assertThat(arrived).hasSize(5);
+        assertThat(received).hasSize(5);
     }
 
     @Test
-    void aResetLosesWhatIsOnItsWayAndBeginsANewStream() {
+    void resetDropsInFlightPacketsAndStartsNewStream() {
         network.quality(SLOW);
         send(0, 1, 5);
-        int before = network.stream(0, 1);
+        int previousStream = network.stream(0, 1);
         network.reset(0, 1);
         send(0, 1, 4);
         deliver(10);
-        assertThat(arrived).hasSize(4);
-        assertThat(network.stream(0, 1)).isNotEqualTo(before);
+        assertThat(received).hasSize(4);
+        assertThat(network.stream(0, 1)).isNotEqualTo(previousStream);
     }
 
     @Test
-    void aLinkMayHaveAQualityOfItsOwnUntilAllIsHealed() {
+    void linkQualityOverrideAppliesUntilHealed() {
         network.quality(0, 1, new LinkQuality(1000, 0, 0, 0, 0));
         send(0, 1, 5);
         send(0, 2, 5);
         deliver(10);
-        assertThat(arrived).hasSize(5);
+        assertThat(received).hasSize(5);
         network.heal();
         send(0, 1, 5);
         deliver(10);
-        assertThat(arrived).hasSize(10);
-        assertThat(network.sent()).isEqualTo(15);
+        assertThat(received).hasSize(10);
+        assertThat(network.packetsSent()).isEqualTo(15);
     }
 
     @Test
-    void aClockDriftsJumpsAheadAndNeverGoesBack() {
+    void clockDriftsAndJumpsButStaysMonotonic() {
         LocalClock local = new LocalClock(clock, 1_000);
         clock.advance(MS);
         assertThat(local.nanoTime()).isEqualTo(1_000 + MS);
@@ -111,12 +111,12 @@ class VirtualNetworkTest {
         }
     }
 
-    private void deliver(long forMs) {
-        clock.advance(forMs * MS);
+    private void deliver(long elapsedMs) {
+        clock.advance(elapsedMs * MS);
         network.deliver(this::onPacket);
     }
 
     private void onPacket(int from, int to, int channel, byte[] bytes) {
-        arrived.add(new UnsafeBuffer(bytes).getInt(0));
+        received.add(new UnsafeBuffer(bytes).getInt(0));
     }
 }

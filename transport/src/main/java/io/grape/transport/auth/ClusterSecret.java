@@ -23,7 +23,7 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class ClusterSecret {
     /** Minimum length of the secret in characters, to resist brute-force attacks. */
-    public static final int LEAST_LENGTH = 32;
+    public static final int MIN_LENGTH = 32;
 
     /** Length of a proof in bytes. */
     public static final int MAC_LENGTH = 32;
@@ -34,20 +34,20 @@ public final class ClusterSecret {
     private final Mac mac;
 
     /**
-     * @param text the secret, which must be identical on every node
+     * @param secret the secret, which must be identical on every node
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the secret is too short
      */
-    public ClusterSecret(String text) {
-        if (text.length() < LEAST_LENGTH) {
+    public ClusterSecret(String secret) {
+        if (secret.length() < MIN_LENGTH) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "security.cluster-secret-file: the secret has " + text.length() + " characters, but at least " + LEAST_LENGTH + " are required. Generate one with: openssl rand -base64 48");
+                    "security.cluster-secret-file: the secret has " + secret.length() + " characters, but at least " + MIN_LENGTH + " are required. Generate one with: openssl rand -base64 48");
         }
         try {
             mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(text.getBytes(StandardCharsets.UTF_8), ALGORITHM));
-        } catch (NoSuchAlgorithmException | InvalidKeyException absent) {
-            throw new IllegalStateException("cannot initialize " + ALGORITHM, absent);
+            mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM));
+        } catch (NoSuchAlgorithmException | InvalidKeyException e) {
+            throw new IllegalStateException("cannot initialize " + ALGORITHM, e);
         }
     }
 
@@ -64,7 +64,7 @@ public final class ClusterSecret {
     public record Claim(int source, int destination, int streamId, int sessionId, long nonceHigh, long nonceLow) {}
 
     /** Returns the {@value #MAC_LENGTH}-byte proof for a claim. */
-    public byte[] prove(Claim claim) {
+    public byte[] sign(Claim claim) {
         mac.update(CONTEXT);
         return mac.doFinal(ByteBuffer.allocate(4 * Integer.BYTES + 2 * Long.BYTES)
                 .putInt(claim.source())
@@ -78,6 +78,6 @@ public final class ClusterSecret {
 
     /** Returns whether the proof is valid for the claim, using a constant-time comparison. */
     public boolean verify(Claim claim, byte[] proof) {
-        return MessageDigest.isEqual(prove(claim), proof);
+        return MessageDigest.isEqual(sign(claim), proof);
     }
 }

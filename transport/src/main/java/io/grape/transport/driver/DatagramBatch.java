@@ -23,24 +23,24 @@ final class DatagramBatch implements AutoCloseable {
      * Number of batches sent without offload after a rejected write. All offloaded writes fail if the path MTU is too
      * small.
      */
-    static final int BATCHES_AFTER_REFUSAL = 4_096;
+    static final int FALLBACK_BATCH_COUNT = 4_096;
 
     private final ToIntFunction<ByteBuffer> socket;
     private final Segmenter segmenter;
     private final int mtuLength;
-    private final ByteBuffer gathered = ByteBuffer.allocateDirect(MAX_BYTES);
+    private final ByteBuffer batchBuffer = ByteBuffer.allocateDirect(MAX_BYTES);
     private int datagramLength;
-    private int begin;
+    private int start;
     private int end;
-    private boolean hasGrown;
-    private int batchesOneByOne;
+    private boolean appendedThisCycle;
+    private int remainingFallbackBatches;
 
     /** Sends multiple datagrams in one write. */
     interface Segmenter {
         /** Indicates that the write failed for a reason other than a full send buffer. */
-        int REFUSED = -1;
+        int REJECTED = -1;
 
-        /** Writes all datagrams or none. Returns the bytes sent, 0 if the send buffer is full, or {@link #REFUSED}. */
+        /** Writes all datagrams or none. Returns the bytes sent, 0 if the send buffer is full, or {@link #REJECTED}. */
         int write(ByteBuffer datagrams, int datagramLength);
     }
 
@@ -59,7 +59,7 @@ final class DatagramBatch implements AutoCloseable {
      * already have combined it with a pending one of the same length.
      */
     @HotPath
-    static boolean mayBegin(int length, int mtuLength) {
+    static boolean canStartBatch(int length, int mtuLength) {
         return 2 * length > mtuLength && length <= mtuLength && 2 * mtuLength <= MAX_BYTES;
     }
 
@@ -71,14 +71,14 @@ final class DatagramBatch implements AutoCloseable {
             return 0;
         }
         if (end == 0) {
-            if (!mayBegin(length, mtuLength)) {
+            if (!canStartBatch(length, mtuLength)) {
                 return socket.applyAsInt(datagram);
             }
             datagramLength = length;
         }
-        gathered.clear().position(end).put(datagram);
+        batchBuffer.clear().position(end).put(datagram);
         end += length;
-        hasGrown = true;
+        appendedThisCycle = true;
         return length;
     }
 
@@ -91,9 +91,9 @@ final class DatagramBatch implements AutoCloseable {
 
     /** Flushes the batch unless this duty cycle added to it. Returns true if the flush was deferred. */
     @HotPath
-    boolean endTurn() {
-        if (hasGrown) {
-            hasGrown = false;
+    boolean onDutyCycleEnd() {
+        if (appendedThisCycle) {
+            appendedThisCycle = false;
             return true;
         }
         flush();
@@ -103,39 +103,39 @@ final class DatagramBatch implements AutoCloseable {
     /** Sends the buffered datagrams. Returns false if some remain because the send buffer is full. */
     @HotPath
     boolean flush() {
-        if (end - begin > datagramLength) {
-            int sent = sendAtOnce();
-            if (sent == 0) {
+        if (end - start > datagramLength) {
+            int bytesSent = sendSegmented();
+            if (bytesSent == 0) {
                 return false;
             }
-            begin += Math.max(0, sent);
+            start += Math.max(0, bytesSent);
         }
-        for (; begin < end; begin += datagramLength) {
-            if (socket.applyAsInt(gathered.limit(Math.min(end, begin + datagramLength))
-                            .position(begin))
+        for (; start < end; start += datagramLength) {
+            if (socket.applyAsInt(batchBuffer.limit(Math.min(end, start + datagramLength))
+                            .position(start))
                     == 0) {
                 return false;
             }
         }
-        begin = 0;
+        start = 0;
         end = 0;
         return true;
     }
 
     @HotPath
-    private int sendAtOnce() {
-        if (batchesOneByOne > 0) {
-            batchesOneByOne--;
-            return Segmenter.REFUSED;
+    private int sendSegmented() {
+        if (remainingFallbackBatches > 0) {
+            remainingFallbackBatches--;
+            return Segmenter.REJECTED;
         }
-        int sent = segmenter.write(gathered.limit(end).position(begin), datagramLength);
-        batchesOneByOne = sent == Segmenter.REFUSED ? BATCHES_AFTER_REFUSAL : 0;
-        return sent;
+        int bytesSent = segmenter.write(batchBuffer.limit(end).position(start), datagramLength);
+        remainingFallbackBatches = bytesSent == Segmenter.REJECTED ? FALLBACK_BATCH_COUNT : 0;
+        return bytesSent;
     }
 
     /** Frees the direct buffer eagerly, because clients disconnect far more often than the garbage collector runs. */
     @Override
     public void close() {
-        BufferUtil.free(gathered);
+        BufferUtil.free(batchBuffer);
     }
 }

@@ -40,17 +40,17 @@ final class DatagramReader {
      * Number of consecutive empty reads between error checks. Capturing {@code errno} allocates until the call is
      * JIT-compiled, so this reader does not distinguish errors from empty reads.
      */
-    static final int EMPTY_READS = 1_024;
+    static final int EMPTY_READS_PER_ERROR_CHECK = 1_024;
 
     /** The address cache is bounded because untrusted senders can use any number of addresses. */
-    private static final int SETS = 256;
+    private static final int CACHE_SETS = 256;
 
-    private static final int SENDERS_A_SET = 4;
-    private static final String CHANNELS = "sun.nio.ch";
+    private static final int CACHE_SET_SIZE = 4;
+    private static final String NIO_INTERNAL_PACKAGE = "sun.nio.ch";
 
     private final int descriptor;
-    private final UnsafeBuffer sender = new UnsafeBuffer(ByteBuffer.allocateDirect(ADDRESS_LENGTH + Integer.BYTES));
-    private final Long2ObjectCache<InetSocketAddress> senders = new Long2ObjectCache<>(SETS, SENDERS_A_SET, evicted -> {});
+    private final UnsafeBuffer sockaddr = new UnsafeBuffer(ByteBuffer.allocateDirect(ADDRESS_LENGTH + Integer.BYTES));
+    private final Long2ObjectCache<InetSocketAddress> addressCache = new Long2ObjectCache<>(CACHE_SETS, CACHE_SET_SIZE, evicted -> {});
     private long emptyReads;
 
     /** Holder that defers native linking until the first reader is created. */
@@ -65,10 +65,10 @@ final class DatagramReader {
 
     /** Returns whether the platform is 64-bit Linux and the JVM was started with the flags in {@code bin/jvm-flags}. */
     static boolean isAvailable() {
-        Module ours = DatagramReader.class.getModule();
+        Module module = DatagramReader.class.getModule();
         return "Linux".equals(System.getProperty("os.name"))
                 && Libc.isAvailable()
-                && DatagramChannel.class.getModule().isExported(CHANNELS, ours);
+                && DatagramChannel.class.getModule().isExported(NIO_INTERNAL_PACKAGE, module);
     }
 
     /**
@@ -85,7 +85,7 @@ final class DatagramReader {
     static int descriptorOf(DatagramChannel channel) throws ReflectiveOperationException {
         // Uses reflection because javac hides this package when compiling with --release.
         return (Integer)
-                Class.forName(CHANNELS + ".SelChImpl").getMethod("getFDVal").invoke(channel);
+                Class.forName(NIO_INTERNAL_PACKAGE + ".SelChImpl").getMethod("getFDVal").invoke(channel);
     }
 
     /**
@@ -104,37 +104,37 @@ final class DatagramReader {
             return null;
         }
         buffer.position((int) length);
-        InetSocketAddress known = senders.get(sender.getLong(0));
-        return known != null ? known : newSender();
+        InetSocketAddress cached = addressCache.get(sockaddr.getLong(0));
+        return cached != null ? cached : cacheSourceAddress();
     }
 
     /** Returns whether the caller should read once through the channel, which throws on a persistent socket error. */
     @HotPath
-    boolean isInDoubt() {
-        return emptyReads > 0 && emptyReads % EMPTY_READS == 0;
+    boolean isErrorCheckDue() {
+        return emptyReads > 0 && emptyReads % EMPTY_READS_PER_ERROR_CHECK == 0;
     }
 
     private long read(long address, long capacity) {
-        long from = sender.addressOffset();
-        sender.putInt(ADDRESS_LENGTH, ADDRESS_LENGTH);
+        long sockaddrPointer = sockaddr.addressOffset();
+        sockaddr.putInt(ADDRESS_LENGTH, ADDRESS_LENGTH);
         try {
             return (long)
-                    Functions.RECVFROM.invokeExact(descriptor, address, capacity, MSG_DONTWAIT, from, from + ADDRESS_LENGTH);
-        } catch (Throwable impossible) {
-            throw new IllegalStateException("failed to invoke recvfrom", impossible);
+                    Functions.RECVFROM.invokeExact(descriptor, address, capacity, MSG_DONTWAIT, sockaddrPointer, sockaddrPointer + ADDRESS_LENGTH);
+        } catch (Throwable e) {
+            throw new IllegalStateException("failed to invoke recvfrom", e);
         }
     }
 
-    private InetSocketAddress newSender() {
+    private InetSocketAddress cacheSourceAddress() {
         byte[] host = new byte[Integer.BYTES];
-        sender.getBytes(HOST_OFFSET, host);
-        int port = Short.toUnsignedInt(sender.getShort(PORT_OFFSET, ByteOrder.BIG_ENDIAN));
+        sockaddr.getBytes(HOST_OFFSET, host);
+        int port = Short.toUnsignedInt(sockaddr.getShort(PORT_OFFSET, ByteOrder.BIG_ENDIAN));
         try {
             InetSocketAddress address = new InetSocketAddress(InetAddress.getByAddress(host), port);
-            senders.put(sender.getLong(0), address);
+            addressCache.put(sockaddr.getLong(0), address);
             return address;
-        } catch (UnknownHostException impossible) {
-            throw new IllegalStateException("invalid IPv4 address length", impossible);
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException("invalid IPv4 address length", e);
         }
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param directory Aeron directory; null selects shared memory if it has enough space, otherwise the temporary
  *     directory
  * @param external whether to connect to a driver running in {@code directory} instead of launching one
- * @param threads threading mode of an embedded driver
+ * @param threadingMode threading mode of an embedded driver
  * @param idleMode idle strategy of the driver's threads
  * @param socketBufferLength requested socket buffer length in bytes, capped by the operating system's limit
  * @param requiredSpaceBytes expected total size of the term buffers, used to decide whether they fit in shared memory
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record DriverConfig(
         @Nullable Path directory,
         boolean external,
-        DriverThreads threads,
+        DriverThreadingMode threadingMode,
         IdleMode idleMode,
         int socketBufferLength,
         long requiredSpaceBytes) {
@@ -54,7 +54,7 @@ public record DriverConfig(
         return new DriverConfig(
                 null,
                 false,
-                DriverThreads.SHARED,
+                DriverThreadingMode.SHARED,
                 IdleMode.BACKOFF,
                 DEFAULT_SOCKET_BUFFER_LENGTH,
                 DEFAULT_REQUIRED_SPACE_BYTES);
@@ -63,26 +63,26 @@ public record DriverConfig(
     /** Returns settings for connecting to an external driver running in {@code directory}. */
     public static DriverConfig external(Path directory) {
         return new DriverConfig(
-                directory, true, DriverThreads.SHARED, IdleMode.BACKOFF, DEFAULT_SOCKET_BUFFER_LENGTH, 0);
+                directory, true, DriverThreadingMode.SHARED, IdleMode.BACKOFF, DEFAULT_SOCKET_BUFFER_LENGTH, 0);
     }
 
     /** Returns a copy with the given Aeron directory. */
     public DriverConfig withDirectory(@Nullable Path value) {
-        return new DriverConfig(value, external, threads, idleMode, socketBufferLength, requiredSpaceBytes);
+        return new DriverConfig(value, external, threadingMode, idleMode, socketBufferLength, requiredSpaceBytes);
     }
 
     /** Returns a copy with the given idle mode. */
     public DriverConfig withIdleMode(IdleMode value) {
-        return new DriverConfig(directory, external, threads, value, socketBufferLength, requiredSpaceBytes);
+        return new DriverConfig(directory, external, threadingMode, value, socketBufferLength, requiredSpaceBytes);
     }
 
     /** Returns a copy with the given threading mode. */
-    public DriverConfig withThreads(DriverThreads value) {
+    public DriverConfig withThreadingMode(DriverThreadingMode value) {
         return new DriverConfig(directory, external, value, idleMode, socketBufferLength, requiredSpaceBytes);
     }
 
     /** Returns a copy with the given space requirement in bytes. */
     public DriverConfig withRequiredSpace(long value) {
-        return new DriverConfig(directory, external, threads, idleMode, socketBufferLength, value);
+        return new DriverConfig(directory, external, threadingMode, idleMode, socketBufferLength, value);
     }
 }

@@ -40,7 +40,7 @@ final class DriverDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(DriverDirectory.class);
     private static final String CLIENT_PREFIX = "grape-client-";
     private static final String NODE_PREFIX = "grape-node-";
-    private static final Duration CLOCK_SLACK = Duration.ofMillis(100);
+    private static final Duration CLOCK_TOLERANCE = Duration.ofMillis(100);
     private static final long DRIVER_TIMEOUT_MS = 5_000;
 
     private DriverDirectory() {}
@@ -49,25 +49,25 @@ final class DriverDirectory {
      * Returns the directory to use, without creating it.
      *
      * @param sharedMemory preferred parent, usually {@code /dev/shm}
-     * @param temporary fallback parent if shared memory is unavailable or too small
+     * @param tempDir fallback parent if shared memory is unavailable or too small
      * @param name directory name
      * @param requiredSpaceBytes free space required
      */
-    static Path choose(Path sharedMemory, Path temporary, String name, long requiredSpaceBytes) {
+    static Path choose(Path sharedMemory, Path tempDir, String name, long requiredSpaceBytes) {
         if (Files.isDirectory(sharedMemory) && Files.isWritable(sharedMemory)) {
-            long usable = usableSpaceBytes(sharedMemory);
-            if (usable >= requiredSpaceBytes) {
+            long usableBytes = usableSpaceBytes(sharedMemory);
+            if (usableBytes >= requiredSpaceBytes) {
                 return sharedMemory.resolve(name);
             }
             LOG.warn(
                     "{} has {} MiB free, but term buffers need {} MiB; falling back to {}, which is slower. " + "Enlarge it (docker run --shm-size=1g, or mount -o remount,size=1g {}) " + "or configure an Aeron directory.",
                     sharedMemory,
-                    usable >> 20,
+                    usableBytes >> 20,
                     requiredSpaceBytes >> 20,
-                    temporary,
+                    tempDir,
                     sharedMemory);
         }
-        return temporary.resolve(name);
+        return tempDir.resolve(name);
     }
 
     /**
@@ -76,7 +76,7 @@ final class DriverDirectory {
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if it contains unrelated files or belongs to a
      *     running driver
      */
-    static void checkNamed(Path directory) {
+    static void checkSafeToDelete(Path directory) {
         String[] names = directory.toFile().list();
         if (names == null || names.length == 0) {
             return;
@@ -97,7 +97,7 @@ final class DriverDirectory {
         try {
             UnsafeBuffer metaData = CncFileDescriptor.createMetaDataBuffer(mapped);
             long processId = CncFileDescriptor.pid(metaData);
-            if (isHost(processId, Instant.ofEpochMilli(CncFileDescriptor.startTimestampMs(metaData)))) {
+            if (isDriverProcess(processId, Instant.ofEpochMilli(CncFileDescriptor.startTimestampMs(metaData)))) {
                 throw new GrapeException(
                         ErrorCode.INVALID_CONFIGURATION,
                         "aeronDirectory: process " + processId + " is already running a media driver in " + directory + "; connect to it as an external driver or specify another directory");
@@ -112,13 +112,13 @@ final class DriverDirectory {
      *
      * <p>A process that started after the driver has merely reused the process id, which is common in containers.
      */
-    static boolean isHost(long processId, Instant driverStart) {
+    static boolean isDriverProcess(long processId, Instant driverStart) {
         if (!isAlive(processId)) {
             return false;
         }
         Optional<Instant> processStart =
                 ProcessHandle.of(processId).flatMap(p -> p.info().startInstant());
-        return processStart.isEmpty() || !processStart.get().isAfter(driverStart.plus(CLOCK_SLACK));
+        return processStart.isEmpty() || !processStart.get().isAfter(driverStart.plus(CLOCK_TOLERANCE));
     }
 
     private static boolean isAlive(long processId) {
@@ -129,8 +129,8 @@ final class DriverDirectory {
     static long usableSpaceBytes(Path path) {
         try {
             return Files.getFileStore(path).getUsableSpace();
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException("cannot determine the free space in " + path, unreadable);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot determine the free space in " + path, e);
         }
     }
 
@@ -140,32 +140,32 @@ final class DriverDirectory {
     }
 
     private static String nodePrefix(String user, int nodeId, String endpoint) {
-        return NODE_PREFIX + fileName(user) + "-" + nodeId + "-" + fileName(endpoint) + "-";
+        return NODE_PREFIX + sanitize(user) + "-" + nodeId + "-" + sanitize(endpoint) + "-";
     }
 
     /**
      * Returns the directory name for a client's driver.
      *
-     * @param unique distinguishes clients in the same process
+     * @param instanceId distinguishes clients in the same process
      */
-    static String clientName(String user, long unique, long processId) {
-        return CLIENT_PREFIX + fileName(user) + "-" + Long.toHexString(unique) + "-" + processId;
+    static String clientName(String user, long instanceId, long processId) {
+        return CLIENT_PREFIX + sanitize(user) + "-" + Long.toHexString(instanceId) + "-" + processId;
     }
 
-    private static String fileName(String text) {
+    private static String sanitize(String text) {
         StringBuilder name = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            boolean isPlain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.';
-            name.append(isPlain ? c : '_');
+            boolean isSafe = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.';
+            name.append(isSafe ? c : '_');
         }
         return name.toString();
     }
 
     /** Removes the user's stale driver directories under {@code parent} and returns the number removed. */
-    static int removeLeftOvers(Path parent, String user) {
-        return remove(parent, CLIENT_PREFIX + fileName(user) + "-", DriverDirectory::isLeftOver)
-                + remove(parent, NODE_PREFIX + fileName(user) + "-", DriverDirectory::isLeftOver);
+    static int removeStale(Path parent, String user) {
+        return remove(parent, CLIENT_PREFIX + sanitize(user) + "-", DriverDirectory::isStale)
+                + remove(parent, NODE_PREFIX + sanitize(user) + "-", DriverDirectory::isStale);
     }
 
     /**
@@ -174,37 +174,37 @@ final class DriverDirectory {
      *
      * @return the number of directories removed
      */
-    static int removeOwn(Path parent, String user, int nodeId, String endpoint) {
+    static int removeForNode(Path parent, String user, int nodeId, String endpoint) {
         return remove(parent, nodePrefix(user, nodeId, endpoint), directory -> true);
     }
 
     private static int remove(Path parent, String prefix, Predicate<Path> condition) {
         int removed = 0;
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, prefix + "*")) {
-            for (Path directory : found) {
+        try (DirectoryStream<Path> directories = Files.newDirectoryStream(parent, prefix + "*")) {
+            for (Path directory : directories) {
                 if (condition.test(directory)) {
                     IoUtil.delete(directory.toFile(), true);
                     removed++;
                 }
             }
-        } catch (IOException unreadable) {
-            LOG.warn("Failed to scan for stale driver directories: parent={} error={}", parent, unreadable.toString());
+        } catch (IOException e) {
+            LOG.warn("Failed to scan for stale driver directories: parent={} error={}", parent, e.toString());
         }
         return removed;
     }
 
-    private static boolean isLeftOver(Path directory) {
-        return isLeftOver(directory, line -> LOG.trace("{}", line));
+    private static boolean isStale(Path directory) {
+        return isStale(directory, line -> LOG.trace("{}", line));
     }
 
-    /** @param steps receives diagnostic messages from Aeron's liveness check */
-    static boolean isLeftOver(Path directory, Consumer<String> steps) {
+    /** @param logger receives diagnostic messages from Aeron's liveness check */
+    static boolean isStale(Path directory, Consumer<String> logger) {
         String name = directory.getFileName().toString();
         long processId;
         try {
             processId = Long.parseLong(name.substring(name.lastIndexOf('-') + 1));
-        } catch (NumberFormatException notOurs) {
-            LOG.debug("Skipping directory without a process id suffix: {}", directory, notOurs);
+        } catch (NumberFormatException e) {
+            LOG.debug("Skipping directory without a process id suffix: {}", directory, e);
             return false;
         }
         if (isAlive(processId)) {
@@ -213,12 +213,12 @@ final class DriverDirectory {
         // The directory may belong to a container in another PID namespace, so also check the driver heartbeat.
         File file = directory.toFile();
         try {
-            return !CommonContext.isDriverActive(file, DRIVER_TIMEOUT_MS, steps);
-        } catch (AeronException neverStarted) {
-            LOG.debug("Directory belongs to a driver that never finished starting: {}", directory, neverStarted);
+            return !CommonContext.isDriverActive(file, DRIVER_TIMEOUT_MS, logger);
+        } catch (AeronException e) {
+            LOG.debug("Directory belongs to a driver that never finished starting: {}", directory, e);
             return true;
-        } catch (IllegalStateException vanished) {
-            LOG.debug("Directory is being removed by another process: {}", directory, vanished);
+        } catch (IllegalStateException e) {
+            LOG.debug("Directory is being removed by another process: {}", directory, e);
             return false;
         }
     }

@@ -37,18 +37,18 @@ import org.slf4j.LoggerFactory;
 public final class DriverHandle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DriverHandle.class);
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-    private static final Path TEMPORARY = Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
-    private static final List<Path> PARENTS = List.of(SHARED_MEMORY, TEMPORARY);
+    private static final Path TEMP_DIR = Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
+    private static final List<Path> PARENT_DIRS = List.of(SHARED_MEMORY, TEMP_DIR);
     private static final Path RMEM_MAX = Path.of("/proc/sys/net/core/rmem_max");
     private static final Path WMEM_MAX = Path.of("/proc/sys/net/core/wmem_max");
     /** Maximum number of duty cycles spent draining an invoker-mode driver on close. */
-    private static final int LAST_TURNS = 1_000;
+    private static final int MAX_DRAIN_CYCLES = 1_000;
 
     /**
      * Maximum driver duty cycles per {@link #doWork} call. Each receives one datagram per socket and sends one per
      * stream.
      */
-    private static final int MAX_TURNS = 128;
+    private static final int MAX_BURST_CYCLES = 128;
 
     private static final int MAX_BURST_BYTES = 256 * 1024;
 
@@ -56,38 +56,38 @@ public final class DriverHandle implements AutoCloseable {
     private static final long EMBEDDED_TIMEOUT_MS = TimeUnit.NANOSECONDS.toMillis(EMBEDDED_LIVENESS_NS);
     private static final long EMBEDDED_UNBLOCK_NS = TimeUnit.MINUTES.toNanos(15);
     private static final long EXTERNAL_TIMEOUT_MS = TimeUnit.SECONDS.toMillis(5);
-    private static final int MAX_SETTING_LENGTH = 64;
+    private static final int MAX_SYSCTL_LENGTH = 64;
     private static final int MAX_WINDOW_LENGTH = 1024 * 1024;
 
     private final @Nullable MediaDriver driver;
     private final @Nullable AgentInvoker invoker;
     private final Aeron aeron;
     private final Path directory;
-    private final WakeableIdle idle;
-    private final @Nullable SocketWait sockets;
-    private final ResolverWait resolver;
-    private final RingBuffer commands;
-    private final ClosedPorts closedPorts;
+    private final WakeableIdleStrategy idle;
+    private final @Nullable DriverSelector selector;
+    private final ResolverIdleController resolver;
+    private final RingBuffer toDriverBuffer;
+    private final PortUnreachableTracker portTracker;
 
     /** The idle strategies of the driver's threads. */
-    private record Waits(WakeableIdle idle, @Nullable SocketWait sockets, ResolverWait resolver) {
-        static Waits of(DriverConfig config, @Nullable SocketWait sockets) {
-            WakeableIdle idle = new WakeableIdle(config.idleMode(), WakeableIdle.ALONE_NS, sockets);
-            return new Waits(idle, sockets, new ResolverWait(config.threads(), idle));
+    private record IdleStrategies(WakeableIdleStrategy idle, @Nullable DriverSelector selector, ResolverIdleController resolver) {
+        static IdleStrategies of(DriverConfig config, @Nullable DriverSelector selector) {
+            WakeableIdleStrategy idle = new WakeableIdleStrategy(config.idleMode(), WakeableIdleStrategy.POLLING_PARK_NS, selector);
+            return new IdleStrategies(idle, selector, new ResolverIdleController(config.threadingMode(), idle));
         }
     }
 
     private DriverHandle(
-            @Nullable MediaDriver driver, Aeron aeron, Path directory, Waits waits, ClosedPorts closedPorts) {
+            @Nullable MediaDriver driver, Aeron aeron, Path directory, IdleStrategies idleStrategies, PortUnreachableTracker portTracker) {
         this.driver = driver;
-        this.closedPorts = closedPorts;
-        this.sockets = waits.sockets();
-        this.resolver = waits.resolver();
-        this.commands = aeron.context().toDriverBuffer();
+        this.portTracker = portTracker;
+        this.selector = idleStrategies.selector();
+        this.resolver = idleStrategies.resolver();
+        this.toDriverBuffer = aeron.context().toDriverBuffer();
         this.invoker = driver == null ? null : driver.sharedAgentInvoker();
         this.aeron = aeron;
         this.directory = directory;
-        this.idle = waits.idle();
+        this.idle = idleStrategies.idle();
     }
 
     /**
@@ -98,12 +98,12 @@ public final class DriverHandle implements AutoCloseable {
     public static DriverHandle forNode(DriverConfig config, int nodeId, String endpoint) {
         String user = user();
         if (!config.external()) {
-            for (Path parent : PARENTS) {
+            for (Path parent : PARENT_DIRS) {
                 if (Files.isDirectory(parent)) {
-                    DriverDirectory.removeOwn(parent, user, nodeId, endpoint);
+                    DriverDirectory.removeForNode(parent, user, nodeId, endpoint);
                 }
             }
-            removeLeftOvers(user);
+            removeStaleDirectories(user);
         }
         return open(config, DriverDirectory.nodeName(user, nodeId, endpoint, processId()));
     }
@@ -111,14 +111,14 @@ public final class DriverHandle implements AutoCloseable {
     /**
      * Launches or connects to the media driver for a client. The caller must close the handle.
      *
-     * @param unique distinguishes clients in the same process
+     * @param instanceId distinguishes clients in the same process
      */
-    public static DriverHandle forClient(DriverConfig config, long unique) {
+    public static DriverHandle forClient(DriverConfig config, long instanceId) {
         String user = user();
         if (!config.external()) {
-            removeLeftOvers(user);
+            removeStaleDirectories(user);
         }
-        return open(config, DriverDirectory.clientName(user, unique, processId()));
+        return open(config, DriverDirectory.clientName(user, instanceId, processId()));
     }
 
     private static String user() {
@@ -129,9 +129,9 @@ public final class DriverHandle implements AutoCloseable {
         return ProcessHandle.current().pid();
     }
 
-    private static void removeLeftOvers(String user) {
-        for (Path parent : PARENTS) {
-            int removed = Files.isDirectory(parent) ? DriverDirectory.removeLeftOvers(parent, user) : 0;
+    private static void removeStaleDirectories(String user) {
+        for (Path parent : PARENT_DIRS) {
+            int removed = Files.isDirectory(parent) ? DriverDirectory.removeStale(parent, user) : 0;
             if (removed > 0) {
                 LOG.info("Removed stale driver directories: count={} parent={}", removed, parent);
             }
@@ -142,39 +142,39 @@ public final class DriverHandle implements AutoCloseable {
         if (config.external()) {
             Path directory = requireDirectory(config);
             if (!Files.isDirectory(directory)) {
-                throw noDriver(directory, "directory does not exist", null);
+                throw driverUnavailable(directory, "directory does not exist", null);
             }
             // No thread uses these idle strategies with an external driver, so waking them is a no-op.
             return new DriverHandle(
                     null,
                     connect(directory, EXTERNAL_TIMEOUT_MS, null),
                     directory,
-                    Waits.of(config, null),
-                    new ClosedPorts());
+                    IdleStrategies.of(config, null),
+                    new PortUnreachableTracker());
         }
         Path directory = config.directory();
         if (directory == null) {
-            directory = DriverDirectory.choose(SHARED_MEMORY, TEMPORARY, name, config.requiredSpaceBytes());
+            directory = DriverDirectory.choose(SHARED_MEMORY, TEMP_DIR, name, config.requiredSpaceBytes());
         } else {
-            DriverDirectory.checkNamed(directory);
+            DriverDirectory.checkSafeToDelete(directory);
         }
-        return embedded(config, directory);
+        return openEmbedded(config, directory);
     }
 
-    private static DriverHandle embedded(DriverConfig config, Path directory) {
+    private static DriverHandle openEmbedded(DriverConfig config, Path directory) {
         // Dedicated sender and receiver threads use their own idle strategies instead of a selector.
-        SocketWait sockets = config.threads() == DriverThreads.DEDICATED ? null : SocketWait.open();
+        DriverSelector selector = config.threadingMode() == DriverThreadingMode.DEDICATED ? null : DriverSelector.open();
         MediaDriver driver = null;
         try {
-            Waits waits = Waits.of(config, sockets);
-            ClosedPorts ports = new ClosedPorts();
-            driver = launch(config, directory, waits, ports);
+            IdleStrategies idleStrategies = IdleStrategies.of(config, selector);
+            PortUnreachableTracker tracker = new PortUnreachableTracker();
+            driver = launch(config, directory, idleStrategies, tracker);
             AgentInvoker invoker = driver.sharedAgentInvoker();
-            AgentInvoker awaited = invoker == null ? null : waits.resolver().awaited(invoker, errorHandler());
-            return new DriverHandle(driver, connect(directory, EMBEDDED_TIMEOUT_MS, awaited), directory, waits, ports);
-        } catch (RuntimeException failed) {
-            CloseHelper.quietCloseAll(driver, sockets);
-            throw failed;
+            AgentInvoker clientInvoker = invoker == null ? null : idleStrategies.resolver().wrapInvoker(invoker, errorHandler());
+            return new DriverHandle(driver, connect(directory, EMBEDDED_TIMEOUT_MS, clientInvoker), directory, idleStrategies, tracker);
+        } catch (RuntimeException e) {
+            CloseHelper.quietCloseAll(driver, selector);
+            throw e;
         }
     }
 
@@ -186,55 +186,55 @@ public final class DriverHandle implements AutoCloseable {
         return directory;
     }
 
-    private static MediaDriver launch(DriverConfig config, Path directory, Waits waits, ClosedPorts ports) {
-        SocketWait sockets = waits.sockets();
-        MediaDriver.Context context = withBuffers(new MediaDriver.Context(), config.socketBufferLength())
+    private static MediaDriver launch(DriverConfig config, Path directory, IdleStrategies idleStrategies, PortUnreachableTracker tracker) {
+        DriverSelector selector = idleStrategies.selector();
+        MediaDriver.Context context = configureBuffers(new MediaDriver.Context(), config.socketBufferLength())
                 .aeronDirectoryName(directory.toString())
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
                 .warnIfDirectoryExists(false)
                 // Pre-touching a new client's 3,000 pages would stall all other streams for about 30 ms.
                 .termBufferSparseFile(true)
-                .threadingMode(threadingMode(config.threads()))
-                .sharedIdleStrategy(sockets == null ? waits.idle() : sockets.endingTurns(waits.idle()))
+                .threadingMode(threadingMode(config.threadingMode()))
+                .sharedIdleStrategy(selector == null ? idleStrategies.idle() : selector.withBatchFlush(idleStrategies.idle()))
                 .conductorIdleStrategy(IdleMode.BACKOFF.newStrategy())
-                .asyncExecutorIdleStrategy(waits.resolver().idle())
+                .asyncExecutorIdleStrategy(idleStrategies.resolver().idle())
                 .senderIdleStrategy(config.idleMode().newStrategy())
                 .receiverIdleStrategy(config.idleMode().newStrategy())
                 .driverTimeoutMs(TimeUnit.NANOSECONDS.toMillis(EMBEDDED_LIVENESS_NS))
                 .clientLivenessTimeoutNs(EMBEDDED_LIVENESS_NS)
                 .publicationUnblockTimeoutNs(EMBEDDED_UNBLOCK_NS)
                 .errorHandler(errorHandler());
-        PacedRetransmits.installIn(context);
-        if (sockets == null) {
-            ports.watch(context);
+        PacedRetransmitFlowControl.install(context);
+        if (selector == null) {
+            tracker.install(context);
         } else {
-            sockets.watch(context, ports);
+            selector.install(context, tracker);
         }
         try {
             return MediaDriver.launch(context);
-        } catch (RuntimeException failed) {
+        } catch (RuntimeException e) {
             IoUtil.delete(directory.toFile(), true);
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "failed to start the media driver in " + directory + ": " + failed.getMessage() + ". Check that the directory is writable and has free space.",
-                    failed);
+                    "failed to start the media driver in " + directory + ": " + e.getMessage() + ". Check that the directory is writable and has free space.",
+                    e);
         }
     }
 
     /**
      * Sets the socket buffer lengths, capped by the operating system's limits, and a receiver window that fits them.
      */
-    public static MediaDriver.Context withBuffers(MediaDriver.Context context, int wishedLength) {
-        int receiveLength = socketBufferLength(RMEM_MAX, wishedLength);
+    public static MediaDriver.Context configureBuffers(MediaDriver.Context context, int requestedLength) {
+        int receiveLength = socketBufferLength(RMEM_MAX, requestedLength);
         return context.socketRcvbufLength(receiveLength)
-                .socketSndbufLength(socketBufferLength(WMEM_MAX, wishedLength))
+                .socketSndbufLength(socketBufferLength(WMEM_MAX, requestedLength))
                 .initialWindowLength(Math.min(MAX_WINDOW_LENGTH, receiveLength / 2));
     }
 
-    private static ThreadingMode threadingMode(DriverThreads threads) {
-        return switch (threads) {
+    private static ThreadingMode threadingMode(DriverThreadingMode mode) {
+        return switch (mode) {
             case POLLER -> ThreadingMode.INVOKER;
             case SHARED -> ThreadingMode.SHARED;
             case DEDICATED -> ThreadingMode.DEDICATED;
@@ -253,52 +253,52 @@ public final class DriverHandle implements AutoCloseable {
         }
         try {
             return Aeron.connect(context);
-        } catch (AeronException absent) {
-            throw noDriver(directory, absent.getMessage(), absent);
+        } catch (AeronException e) {
+            throw driverUnavailable(directory, e.getMessage(), e);
         }
     }
 
-    private static FaultException noDriver(Path directory, @Nullable String why, @Nullable Throwable cause) {
+    private static FaultException driverUnavailable(Path directory, @Nullable String reason, @Nullable Throwable cause) {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 ErrorCode.IO_FAILURE,
-                "cannot connect to a media driver in " + directory + ": " + why + ". Start the driver, or omit the directory to use an embedded one.",
+                "cannot connect to a media driver in " + directory + ": " + reason + ". Start the driver, or omit the directory to use an embedded one.",
                 cause);
     }
 
     private static ErrorHandler errorHandler() {
-        return new DriverErrors(LOG, System::nanoTime);
+        return new ThrottledErrorHandler(LOG, System::nanoTime);
     }
 
     /**
      * Returns the requested socket buffer length, capped by the kernel's limit if that can be read.
      *
      * @param limitFile sysctl file containing the limit
-     * @param wished requested length in bytes
+     * @param requestedLength requested length in bytes
      */
-    static int socketBufferLength(Path limitFile, int wished) {
+    static int socketBufferLength(Path limitFile, int requestedLength) {
         if (!Files.isReadable(limitFile)) {
-            return wished;
+            return requestedLength;
         }
         try (InputStream in = Files.newInputStream(limitFile)) {
             // Use a single read: a sysctl file returns its value only to the first read.
-            byte[] text = new byte[MAX_SETTING_LENGTH];
+            byte[] text = new byte[MAX_SYSCTL_LENGTH];
             int length = Math.max(0, in.read(text));
             long limit = Long.parseLong(new String(text, 0, length, StandardCharsets.US_ASCII).trim());
-            if (limit >= wished) {
-                return wished;
+            if (limit >= requestedLength) {
+                return requestedLength;
             }
             LOG.warn(
                     "net.core.{} is {} bytes, below the requested {}; bursts may cause packet loss. " + "Raise it with: sysctl -w net.core.{}={}",
                     limitFile.getFileName(),
                     limit,
-                    wished,
+                    requestedLength,
                     limitFile.getFileName(),
-                    wished);
+                    requestedLength);
             return (int) limit;
-        } catch (IOException | NumberFormatException unreadable) {
-            LOG.warn("Cannot read {}: {}", limitFile, unreadable.toString());
-            return wished;
+        } catch (IOException | NumberFormatException e) {
+            LOG.warn("Cannot read {}: {}", limitFile, e.toString());
+            return requestedLength;
         }
     }
 
@@ -314,13 +314,13 @@ public final class DriverHandle implements AutoCloseable {
      *
      * @param mode the poller's idle mode; ignored in invoker mode
      */
-    public WakeableIdle pollerIdle(IdleMode mode) {
+    public WakeableIdleStrategy pollerIdle(IdleMode mode) {
         if (invoker != null) {
             return idle;
         }
-        WakeableIdle poller = new WakeableIdle(mode, isEmbedded() ? WakeableIdle.WOKEN_NS : WakeableIdle.ALONE_NS);
-        poller.wakes(idle);
-        idle.wakes(poller);
+        WakeableIdleStrategy poller = new WakeableIdleStrategy(mode, isEmbedded() ? WakeableIdleStrategy.SIGNALLED_PARK_NS : WakeableIdleStrategy.POLLING_PARK_NS);
+        poller.addWakeTarget(idle);
+        idle.addWakeTarget(poller);
         return poller;
     }
 
@@ -328,7 +328,7 @@ public final class DriverHandle implements AutoCloseable {
      * Returns the driver thread's idle strategy, so that publishers can wake it. Waking an external driver has no
      * effect.
      */
-    public WakeableIdle idle() {
+    public WakeableIdleStrategy idle() {
         return idle;
     }
 
@@ -336,8 +336,8 @@ public final class DriverHandle implements AutoCloseable {
      * Returns the counter of ICMP port unreachable errors for a publication's destination. It is always 0 for IPC and
      * with an external driver.
      */
-    public LongSupplier refusalsOf(Publication publication) {
-        return closedPorts.refusals(publication.channelStatusId());
+    public LongSupplier portUnreachableCounter(Publication publication) {
+        return portTracker.counterFor(publication.channelStatusId());
     }
 
     /** Returns the Aeron directory. */
@@ -358,17 +358,17 @@ public final class DriverHandle implements AutoCloseable {
      */
     @HotPath
     public int doWork() {
-        AgentInvoker driverWork = invoker;
-        if (driverWork == null) {
+        AgentInvoker driverInvoker = invoker;
+        if (driverInvoker == null) {
             return 0;
         }
-        int work = aeron.conductorAgentInvoker().invoke();
-        work += sockets == null ? driverWork.invoke() : burst(driverWork, sockets);
+        int workCount = aeron.conductorAgentInvoker().invoke();
+        workCount += selector == null ? driverInvoker.invoke() : invokeBurst(driverInvoker, selector);
         // After a timeout, the client conductor closes the client and unmaps the command buffer.
         if (!aeron.isClosed()) {
-            resolver.onCommandsRead(commands.consumerPosition());
+            resolver.onCommandsRead(toDriverBuffer.consumerPosition());
         }
-        return work;
+        return workCount;
     }
 
     /**
@@ -376,27 +376,27 @@ public final class DriverHandle implements AutoCloseable {
      * a few per poll would cause many small journal writes and syncs.
      */
     @HotPath
-    private static int burst(AgentInvoker driver, SocketWait sockets) {
-        long limit = sockets.receivedBytes() + MAX_BURST_BYTES;
-        int work = 0;
-        for (int turn = 0; turn < MAX_TURNS; turn++) {
-            long before = sockets.receivedBytes();
-            work += driver.invoke();
-            boolean isGathering = sockets.endTurn();
-            if (sockets.receivedBytes() >= limit || (sockets.receivedBytes() == before && !isGathering)) {
+    private static int invokeBurst(AgentInvoker driver, DriverSelector selector) {
+        long limit = selector.receivedBytes() + MAX_BURST_BYTES;
+        int workCount = 0;
+        for (int cycle = 0; cycle < MAX_BURST_CYCLES; cycle++) {
+            long bytesBefore = selector.receivedBytes();
+            workCount += driver.invoke();
+            boolean hasPendingBatch = selector.onDutyCycleEnd();
+            if (selector.receivedBytes() >= limit || (selector.receivedBytes() == bytesBefore && !hasPendingBatch)) {
                 break;
             }
         }
-        return work;
+        return workCount;
     }
 
     /** Drains pending work in invoker mode, then closes the client and any embedded driver. Idempotent. */
     @Override
     public void close() {
-        resolver.endRest();
-        for (int turn = 0; turn < LAST_TURNS && !aeron.isClosed() && doWork() > 0; turn++) {
+        resolver.disableDeepIdle();
+        for (int cycle = 0; cycle < MAX_DRAIN_CYCLES && !aeron.isClosed() && doWork() > 0; cycle++) {
             Thread.onSpinWait();
         }
-        CloseHelper.closeAll(aeron, driver, sockets);
+        CloseHelper.closeAll(aeron, driver, selector);
     }
 }

@@ -25,7 +25,7 @@ final class SegmentOffload implements DatagramBatch.Segmenter {
 
     private final DatagramChannel socket;
     private final int descriptor;
-    private final UnsafeBuffer option = new UnsafeBuffer(ByteBuffer.allocateDirect(Integer.BYTES));
+    private final UnsafeBuffer optionValue = new UnsafeBuffer(ByteBuffer.allocateDirect(Integer.BYTES));
 
     /**
      * Creates an instance for the socket. The first call takes about 100 ms for native linking.
@@ -36,7 +36,7 @@ final class SegmentOffload implements DatagramBatch.Segmenter {
         this.socket = socket;
         this.descriptor = DatagramReader.descriptorOf(socket);
         // Call with an invalid descriptor to link the downcall before the first real write.
-        cutAt(-1, 0);
+        setSegmentSize(-1, 0);
     }
 
     /**
@@ -46,27 +46,27 @@ final class SegmentOffload implements DatagramBatch.Segmenter {
     @Override
     @HotPath
     public int write(ByteBuffer datagrams, int datagramLength) {
-        if (!socket.isOpen() || !socket.isConnected() || !cutAt(descriptor, datagramLength)) {
-            return REFUSED;
+        if (!socket.isOpen() || !socket.isConnected() || !setSegmentSize(descriptor, datagramLength)) {
+            return REJECTED;
         }
         try {
             return socket.write(datagrams);
-        } catch (IOException refused) {
+        } catch (IOException e) {
             // The caller falls back to individual sends, which report any network error.
-            return REFUSED;
+            return REJECTED;
         } finally {
-            cutAt(descriptor, 0);
+            setSegmentSize(descriptor, 0);
         }
     }
 
-    private boolean cutAt(int socketDescriptor, int datagramLength) {
-        option.putInt(0, datagramLength);
+    private boolean setSegmentSize(int socketDescriptor, int datagramLength) {
+        optionValue.putInt(0, datagramLength);
         try {
             return (int) SETSOCKOPT.invokeExact(
-                            socketDescriptor, SOL_UDP, UDP_SEGMENT, option.addressOffset(), Integer.BYTES)
+                            socketDescriptor, SOL_UDP, UDP_SEGMENT, optionValue.addressOffset(), Integer.BYTES)
                     == 0;
-        } catch (Throwable impossible) {
-            throw new IllegalStateException("failed to invoke setsockopt", impossible);
+        } catch (Throwable e) {
+            throw new IllegalStateException("failed to invoke setsockopt", e);
         }
     }
 }

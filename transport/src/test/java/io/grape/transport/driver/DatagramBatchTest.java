@@ -15,29 +15,29 @@ class DatagramBatchTest {
     private static final int MTU = 1408;
 
     private final SplittableRandom random = new SplittableRandom(1);
-    private final List<ByteBuffer> taken = new ArrayList<>();
-    private final List<ByteBuffer> wire = new ArrayList<>();
-    private final List<Integer> datagramsOfCalls = new ArrayList<>();
-    private int fullPercent;
-    private int refusals;
+    private final List<ByteBuffer> accepted = new ArrayList<>();
+    private final List<ByteBuffer> transmitted = new ArrayList<>();
+    private final List<Integer> datagramsPerWrite = new ArrayList<>();
+    private int socketFullPercent;
+    private int remainingRejections;
 
     @AutoClose
-    private final DatagramBatch batch = new DatagramBatch(one -> write(one, one.remaining()), this::segment, MTU);
+    private final DatagramBatch batch = new DatagramBatch(datagram -> write(datagram, datagram.remaining()), this::segment, MTU);
 
     private int segment(ByteBuffer datagrams, int length) {
-        return refusals-- > 0 ? DatagramBatch.Segmenter.REFUSED : write(datagrams, length);
+        return remainingRejections-- > 0 ? DatagramBatch.Segmenter.REJECTED : write(datagrams, length);
     }
 
     private int write(ByteBuffer datagrams, int length) {
-        if (random.nextInt(100) < fullPercent) {
+        if (random.nextInt(100) < socketFullPercent) {
             return 0;
         }
         int bytes = datagrams.remaining();
-        datagramsOfCalls.add(Math.ceilDiv(bytes, length));
+        datagramsPerWrite.add(Math.ceilDiv(bytes, length));
         while (datagrams.hasRemaining()) {
-            byte[] one = new byte[Math.min(length, datagrams.remaining())];
-            datagrams.get(one);
-            wire.add(ByteBuffer.wrap(one));
+            byte[] datagram = new byte[Math.min(length, datagrams.remaining())];
+            datagrams.get(datagram);
+            transmitted.add(ByteBuffer.wrap(datagram));
         }
         return bytes;
     }
@@ -47,69 +47,69 @@ class DatagramBatchTest {
             byte[] bytes = new byte[length];
             random.nextBytes(bytes);
             if (batch.send(ByteBuffer.wrap(bytes)) == length) {
-                taken.add(ByteBuffer.wrap(bytes));
+                accepted.add(ByteBuffer.wrap(bytes));
             }
         }
     }
 
     @Test
-    void fragmentsLeaveTogetherWithTheFirstTurnThatAddsNone() {
+    void flushesAfterFirstDutyCycleWithoutNewDatagrams() {
         for (int length : new int[] {MTU, MTU, 96}) {
             send(length);
-            assertThat(batch.endTurn()).isTrue();
+            assertThat(batch.onDutyCycleEnd()).isTrue();
         }
-        assertThat(wire).isEmpty();
+        assertThat(transmitted).isEmpty();
 
-        assertThat(batch.endTurn()).isFalse();
+        assertThat(batch.onDutyCycleEnd()).isFalse();
 
-        assertThat(datagramsOfCalls).containsExactly(3);
-        assertThat(wire).isEqualTo(taken);
+        assertThat(datagramsPerWrite).containsExactly(3);
+        assertThat(transmitted).isEqualTo(accepted);
     }
 
     @Test
-    void aShortDatagramWaitsForNothing() {
+    void sendsShortDatagramImmediately() {
         send(MTU / 2);
 
-        assertThat(wire).hasSize(1);
+        assertThat(transmitted).hasSize(1);
     }
 
     @Test
-    void aBatchIsNoLongerThanTheSystemTakes() {
+    void batchRespectsKernelLimits() {
         for (int i = 0; i < 120; i++) {
             send(i < 70 ? 736 : MTU);
         }
         batch.flush();
 
-        assertThat(datagramsOfCalls).containsExactly(64, 6, 45, 5);
+        assertThat(datagramsPerWrite).containsExactly(64, 6, 45, 5);
     }
 
     @Test
-    void whatTheSystemDoesNotCutGoesOneByOneAndItIsAskedAgainLater() {
-        refusals = 1;
-        for (int i = 0; i < DatagramBatch.BATCHES_AFTER_REFUSAL + 2; i++) {
+    void fallsBackAfterRejectionAndRetriesOffloadLater() {
+        remainingRejections = 1;
+        for (int i = 0; i < DatagramBatch.FALLBACK_BATCH_COUNT + 2; i++) {
             send(MTU, 32);
             batch.flush();
         }
 
-        assertThat(datagramsOfCalls).containsOnlyOnce(2).endsWith(2);
-        assertThat(wire).isEqualTo(taken);
+        assertThat(datagramsPerWrite).containsOnlyOnce(2).endsWith(2);
+        assertThat(transmitted).isEqualTo(accepted);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void whatWasTakenLeavesOnceAndInOrderThoughTheSocketIsOftenFull(int refused) {
+    void sendsAcceptedDatagramsOnceInOrderUnderBackPressure(int rejections) {
         int[] lengths = {32, 704, 736, 1216, MTU, MTU, MTU, MTU, 8192};
-        refusals = refused;
-        fullPercent = 30;
+        remainingRejections = rejections;
+        socketFullPercent = 30;
         for (int i = 0; i < 5_000; i++) {
             send(lengths[random.nextInt(lengths.length)]);
-            for (int turns = random.nextInt(3); turns > 0; turns--) {
-                batch.endTurn();
+            for (int cycles = random.nextInt(3); cycles > 0; cycles--) {
+                batch.onDutyCycleEnd();
             }
         }
-        fullPercent = 0;
+        socketFullPercent = 0;
         batch.flush();
 
-        assertThat(wire).hasSizeGreaterThan(2_500).isEqualTo(taken);
+        assertThat(transmitted).hasSizeGreaterThan(2_500).isEqualTo(accepted);
     }
 }

@@ -28,61 +28,61 @@ class DatagramReaderTest {
     DatagramReaderTest() throws IOException, ReflectiveOperationException {}
 
     @Test
-    void theFlagsOfANodeAllowIt() {
+    void isAvailableWithNodeJvmFlags() {
         assertThat(DatagramReader.isAvailable()).isTrue();
     }
 
     @Test
-    void aSocketThatGivesNothingForLongIsInDoubtNowAndThen() {
-        int doubts = 0;
-        for (int i = 0; i < 3 * DatagramReader.EMPTY_READS; i++) {
+    void emptyReadsTriggerPeriodicErrorCheck() {
+        int errorChecks = 0;
+        for (int i = 0; i < 3 * DatagramReader.EMPTY_READS_PER_ERROR_CHECK; i++) {
             assertThat(reader.receive(buffer)).isNull();
-            doubts += reader.isInDoubt() ? 1 : 0;
+            errorChecks += reader.isErrorCheckDue() ? 1 : 0;
         }
-        assertThat(doubts).isEqualTo(3);
+        assertThat(errorChecks).isEqualTo(3);
     }
 
     @Test
-    void datagramsComeWithTheirBytesAndAreCutToTheBuffer() throws IOException {
+    void readsDatagramsAndTruncatesToBufferCapacity() throws IOException {
         try (DatagramChannel sender = open("127.0.0.1")) {
             for (int length : new int[] {3, 0, 8, 9}) {
                 byte[] bytes = {1, 2, 3, 4, 5, 6, 7, 8, 9};
                 sender.send(ByteBuffer.wrap(bytes, 0, length), socket.getLocalAddress());
-                next();
+                receiveNext();
                 assertThat(buffer.flip()).isEqualTo(ByteBuffer.wrap(bytes, 0, Math.min(length, 8)));
             }
         }
     }
 
     @Test
-    void moreSendersThanAreRememberedAreAllToldApart() throws IOException {
+    void reportsCorrectSourceWhenAddressCacheOverflows() throws IOException {
         for (int i = 0; i < 3_000; i++) {
             try (DatagramChannel sender = open("127.0.0." + (1 + i % 250))) {
                 sender.send(ByteBuffer.allocate(1), socket.getLocalAddress());
-                assertThat(next()).isEqualTo(sender.getLocalAddress());
+                assertThat(receiveNext()).isEqualTo(sender.getLocalAddress());
             }
         }
     }
 
     @Test
-    void sendersThatTakeTurnsMakeNoGarbage() throws IOException {
+    void alternatingSendersCauseNoAllocation() throws IOException {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        try (DatagramChannel one = open("127.0.0.1");
-                DatagramChannel other = open("127.0.0.2")) {
-            int withGarbage = 0;
+        try (DatagramChannel firstSender = open("127.0.0.1");
+                DatagramChannel secondSender = open("127.0.0.2")) {
+            int allocatingReads = 0;
             for (int i = 0; i < 1_000; i++) {
-                List.of(one, other).get(i % 2).send(ByteBuffer.allocate(1), socket.getLocalAddress());
+                List.of(firstSender, secondSender).get(i % 2).send(ByteBuffer.allocate(1), socket.getLocalAddress());
                 long before = threads.getCurrentThreadAllocatedBytes();
-                next();
-                withGarbage += threads.getCurrentThreadAllocatedBytes() == before ? 0 : 1;
+                receiveNext();
+                allocatingReads += threads.getCurrentThreadAllocatedBytes() == before ? 0 : 1;
             }
-            assertThat(withGarbage)
+            assertThat(allocatingReads)
                     .as("only cache misses and native linking may allocate")
                     .isLessThan(20);
         }
     }
 
-    private InetSocketAddress next() {
+    private InetSocketAddress receiveNext() {
         while (true) {
             InetSocketAddress from = reader.receive(buffer);
             if (from != null) {

@@ -22,86 +22,86 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DriverHandleTest {
     @TempDir
-    private Path folder;
+    private Path tempDir;
 
     @Test
-    void embeddedDriverLeavesNothingBehindAndOthersMayUseItMeanwhile() {
-        Path directory = folder.resolve("driver");
+    void embeddedDriverIsShareableAndDeletesDirectoryOnClose() {
+        Path directory = tempDir.resolve("driver");
         DriverConfig config = DriverConfig.embedded().withDirectory(directory).withIdleMode(IdleMode.SLEEP);
-        try (DriverHandle own = DriverHandle.forNode(config, 1, "localhost:1")) {
-            assertThat(own.isEmbedded()).isTrue();
-            assertThat(own.directory()).isEqualTo(directory);
-            try (DriverHandle guest = DriverHandle.forClient(DriverConfig.external(directory), 1)) {
-                assertThat(guest.isEmbedded()).isFalse();
-                assertThat(guest.aeron().isClosed()).isFalse();
+        try (DriverHandle driver = DriverHandle.forNode(config, 1, "localhost:1")) {
+            assertThat(driver.isEmbedded()).isTrue();
+            assertThat(driver.directory()).isEqualTo(directory);
+            try (DriverHandle externalClient = DriverHandle.forClient(DriverConfig.external(directory), 1)) {
+                assertThat(externalClient.isEmbedded()).isFalse();
+                assertThat(externalClient.aeron().isClosed()).isFalse();
             }
-            assertThat(own.aeron().isClosed()).isFalse();
+            assertThat(driver.aeron().isClosed()).isFalse();
         }
         assertThat(directory).doesNotExist();
     }
 
     @Test
-    void aDriverOfThePollerHasNoThreadAndSendsWhenItIsDriven() {
-        Path directory = folder.resolve("driver");
-        DriverConfig config = DriverConfig.embedded().withDirectory(directory).withThreads(DriverThreads.POLLER);
-        Set<Thread> before = Thread.getAllStackTraces().keySet();
-        try (DriverHandle own = DriverHandle.forClient(config, 1)) {
-            Subscription in = Polling.listening(own, 7);
-            ExclusivePublication out =
-                    own.aeron().addExclusivePublication("aeron:udp?endpoint=" + in.resolvedEndpoint(), 7);
+    void pollerModeRunsDriverOnCallingThread() {
+        Path directory = tempDir.resolve("driver");
+        DriverConfig config = DriverConfig.embedded().withDirectory(directory).withThreadingMode(DriverThreadingMode.POLLER);
+        Set<Thread> initialThreads = Thread.getAllStackTraces().keySet();
+        try (DriverHandle driver = DriverHandle.forClient(config, 1)) {
+            Subscription subscription = Polling.subscribeOnEphemeralPort(driver, 7);
+            ExclusivePublication publication =
+                    driver.aeron().addExclusivePublication("aeron:udp?endpoint=" + subscription.resolvedEndpoint(), 7);
             UnsafeBuffer message = new UnsafeBuffer(new byte[] {42});
-            List<Byte> heard = new ArrayList<>();
+            List<Byte> received = new ArrayList<>();
             boolean isSent = false;
-            while (heard.isEmpty()) {
-                isSent = isSent || out.offer(message) > 0;
-                own.doWork();
-                in.poll((buffer, offset, length, header) -> heard.add(buffer.getByte(offset)), 1);
+            while (received.isEmpty()) {
+                isSent = isSent || publication.offer(message) > 0;
+                driver.doWork();
+                subscription.poll((buffer, offset, length, header) -> received.add(buffer.getByte(offset)), 1);
             }
-            assertThat(heard).containsExactly((byte) 42);
-            Set<Thread> made = new HashSet<>(Thread.getAllStackTraces().keySet());
-            made.removeAll(before);
-            assertThat(made).noneMatch(thread -> thread.getName().contains(directory.toString()));
-            assertThat(own.pollerIdle(IdleMode.BACKOFF)).isSameAs(own.idle());
+            assertThat(received).containsExactly((byte) 42);
+            Set<Thread> newThreads = new HashSet<>(Thread.getAllStackTraces().keySet());
+            newThreads.removeAll(initialThreads);
+            assertThat(newThreads).noneMatch(thread -> thread.getName().contains(directory.toString()));
+            assertThat(driver.pollerIdle(IdleMode.BACKOFF)).isSameAs(driver.idle());
         }
         assertThat(directory).doesNotExist();
     }
 
     @Test
-    void aDriverWithThreadsOfItsOwnIsNotDriven() {
-        DriverConfig config = DriverConfig.embedded().withDirectory(folder.resolve("driver"));
-        try (DriverHandle own = DriverHandle.forClient(config, 1)) {
-            assertThat(own.doWork()).isZero();
-            assertThat(own.pollerIdle(IdleMode.BACKOFF)).isNotSameAs(own.idle());
+    void doWorkIsNoOpInSharedMode() {
+        DriverConfig config = DriverConfig.embedded().withDirectory(tempDir.resolve("driver"));
+        try (DriverHandle driver = DriverHandle.forClient(config, 1)) {
+            assertThat(driver.doWork()).isZero();
+            assertThat(driver.pollerIdle(IdleMode.BACKOFF)).isNotSameAs(driver.idle());
         }
     }
 
     @Test
-    void namedDirectoryIsNotEmptiedOfForeignThings() throws IOException {
-        Path file = Files.writeString(folder.resolve("letter"), "precious");
-        DriverConfig config = DriverConfig.embedded().withDirectory(folder);
+    void rejectsDirectoryContainingUnrelatedFiles() throws IOException {
+        Path file = Files.writeString(tempDir.resolve("letter"), "precious");
+        DriverConfig config = DriverConfig.embedded().withDirectory(tempDir);
         assertThatThrownBy(() -> DriverHandle.forNode(config, 1, "localhost:1"))
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION))
-                .hasMessageContaining(folder.toString());
+                .hasMessageContaining(tempDir.toString());
         assertThat(file).hasContent("precious");
     }
 
     @Test
-    void directoryOfALivingDriverIsNotTakenOver() {
-        DriverConfig config = DriverConfig.embedded().withDirectory(folder.resolve("driver"));
+    void rejectsDirectoryOfRunningDriver() {
+        DriverConfig config = DriverConfig.embedded().withDirectory(tempDir.resolve("driver"));
         try (DriverHandle first = DriverHandle.forNode(config, 1, "localhost:1")) {
             assertThatThrownBy(() -> DriverHandle.forNode(config, 2, "localhost:2"))
                     .hasMessageContaining("process " + ProcessHandle.current().pid());
             assertThat(first.aeron().isClosed()).isFalse();
         }
-        try (DriverHandle again = DriverHandle.forNode(config, 1, "localhost:1")) {
-            assertThat(again.directory()).exists();
+        try (DriverHandle restarted = DriverHandle.forNode(config, 1, "localhost:1")) {
+            assertThat(restarted.directory()).exists();
         }
     }
 
     @Test
-    void directoryThatCannotBeMadeIsAFaultThatNamesIt() throws IOException {
-        Path file = Files.writeString(folder.resolve("file"), "in the way");
+    void directoryCreationFailureReportsPath() throws IOException {
+        Path file = Files.writeString(tempDir.resolve("file"), "in the way");
         DriverConfig config = DriverConfig.embedded().withDirectory(file.resolve("driver"));
         assertThatThrownBy(() -> DriverHandle.forNode(config, 1, "localhost:1"))
                 .isInstanceOfSatisfying(FaultException.class, e -> {
@@ -112,16 +112,16 @@ class DriverHandleTest {
     }
 
     @Test
-    void absentExternalDriverIsAFaultThatSaysWhatToDo() {
-        assertThatThrownBy(() -> DriverHandle.forClient(DriverConfig.external(folder.resolve("none")), 1))
+    void missingExternalDriverFailsWithHint() {
+        assertThatThrownBy(() -> DriverHandle.forClient(DriverConfig.external(tempDir.resolve("none")), 1))
                 .isInstanceOf(FaultException.class)
-                .hasMessageContaining("cannot connect to a media driver in " + folder.resolve("none"))
+                .hasMessageContaining("cannot connect to a media driver in " + tempDir.resolve("none"))
                 .hasMessageContaining("Start the driver");
     }
 
     @Test
-    void socketBuffersAreBoundedByThePlatform() throws IOException {
-        Path limit = folder.resolve("rmem_max");
+    void socketBufferLengthIsCappedByKernelLimit() throws IOException {
+        Path limit = tempDir.resolve("rmem_max");
         assertThat(DriverHandle.socketBufferLength(limit, 5000)).isEqualTo(5000);
         Files.writeString(limit, "4096\n");
         assertThat(DriverHandle.socketBufferLength(limit, 5000)).isEqualTo(4096);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class IdleModeTest {
     @Test
-    void everyNameOfTheConfigurationHasItsStrategy() {
+    void mapsEachNameToIdleStrategy() {
         assertThat(IdleMode.of("backoff").newStrategy()).isInstanceOf(BackoffIdleStrategy.class);
         assertThat(IdleMode.of("Yield").newStrategy()).isInstanceOf(YieldingIdleStrategy.class);
         assertThat(IdleMode.of("sleep").newStrategy()).isInstanceOf(SleepingIdleStrategy.class);
@@ -19,7 +19,7 @@ class IdleModeTest {
     }
 
     @Test
-    void unknownNameIsRefusedWithTheChoices() {
+    void rejectsUnknownNameAndListsChoices() {
         assertThatThrownBy(() -> IdleMode.of("snooze"))
                 .hasMessage("idleStrategy: 'snooze' is not one of backoff, yield, sleep, busy-spin");
     }

@@ -16,40 +16,40 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class SegmentOffloadTest {
     @AutoClose
-    private DatagramChannel in;
+    private DatagramChannel receiver;
 
     @AutoClose
-    private DatagramChannel out;
+    private DatagramChannel sender;
 
     private SegmentOffload offload;
 
     @BeforeEach
     void connect() throws IOException, ReflectiveOperationException {
-        in = DatagramChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        out = DatagramChannel.open().connect(in.getLocalAddress());
+        receiver = DatagramChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        sender = DatagramChannel.open().connect(receiver.getLocalAddress());
         assumeTrue(DatagramReader.isAvailable());
-        offload = new SegmentOffload(out);
+        offload = new SegmentOffload(sender);
     }
 
     private int nextLength() throws IOException {
         ByteBuffer datagram = ByteBuffer.allocate(1 << 16);
-        in.receive(datagram);
+        receiver.receive(datagram);
         return datagram.position();
     }
 
     @Test
-    void oneWriteArrivesAsSeveralDatagramsAndThePlainOneAfterItWhole() throws IOException {
+    void segmentsOnlyOffloadedWrite() throws IOException {
         assertThat(offload.write(ByteBuffer.allocate(2_500), 1_000)).isEqualTo(2_500);
-        out.write(ByteBuffer.allocate(1_400));
+        sender.write(ByteBuffer.allocate(1_400));
 
         assertThat(new int[] {nextLength(), nextLength(), nextLength(), nextLength()})
                 .containsExactly(1_000, 1_000, 500, 1_400);
     }
 
     @Test
-    void ofWhatTheSystemRefusesNothingIsSent() throws IOException {
-        assertThat(offload.write(ByteBuffer.allocate(60_000), 10)).isEqualTo(SegmentOffload.REFUSED);
-        out.write(ByteBuffer.allocate(77));
+    void rejectedWriteSendsNothing() throws IOException {
+        assertThat(offload.write(ByteBuffer.allocate(60_000), 10)).isEqualTo(SegmentOffload.REJECTED);
+        sender.write(ByteBuffer.allocate(77));
 
         assertThat(nextLength()).isEqualTo(77);
     }

@@ -43,7 +43,7 @@ public final class SeededLinkFaults implements LinkFaults {
     }
 
     private final RandomGenerator random;
-    private final Map<Integer, Boolean> cuts = new ConcurrentHashMap<>();
+    private final Map<Integer, Boolean> partitionedPeers = new ConcurrentHashMap<>();
     private volatile Rates rates;
 
     /**
@@ -61,30 +61,30 @@ public final class SeededLinkFaults implements LinkFaults {
     }
 
     /** Starts a one-way partition that drops all messages to the peer. */
-    public void cut(int peerNodeId) {
-        cuts.put(peerNodeId, Boolean.TRUE);
+    public void partition(int peerNodeId) {
+        partitionedPeers.put(peerNodeId, Boolean.TRUE);
     }
 
     /** Ends the partition from the peer. */
-    public void mend(int peerNodeId) {
-        cuts.remove(peerNodeId);
+    public void heal(int peerNodeId) {
+        partitionedPeers.remove(peerNodeId);
     }
 
     @Override
     public int copies(int peerNodeId) {
-        if (cuts.containsKey(peerNodeId)) {
+        if (partitionedPeers.containsKey(peerNodeId)) {
             return 0;
         }
-        Rates now = rates;
-        if (random.nextInt(PER_MILLE) < now.dropPerMille()) {
+        Rates currentRates = rates;
+        if (random.nextInt(PER_MILLE) < currentRates.dropPerMille()) {
             return 0;
         }
-        return random.nextInt(PER_MILLE) < now.duplicatePerMille() ? 2 : 1;
+        return random.nextInt(PER_MILLE) < currentRates.duplicatePerMille() ? 2 : 1;
     }
 
     @Override
     public long delayNs(int peerNodeId) {
-        Rates now = rates;
-        return random.nextInt(PER_MILLE) < now.delayPerMille() ? random.nextLong(now.maxDelayNs()) + 1 : 0;
+        Rates currentRates = rates;
+        return random.nextInt(PER_MILLE) < currentRates.delayPerMille() ? random.nextLong(currentRates.maxDelayNs()) + 1 : 0;
     }
 }

@@ -10,26 +10,26 @@ import org.junit.jupiter.api.Test;
 class SeededLinkFaultsTest {
     private static final SeededLinkFaults.Rates RATES = new SeededLinkFaults.Rates(100, 50, 200, 1_000);
 
-    private static List<Long> fates(long seed, int messages) {
+    private static List<Long> sampleFaults(long seed, int messages) {
         SeededLinkFaults faults = new SeededLinkFaults(seed, RATES);
-        List<Long> fates = new ArrayList<>();
+        List<Long> samples = new ArrayList<>();
         for (int i = 0; i < messages; i++) {
             int copies = faults.copies(1);
-            fates.add((long) copies);
+            samples.add((long) copies);
             for (int copy = 0; copy < copies; copy++) {
-                fates.add(faults.delayNs(1));
+                samples.add(faults.delayNs(1));
             }
         }
-        return fates;
+        return samples;
     }
 
     @Test
-    void sameSeedMeetsTheSameFatesAndAnotherSeedOthers() {
-        assertThat(fates(42, 500)).isEqualTo(fates(42, 500)).isNotEqualTo(fates(43, 500));
+    void seedDeterminesFaultSequence() {
+        assertThat(sampleFaults(42, 500)).isEqualTo(sampleFaults(42, 500)).isNotEqualTo(sampleFaults(43, 500));
     }
 
     @Test
-    void ratesAreMetAndDelaysAreBounded() {
+    void faultsMatchConfiguredRatesAndMaxDelay() {
         SeededLinkFaults faults = new SeededLinkFaults(7, RATES);
         int[] copies = new int[3];
         int delayed = 0;
@@ -45,25 +45,25 @@ class SeededLinkFaultsTest {
     }
 
     @Test
-    void cutLosesEverythingToOnePeerUntilItIsMended() {
+    void partitionDropsMessagesToOnePeerUntilHealed() {
         SeededLinkFaults faults = new SeededLinkFaults(7, SeededLinkFaults.Rates.NONE);
-        faults.cut(2);
+        faults.partition(2);
         assertThat(faults.copies(2)).isZero();
         assertThat(faults.copies(3)).isEqualTo(1);
-        faults.mend(2);
+        faults.heal(2);
         assertThat(faults.copies(2)).isEqualTo(1);
         faults.rates(new SeededLinkFaults.Rates(1000, 0, 0, 1));
         assertThat(faults.copies(2)).isZero();
     }
 
     @Test
-    void withoutFaultsEveryMessagePassesOnceAndAtOnce() {
+    void noneDeliversOnceWithoutDelay() {
         assertThat(LinkFaults.NONE.copies(1)).isEqualTo(1);
         assertThat(LinkFaults.NONE.delayNs(1)).isZero();
     }
 
     @Test
-    void ratesOutsideTheirRangeAreRefused() {
+    void rejectsOutOfRangeRates() {
         assertThatThrownBy(() -> new SeededLinkFaults.Rates(1001, 0, 0, 1)).hasMessageContaining("dropPerMille");
         assertThatThrownBy(() -> new SeededLinkFaults.Rates(0, -1, 0, 1)).hasMessageContaining("duplicatePerMille");
         assertThatThrownBy(() -> new SeededLinkFaults.Rates(0, 0, 0, 0)).hasMessageContaining("maxDelayNs");

@@ -9,9 +9,9 @@ import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * Agent that inserts new rows into the graphs of all registered collections, one row per collection per duty cycle.
- * Write bursts are throttled by {@link Flood}.
+ * Write bursts are throttled by {@link IndexingThrottle}.
  *
- * <p>{@link #add}, {@link #hold} and {@link #go} may be called from any thread. Other methods run on the builder
+ * <p>{@link #add}, {@link #pause} and {@link #resume} may be called from any thread. Other methods run on the builder
  * thread unless noted.
  */
 public final class IndexBuilder implements Agent {
@@ -19,9 +19,9 @@ public final class IndexBuilder implements Agent {
      * Nodes maintained per duty cycle when there is no backlog. Each takes a few microseconds, compared with about
      * 250 for an insertion.
      */
-    private static final int NODES_A_TURN = 4;
+    private static final int MAINTENANCE_NODES_PER_CYCLE = 4;
 
-    private final LinkingPace pace;
+    private final IndexingPolicy policy;
 
     /**
      * Copy-on-write. An array is used because a list iterator would allocate on every duty cycle until C2 compiles
@@ -30,33 +30,33 @@ public final class IndexBuilder implements Agent {
     @SuppressWarnings("VolatileArrayField")
     private volatile VectorCollection[] collections = {};
 
-    private volatile boolean held;
-    private volatile boolean hasHelpers;
+    private volatile boolean paused;
+    private volatile boolean hasWorkers;
     private volatile boolean expectsSearches;
     private volatile boolean isReady;
 
     /** Creates a builder that indexes rows as soon as they arrive. */
     public IndexBuilder() {
-        this(LinkingPace.AT_ONCE);
+        this(IndexingPolicy.IMMEDIATE);
     }
 
     /**
      * Creates a builder.
      *
-     * @param pace decides when indexing is deferred
+     * @param policy decides when indexing is deferred
      */
-    public IndexBuilder(LinkingPace pace) {
-        this.pace = pace;
+    public IndexBuilder(IndexingPolicy policy) {
+        this.policy = policy;
     }
 
-    /** Pauses indexing until {@link #go} is called, for example to free CPU during startup. */
-    public void hold() {
-        held = true;
+    /** Pauses indexing until {@link #resume} is called, for example to free CPU during startup. */
+    public void pause() {
+        paused = true;
     }
 
     /** Resumes indexing. */
-    public void go() {
-        held = false;
+    public void resume() {
+        paused = false;
     }
 
     /** Enables quantization of large backlogs even before their first search. Thread-safe. */
@@ -74,9 +74,9 @@ public final class IndexBuilder implements Agent {
 
     /** Registers a collection, which is then indexed until it is closed. */
     public synchronized void add(VectorCollection collection) {
-        VectorCollection[] more = Arrays.copyOf(collections, collections.length + 1);
-        more[more.length - 1] = collection;
-        collections = more;
+        VectorCollection[] updated = Arrays.copyOf(collections, collections.length + 1);
+        updated[updated.length - 1] = collection;
+        collections = updated;
     }
 
     private synchronized void remove(VectorCollection collection) {
@@ -88,54 +88,54 @@ public final class IndexBuilder implements Agent {
     /**
      * Creates an agent for an additional indexing thread. It must be closed before this builder.
      *
-     * @param number suffix of the worker's thread name
+     * @param workerId suffix of the worker's thread name
      */
-    public IndexHelper newHelper(int number) {
-        hasHelpers = true;
-        return new IndexHelper(() -> collections, pace, number);
+    public IndexWorker newWorker(int workerId) {
+        hasWorkers = true;
+        return new IndexWorker(() -> collections, policy, workerId);
     }
 
     @Override
     public int doWork() {
-        if (held) {
+        if (paused) {
             return 0;
         }
-        int done = 0;
-        boolean areReady = true;
+        int workCount = 0;
+        boolean allReady = true;
         for (VectorCollection collection : collections) {
             try {
-                done += turn(collection);
-                areReady = areReady && collection.isReadyForSearches();
+                workCount += processCollection(collection);
+                allReady = allReady && collection.isReadyForSearches();
             } catch (VectorsException e) {
-                forgetIfClosed(collection, e);
+                removeIfClosed(collection, e);
             }
         }
-        if (areReady != isReady) {
-            isReady = areReady;
+        if (allReady != isReady) {
+            isReady = allReady;
         }
-        return done;
+        return workCount;
     }
 
-    private int turn(VectorCollection collection) {
-        if (!collection.mayLink(pace)) {
-            return collection.checkpointWork();
+    private int processCollection(VectorCollection collection) {
+        if (!collection.mayIndex(policy)) {
+            return collection.checkpointIfRequested();
         }
-        if (collection.tailRows() == 0) {
-            return collection.buildWork(NODES_A_TURN);
+        if (collection.backlogRows() == 0) {
+            return collection.buildWork(MAINTENANCE_NODES_PER_CYCLE);
         }
         if (expectsSearches) {
             collection.expectSearches();
         }
         // Additional workers imply spare cores, so there is no need to throttle.
-        return hasHelpers ? collection.buildWork(1) : collection.linkUnlessFlooded(SystemNanoClock.INSTANCE);
+        return hasWorkers ? collection.buildWork(1) : collection.indexWithThrottling(SystemNanoClock.INSTANCE);
     }
 
-    private void forgetIfClosed(VectorCollection collection, VectorsException e) {
+    private void removeIfClosed(VectorCollection collection, VectorsException e) {
         if (e.reason() != Reason.STORE_CLOSED) {
             throw e;
         }
         remove(collection);
-        collection.endBuilding();
+        collection.closeIndexer();
     }
 
     /** Checkpoints every graph and releases the indexers. */
@@ -144,9 +144,9 @@ public final class IndexBuilder implements Agent {
         for (VectorCollection collection : collections) {
             try {
                 collection.checkpointIndex();
-                collection.endBuilding();
+                collection.closeIndexer();
             } catch (VectorsException e) {
-                forgetIfClosed(collection, e);
+                removeIfClosed(collection, e);
             }
         }
     }

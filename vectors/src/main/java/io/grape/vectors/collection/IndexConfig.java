@@ -9,31 +9,31 @@ import io.grape.vectors.model.VectorsException;
  *
  * @param enabled whether to build a graph; without one, every search is exact
  * @param minRows minimum number of rows for building a graph; smaller collections are faster to scan
- * @param maxTailBytes maximum size of the unindexed vectors, which every search scans; above it,
- *     {@link VectorCollection#isTailFull} signals backpressure to the writer
+ * @param maxUnindexedBytes maximum size of the unindexed vectors, which every search scans; above it,
+ *     {@link VectorCollection#isBacklogFull} signals backpressure to the writer
  * @param graph graph construction parameters
  */
-public record IndexConfig(boolean enabled, int minRows, long maxTailBytes, GraphConfig graph) {
+public record IndexConfig(boolean enabled, int minRows, long maxUnindexedBytes, GraphConfig graph) {
     /** Default minimum number of rows for building a graph. */
     public static final int DEFAULT_MIN_ROWS = 2_000;
 
     /** Default backlog limit. Scanning this much takes about 25 ms at 10 GB/s. */
-    public static final long DEFAULT_MAX_TAIL_BYTES = 256L << 20;
+    public static final long DEFAULT_MAX_UNINDEXED_BYTES = 256L << 20;
 
     public IndexConfig {
-        if (minRows < 1 || maxTailBytes < 1) {
+        if (minRows < 1 || maxUnindexedBytes < 1) {
             throw new VectorsException(
-                    Reason.INVALID_CONFIG, "minRows and maxUnindexedBytes must be at least 1, but are " + minRows + " and " + maxTailBytes);
+                    Reason.INVALID_CONFIG, "minRows and maxUnindexedBytes must be at least 1, but are " + minRows + " and " + maxUnindexedBytes);
         }
     }
 
     /** Returns the default settings for the given dimension. */
     public static IndexConfig of(int dimension) {
-        return new IndexConfig(true, DEFAULT_MIN_ROWS, DEFAULT_MAX_TAIL_BYTES, GraphConfig.of(dimension));
+        return new IndexConfig(true, DEFAULT_MIN_ROWS, DEFAULT_MAX_UNINDEXED_BYTES, GraphConfig.of(dimension));
     }
 
     /** Returns settings that disable the graph index. */
-    public static IndexConfig none(int dimension) {
+    public static IndexConfig disabled(int dimension) {
         return new IndexConfig(false, 1, 1, GraphConfig.of(dimension));
     }
 }

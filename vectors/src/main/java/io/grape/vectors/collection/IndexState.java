@@ -9,5 +9,5 @@ public enum IndexState {
     /** The graph exists, and rows are inserted as they arrive. */
     BUILDING,
     /** Indexing is suspended because the disk or the disk budget is full. Searches scan the unindexed rows. */
-    NO_ROOM
+    OUT_OF_SPACE
 }

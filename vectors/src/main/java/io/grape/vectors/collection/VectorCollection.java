@@ -38,18 +38,18 @@ public final class VectorCollection implements AutoCloseable {
 
     private final PointStore store;
     private final IndexConfig config;
-    private final long maxTailRows;
-    private final Flood flood = new Flood();
+    private final long maxBacklogRows;
+    private final IndexingThrottle throttle = new IndexingThrottle();
     private volatile @Nullable GraphIndexer indexer;
     private volatile IndexState state;
-    private volatile boolean checkpointWanted;
-    private boolean saidFull;
+    private volatile boolean checkpointRequested;
+    private boolean backlogWarningLogged;
 
     private VectorCollection(PointStore store, IndexConfig config) {
         this.store = store;
         this.config = config;
-        this.maxTailRows =
-                config.maxTailBytes() / DistanceKernel.strideBytes(store.shape().dimension());
+        this.maxBacklogRows =
+                config.maxUnindexedBytes() / DistanceKernel.strideBytes(store.params().dimension());
         this.state = config.enabled() ? IndexState.SMALL : IndexState.OFF;
     }
 
@@ -75,14 +75,14 @@ public final class VectorCollection implements AutoCloseable {
 
     /** Wraps an open store. Closing the collection closes the store. */
     public static VectorCollection of(PointStore points, IndexConfig index) {
-        return new VectorCollection(points, index).withKeptGraph();
+        return new VectorCollection(points, index).withExistingGraph();
     }
 
     /** Opens an existing graph eagerly, so that searches can use it before the builder first runs. */
-    private VectorCollection withKeptGraph() {
+    private VectorCollection withExistingGraph() {
         try {
             if (config.enabled() && VectorGraph.exists(store.directory())) {
-                openGraph();
+                tryOpenGraph();
             }
             return this;
         } catch (RuntimeException e) {
@@ -92,15 +92,15 @@ public final class VectorCollection implements AutoCloseable {
     }
 
     /** Opens the graph. If the disk is full, the builder retries later. */
-    private void openGraph() {
+    private void tryOpenGraph() {
         try {
-            beginGraph();
+            openIndexer();
         } catch (VectorsException e) {
-            standStill(e);
+            suspendIfOutOfSpace(e);
         }
     }
 
-    private GraphIndexer beginGraph() {
+    private GraphIndexer openIndexer() {
         GraphIndexer opened = store.newIndexer(config.graph());
         indexer = opened;
         state = IndexState.BUILDING;
@@ -110,15 +110,15 @@ public final class VectorCollection implements AutoCloseable {
     /** Inserts or replaces a point; see {@link PointStore#upsert}. Writer thread only. */
     @HotPath
     public void add(
-            long idMost,
-            long idLeast,
+            long idHigh,
+            long idLow,
             long version,
             DirectBuffer vector,
             int offset,
             DirectBuffer payload,
             int payloadOffset,
             int payloadLength) {
-        store.upsert(idMost, idLeast, version, vector, offset, payload, payloadOffset, payloadLength);
+        store.upsert(idHigh, idLow, version, vector, offset, payload, payloadOffset, payloadLength);
     }
 
     /**
@@ -127,37 +127,37 @@ public final class VectorCollection implements AutoCloseable {
      * @return whether the point existed
      */
     @HotPath
-    public boolean remove(long idMost, long idLeast, long version) {
-        return store.delete(idMost, idLeast, version);
+    public boolean remove(long idHigh, long idLow, long version) {
+        return store.delete(idHigh, idLow, version);
     }
 
     /**
      * Returns whether the additional points and their graph nodes fit in the disk budget; see
-     * {@link PointStore#admits}.
+     * {@link PointStore#hasCapacityFor}.
      */
     @HotPath
-    public boolean admits(long points, long payloadBytes) {
-        return store.admits(points, payloadBytes);
+    public boolean hasCapacityFor(long points, long payloadBytes) {
+        return store.hasCapacityFor(points, payloadBytes);
     }
 
     /** Returns the number of rows waiting to be indexed, or 0 unless the state is {@link IndexState#BUILDING}. */
     @HotPath
-    public long tailRows() {
+    public long backlogRows() {
         if (state != IndexState.BUILDING) {
             return 0;
         }
-        GraphIndexer linking = indexer;
-        return linking == null ? 0 : linking.backlog();
+        GraphIndexer graphIndexer = indexer;
+        return graphIndexer == null ? 0 : graphIndexer.backlog();
     }
 
     /**
-     * Returns the number of rows that should be indexed but are not. Unlike {@link #tailRows}, this also counts rows
+     * Returns the number of rows that should be indexed but are not. Unlike {@link #backlogRows}, this also counts rows
      * while the graph is not yet created or is out of space. Returns 0 if the collection needs no graph.
      */
-    public long unlinkedRows() {
-        GraphIndexer linking = indexer;
-        if (linking != null) {
-            return linking.backlog();
+    public long unindexedRows() {
+        GraphIndexer graphIndexer = indexer;
+        if (graphIndexer != null) {
+            return graphIndexer.backlog();
         }
         long rows = store.rowCount();
         return config.enabled() && rows >= config.minRows() ? rows : 0;
@@ -165,44 +165,44 @@ public final class VectorCollection implements AutoCloseable {
 
     /** Returns whether the writer should wait for indexing to catch up. */
     @HotPath
-    public boolean isTailFull() {
-        return tailRows() > maxTailRows;
+    public boolean isBacklogFull() {
+        return backlogRows() > maxBacklogRows;
     }
 
-    private boolean isTailHalfFull() {
-        return tailRows() > maxTailRows / 2;
+    private boolean isBacklogHalfFull() {
+        return backlogRows() > maxBacklogRows / 2;
     }
 
     /** Returns the number of rows covered by the graph, or 0 if there is no graph. */
     @HotPath
     public long indexedRows() {
-        GraphIndexer linking = indexer;
-        return linking == null ? 0 : linking.indexed();
+        GraphIndexer graphIndexer = indexer;
+        return graphIndexer == null ? 0 : graphIndexer.indexedRows();
     }
 
-    /** Returns the size of the vectors waiting to be indexed; see {@link #tailRows}. */
+    /** Returns the size of the vectors waiting to be indexed; see {@link #backlogRows}. */
     @HotPath
-    public long tailBytes() {
-        return tailRows() * DistanceKernel.strideBytes(store.shape().dimension());
+    public long backlogBytes() {
+        return backlogRows() * DistanceKernel.strideBytes(store.params().dimension());
     }
 
     /** Calls {@link GraphIndexer#expectSearches} if there is a graph. */
     void expectSearches() {
-        GraphIndexer linking = indexer;
-        if (linking != null) {
-            linking.expectSearches();
+        GraphIndexer graphIndexer = indexer;
+        if (graphIndexer != null) {
+            graphIndexer.expectSearches();
         }
     }
 
     /** Returns {@link GraphIndexer#isReadyForSearches}, or true if no graph is being built. Builder thread only. */
     boolean isReadyForSearches() {
-        GraphIndexer linking = indexer;
-        return linking == null || state != IndexState.BUILDING || linking.isReadyForSearches();
+        GraphIndexer graphIndexer = indexer;
+        return graphIndexer == null || state != IndexState.BUILDING || graphIndexer.isReadyForSearches();
     }
 
     /** Returns whether indexing may proceed. The policy applies only while a graph is being built. */
-    boolean mayLink(LinkingPace pace) {
-        return state != IndexState.BUILDING || pace.mayLink(tailBytes(), config.maxTailBytes());
+    boolean mayIndex(IndexingPolicy policy) {
+        return state != IndexState.BUILDING || policy.mayIndex(backlogBytes(), config.maxUnindexedBytes());
     }
 
     /** Creates a reusable searcher for one thread. The caller must close it. */
@@ -217,13 +217,13 @@ public final class VectorCollection implements AutoCloseable {
 
     /** Returns statistics for monitoring. The values are not read atomically. */
     public CollectionStats stats() {
-        GraphIndexer linking = indexer;
+        GraphIndexer graphIndexer = indexer;
         return new CollectionStats(
                 store.stats(),
                 state,
-                linking == null ? 0 : linking.indexed(),
-                tailRows(),
-                linking == null ? 0 : linking.nodes());
+                graphIndexer == null ? 0 : graphIndexer.indexedRows(),
+                backlogRows(),
+                graphIndexer == null ? 0 : graphIndexer.nodeCount());
     }
 
     /** Makes the points and the graph durable; see {@link PointStore#checkpoint}. Writer thread only. */
@@ -233,25 +233,25 @@ public final class VectorCollection implements AutoCloseable {
 
     /**
      * Requests an asynchronous graph checkpoint, for callers that checkpoint the points through
-     * {@link PointStore#image}. The two checkpoints need not match: recovery indexes missing rows and drops surplus
+     * {@link PointStore#captureManifest}. The two checkpoints need not match: recovery indexes missing rows and drops surplus
      * nodes.
      */
     public void requestIndexCheckpoint() {
-        checkpointWanted = true;
+        checkpointRequested = true;
     }
 
     /** Checkpoints the graph if it is dirty. Builder thread only. */
     public void checkpointIndex() {
-        checkpointWanted = false;
-        GraphIndexer linking = indexer;
-        if (linking != null && linking.isChanged()) {
-            linking.checkpoint();
+        checkpointRequested = false;
+        GraphIndexer graphIndexer = indexer;
+        if (graphIndexer != null && graphIndexer.isDirty()) {
+            graphIndexer.checkpoint();
         }
     }
 
     /** Checkpoints the graph if requested, and returns the work count. Builder thread only. */
-    int checkpointWork() {
-        if (!checkpointWanted) {
+    int checkpointIfRequested() {
+        if (!checkpointRequested) {
             return 0;
         }
         checkpointIndex();
@@ -265,57 +265,57 @@ public final class VectorCollection implements AutoCloseable {
      * @throws VectorsException with {@code STORE_CLOSED} if the collection has been closed, or {@code IO_FAILED}
      */
     public int buildWork(int limit) {
-        int checkpointed = checkpointWork();
+        int checkpointed = checkpointIfRequested();
         if (!config.enabled()) {
             return checkpointed;
         }
         try {
-            GraphIndexer linking = indexer;
-            if (linking == null) {
+            GraphIndexer graphIndexer = indexer;
+            if (graphIndexer == null) {
                 if (store.rowCount() < config.minRows()) {
                     return 0;
                 }
-                linking = beginGraph();
+                graphIndexer = openIndexer();
             }
-            int done = linking.buildWork(limit);
-            if (done > 0 && state == IndexState.NO_ROOM) {
+            int workCount = graphIndexer.buildWork(limit);
+            if (workCount > 0 && state == IndexState.OUT_OF_SPACE) {
                 state = IndexState.BUILDING;
             }
-            sayIfTailIsFull();
-            return done;
+            logBacklogState();
+            return workCount;
         } catch (VectorsException e) {
-            standStill(e);
+            suspendIfOutOfSpace(e);
             return 0;
         }
     }
 
     /**
-     * Indexes one row and returns the work count. While the {@link Flood} pauses indexing, only quantizes new rows.
+     * Indexes one row and returns the work count. While the {@link IndexingThrottle} pauses indexing, only quantizes new rows.
      * Builder thread only.
      */
-    int linkUnlessFlooded(NanoClock clock) {
-        GraphIndexer linking = Objects.requireNonNull(indexer, "a collection with a backlog must have an indexer");
+    int indexWithThrottling(NanoClock clock) {
+        GraphIndexer graphIndexer = Objects.requireNonNull(indexer, "a collection with a backlog must have an indexer");
         long nowNs = clock.nanoTime();
-        if (flood.isLookDue(nowNs)) {
-            flood.look(store.rowCount(), linking.indexed(), linking.takeTailSearched() && !isTailHalfFull(), nowNs);
+        if (throttle.isUpdateDue(nowNs)) {
+            throttle.update(store.rowCount(), graphIndexer.indexedRows(), graphIndexer.pollUnindexedRowsSearched() && !isBacklogHalfFull(), nowNs);
         }
-        if (flood.rests(nowNs)) {
-            linking.codeTail();
+        if (throttle.isPaused(nowNs)) {
+            graphIndexer.quantizeUnindexedRows();
             return 0;
         }
-        int done = buildWork(1);
-        flood.onTurn(nowNs, clock.nanoTime());
-        return done;
+        int workCount = buildWork(1);
+        throttle.recordWork(nowNs, clock.nanoTime());
+        return workCount;
     }
 
     /** Suspends indexing if the error means that space ran out; otherwise rethrows it. */
-    private void standStill(VectorsException e) {
+    private void suspendIfOutOfSpace(VectorsException e) {
         if (e.reason() != Reason.BUDGET_EXCEEDED && e.reason() != Reason.DISK_FULL) {
             throw e;
         }
-        if (state != IndexState.NO_ROOM) {
+        if (state != IndexState.OUT_OF_SPACE) {
             LOGGER.warn("Indexing suspended, out of space: directory={} reason=\"{}\"", store.directory(), e.getMessage());
-            state = IndexState.NO_ROOM;
+            state = IndexState.OUT_OF_SPACE;
         }
     }
 
@@ -325,22 +325,22 @@ public final class VectorCollection implements AutoCloseable {
      *
      * @throws VectorsException with {@code STORE_CLOSED} if no graph is open
      */
-    GraphIndexer newHelper() {
-        GraphIndexer first = indexer;
-        if (first == null) {
+    GraphIndexer newWorker() {
+        GraphIndexer primary = indexer;
+        if (primary == null) {
             throw new VectorsException(Reason.STORE_CLOSED, "cannot create an index worker: no graph is open in " + store.directory());
         }
-        return first.newHelper();
+        return primary.newWorker();
     }
 
     /** Warns once when the backlog fills, and not again until it has drained to half its limit. */
-    private void sayIfTailIsFull() {
-        if (!saidFull && isTailFull()) {
-            saidFull = true;
-            LOGGER.warn("Indexing backlog full, delaying writes: directory={} unindexedRows={}", store.directory(), tailRows());
-        } else if (saidFull && !isTailHalfFull()) {
-            saidFull = false;
-            LOGGER.info("Indexing caught up: directory={} unindexedRows={}", store.directory(), tailRows());
+    private void logBacklogState() {
+        if (!backlogWarningLogged && isBacklogFull()) {
+            backlogWarningLogged = true;
+            LOGGER.warn("Indexing backlog full, delaying writes: directory={} unindexedRows={}", store.directory(), backlogRows());
+        } else if (backlogWarningLogged && !isBacklogHalfFull()) {
+            backlogWarningLogged = false;
+            LOGGER.info("Indexing caught up: directory={} unindexedRows={}", store.directory(), backlogRows());
         }
     }
 
@@ -348,10 +348,10 @@ public final class VectorCollection implements AutoCloseable {
      * Releases the indexer's resources. The graph remains searchable but stops growing. Called by the builder thread
      * when it is finished with the collection.
      */
-    void endBuilding() {
-        GraphIndexer linking = indexer;
-        if (linking != null) {
-            linking.close();
+    void closeIndexer() {
+        GraphIndexer graphIndexer = indexer;
+        if (graphIndexer != null) {
+            graphIndexer.close();
         }
     }
 

@@ -14,31 +14,31 @@ import java.util.Arrays;
  * the graph or {@code ef} has grown.
  */
 final class BeamSearch implements AutoCloseable {
-    private static final int DEGREE = NodeLayout.DEGREE;
+    private static final int MAX_DEGREE = NodeLayout.MAX_DEGREE;
     /** Argument to {@link #run} that excludes no node. */
-    static final int ALL = -1;
+    static final int NO_EXCLUSION = -1;
 
     private static final int EXPANDED = 1;
     /** Number of beam positions examined to predict the next node to expand. */
-    private static final int PLACES_AHEAD = 4;
+    private static final int PREFETCH_LOOKAHEAD = 4;
 
     /** A node is pruned if its estimate exceeds the threshold by this many standard errors. */
-    private static final float ERRORS = 2.5f;
+    private static final float PRUNING_STANDARD_ERRORS = 2.5f;
 
     private final NodeFiles nodes;
-    private final boolean byProducts;
+    private final boolean innerProduct;
     private final Arena arena = Arena.ofShared();
-    private final CodeScan scan;
+    private final QuantizedScorer scorer;
     private final float[] vector;
     private final int[] entryNodes = new int[EntryPoints.CAPACITY];
-    private final float[] groupDistances = new float[EntryGroups.GROUPS];
-    private final int[] slots = new int[DEGREE];
-    private final int[] candidates = new int[DEGREE];
-    private final float[] estimates = new float[DEGREE + 1];
+    private final float[] groupDistances = new float[EntryGroups.GROUP_COUNT];
+    private final int[] slots = new int[MAX_DEGREE];
+    private final int[] candidates = new int[MAX_DEGREE];
+    private final float[] estimates = new float[MAX_DEGREE + 1];
 
     private long[] visited = {};
-    private int[] touched = new int[1 << 12];
-    private int touchedCount;
+    private int[] visitedNodes = new int[1 << 12];
+    private int visitedCount;
     /**
      * Sorted candidates, each packing the estimate, the node and the expanded flag. Ties favor the newest node, which
      * among many duplicate vectors leads to neighbor lists with free slots.
@@ -47,25 +47,25 @@ final class BeamSearch implements AutoCloseable {
 
     private int beamCount;
     private int searchBound;
-    private int searchWidth;
-    private int anchor = 1;
-    private int least = 1;
-    private float factor = Float.POSITIVE_INFINITY;
+    private int searchEf;
+    private int anchorRank = 1;
+    private int minExpansions = 1;
+    private float terminationFactor = Float.POSITIVE_INFINITY;
     /** All beam positions before this index are expanded. */
     private int cursor;
 
-    private int ahead;
+    private int prefetchSink;
 
     /**
      * Creates a search over the given nodes.
      *
-     * @param byProducts whether rows are {@linkplain RowVectors#areInverted inverted} and estimates are negated inner
+     * @param innerProduct whether rows are {@linkplain RowVectors#areInverted inverted} and estimates are negated inner
      *     products instead of distances
      */
-    BeamSearch(NodeFiles nodes, boolean byProducts) {
+    BeamSearch(NodeFiles nodes, boolean innerProduct) {
         this.nodes = nodes;
-        this.byProducts = byProducts;
-        this.scan = new CodeScan(nodes, arena, byProducts);
+        this.innerProduct = innerProduct;
+        this.scorer = new QuantizedScorer(nodes, arena, innerProduct);
         this.vector = new float[nodes.layout().paddedDimension()];
     }
 
@@ -76,9 +76,9 @@ final class BeamSearch implements AutoCloseable {
 
     /** Transforms {@link #vector} in place and sets it as the query. */
     @HotPath
-    void prepare(QuerySpace space) {
-        space.enter(vector);
-        scan.prepare(vector);
+    void prepare(QuantizationTransform transform) {
+        transform.apply(vector);
+        scorer.prepare(vector);
     }
 
     /**
@@ -86,47 +86,47 @@ final class BeamSearch implements AutoCloseable {
      * (distance-adaptive beam search; Al-Jazzazi et al., arXiv 2505.15636). Queries whose neighbors are tightly
      * clustered stop soonest.
      *
-     * @param place n, the rank of the reference candidate
+     * @param rank n, the rank of the reference candidate
      */
     @HotPath
-    void lookUpTo(int place, int width, DistanceGrowth growth) {
-        anchor = place;
+    void configureEarlyTermination(int rank, int ef, DistanceGrowth growth) {
+        anchorRank = rank;
         // The distance growth model does not apply to inner products.
-        least = byProducts ? width : DistanceGrowth.least(width, place);
-        factor = growth.factor(width, place);
+        minExpansions = innerProduct ? ef : DistanceGrowth.minExpansions(ef, rank);
+        terminationFactor = growth.terminationFactor(ef, rank);
     }
 
     /**
      * Runs the search. Read the results, nearest first by estimate, with {@link #node}.
      *
      * @param bound exclusive upper bound on the node ids to visit
-     * @param width capacity of the beam
-     * @param without node to skip, or {@link #ALL}
+     * @param ef capacity of the beam
+     * @param excludedNode node to skip, or {@link #NO_EXCLUSION}
      * @return the number of results
      */
     @HotPath
-    int run(EntryPoints entries, int bound, int width, int without) {
-        reset(bound, width);
+    int run(EntryPoints entries, int bound, int ef, int excludedNode) {
+        reset(bound, ef);
         searchBound = bound;
-        searchWidth = width;
+        searchEf = ef;
         cursor = 0;
-        if (without != ALL) {
-            visited[without >>> 6] = 1L << without;
-            touched[touchedCount++] = without;
+        if (excludedNode != NO_EXCLUSION) {
+            visited[excludedNode >>> 6] = 1L << excludedNode;
+            visitedNodes[visitedCount++] = excludedNode;
         }
         // Entries are grouped by distance, so the best entry by inner product may belong to a head that scores poorly.
-        EntryGroups groups = byProducts ? null : entries.groups();
+        EntryGroups groups = innerProduct ? null : entries.groups();
         if (groups == null) {
-            enterAll(entries);
+            seedFromAllEntries(entries);
         } else {
-            enterNearest(groups);
+            seedFromNearestGroups(groups);
         }
         return expand();
     }
 
     @HotPath
     private int expand() {
-        int width = searchWidth;
+        int ef = searchEf;
         int next = cursor;
         while (next < beamCount) {
             long best = beam[next];
@@ -134,13 +134,13 @@ final class BeamSearch implements AutoCloseable {
                 next++;
                 continue;
             }
-            if (next >= least && isFar(estimate(next), estimate(anchor - 1))) {
+            if (next >= minExpansions && exceedsCutoff(estimate(next), estimate(anchorRank - 1))) {
                 break;
             }
             beam[next] = best | EXPANDED;
-            int count = collect(Integer.MAX_VALUE - ((int) best >>> 1), searchBound);
-            readAhead(next + 1);
-            next = Math.min(next + 1, offerAll(count, width));
+            int count = collectUnvisitedNeighbors(Integer.MAX_VALUE - ((int) best >>> 1), searchBound);
+            prefetchNext(next + 1);
+            next = Math.min(next + 1, offerAll(count, ef));
         }
         cursor = next;
         return beamCount;
@@ -148,13 +148,13 @@ final class BeamSearch implements AutoCloseable {
 
     /** Tests the early termination condition, ignoring differences within the quantization error. */
     @HotPath
-    private boolean isFar(float estimate, float near) {
-        return estimate > near * factor && estimate > near + scan.error();
+    private boolean exceedsCutoff(float estimate, float anchorEstimate) {
+        return estimate > anchorEstimate * terminationFactor && estimate > anchorEstimate + scorer.error();
     }
 
     /** Returns whether the last search stopped before expanding the whole beam. */
     @HotPath
-    boolean endedEarly() {
+    boolean terminatedEarly() {
         return cursor < beamCount;
     }
 
@@ -163,75 +163,75 @@ final class BeamSearch implements AutoCloseable {
      * connected to the nearest entry point.
      */
     @HotPath
-    private void enterAll(EntryPoints entries) {
+    private void seedFromAllEntries(EntryPoints entries) {
         int count = entries.copyBelow(searchBound, entryNodes);
         int next = 0;
         while (next < count) {
-            int gathered = 0;
-            while (next < count && gathered < DEGREE) {
-                gathered = gather(entryNodes[next++], gathered);
+            int candidateCount = 0;
+            while (next < count && candidateCount < MAX_DEGREE) {
+                candidateCount = addIfUnvisited(entryNodes[next++], candidateCount);
             }
-            offerAll(gathered, searchWidth);
+            offerAll(candidateCount, searchEf);
         }
     }
 
     /** Offers the group heads, then the members of the nearest groups. */
     @HotPath
-    private void enterNearest(EntryGroups groups) {
+    private void seedFromNearestGroups(EntryGroups groups) {
         int heads = 0;
-        for (int group = 0; group < EntryGroups.GROUPS; group++) {
+        for (int group = 0; group < EntryGroups.GROUP_COUNT; group++) {
             int before = heads;
-            heads = gather(groups.head(group), heads);
+            heads = addIfUnvisited(groups.head(group), heads);
             groupDistances[group] = heads > before ? 0 : Float.POSITIVE_INFINITY;
         }
-        scan.scan(candidates, heads, Float.POSITIVE_INFINITY, estimates);
+        scorer.score(candidates, heads, Float.POSITIVE_INFINITY, estimates);
         int head = 0;
-        for (int group = 0; group < EntryGroups.GROUPS; group++) {
+        for (int group = 0; group < EntryGroups.GROUP_COUNT; group++) {
             if (groupDistances[group] == 0) {
                 groupDistances[group] = estimates[head];
-                offer(candidates[head], estimates[head], searchWidth);
+                offer(candidates[head], estimates[head], searchEf);
                 head++;
             }
         }
         int members = 0;
-        for (int turn = 0; turn < EntryGroups.GROUPS && members < EntryGroups.MEMBERS; turn++) {
+        for (int round = 0; round < EntryGroups.GROUP_COUNT && members < EntryGroups.MIN_MEMBERS_SCORED; round++) {
             int nearest = 0;
-            for (int group = 1; group < EntryGroups.GROUPS; group++) {
+            for (int group = 1; group < EntryGroups.GROUP_COUNT; group++) {
                 nearest = groupDistances[group] < groupDistances[nearest] ? group : nearest;
             }
             groupDistances[nearest] = Float.POSITIVE_INFINITY;
-            members += enterGroup(groups, nearest);
+            members += seedFromGroup(groups, nearest);
         }
     }
 
     @HotPath
-    private int enterGroup(EntryGroups groups, int group) {
+    private int seedFromGroup(EntryGroups groups, int group) {
         int size = groups.size(group);
         int next = 0;
         while (next < size) {
-            int gathered = 0;
-            while (next < size && gathered < DEGREE) {
-                gathered = gather(groups.member(group, next++), gathered);
+            int candidateCount = 0;
+            while (next < size && candidateCount < MAX_DEGREE) {
+                candidateCount = addIfUnvisited(groups.member(group, next++), candidateCount);
             }
-            offerAll(gathered, searchWidth);
+            offerAll(candidateCount, searchEf);
         }
         return size;
     }
 
     /** Appends a node to the candidates unless it is visited or out of bounds. Returns the new candidate count. */
     @HotPath
-    private int gather(int node, int gathered) {
+    private int addIfUnvisited(int node, int candidateCount) {
         if (node >= searchBound) {
-            return gathered;
+            return candidateCount;
         }
         long word = visited[node >>> 6];
         if ((word & 1L << node) != 0) {
-            return gathered;
+            return candidateCount;
         }
         visited[node >>> 6] = word | 1L << node;
-        touched[touchedCount++] = node;
-        candidates[gathered] = node;
-        return gathered + 1;
+        visitedNodes[visitedCount++] = node;
+        candidates[candidateCount] = node;
+        return candidateCount + 1;
     }
 
     /**
@@ -239,37 +239,37 @@ final class BeamSearch implements AutoCloseable {
      * none was inserted.
      */
     @HotPath
-    private int offerAll(int gathered, int width) {
-        int count = scan.scan(candidates, gathered, threshold(width), estimates);
-        int first = width;
+    private int offerAll(int candidateCount, int ef) {
+        int count = scorer.score(candidates, candidateCount, threshold(ef), estimates);
+        int first = ef;
         for (int i = 0; i < count; i++) {
-            int place = offer(candidates[i], estimates[i], width);
-            first = Math.min(first, place);
+            int position = offer(candidates[i], estimates[i], ef);
+            first = Math.min(first, position);
         }
         return first;
     }
 
-    /** Implements {@link GraphSearcher#keepNear}. Does not modify the beam. */
+    /** Implements {@link GraphSearcher#retainWithin}. Does not modify the beam. */
     @HotPath
-    int keepNear(int[] some, int count, float threshold) {
-        int kept = 0;
-        for (int first = 0; first < count; first += DEGREE) {
-            int gathered = Math.min(DEGREE, count - first);
-            System.arraycopy(some, first, candidates, 0, gathered);
-            int left = scan.scan(candidates, gathered, threshold, estimates);
-            for (int i = 0; i < left; i++) {
-                some[kept] = candidates[i];
+    int retainWithin(int[] nodeIds, int count, float threshold) {
+        int retained = 0;
+        for (int first = 0; first < count; first += MAX_DEGREE) {
+            int candidateCount = Math.min(MAX_DEGREE, count - first);
+            System.arraycopy(nodeIds, first, candidates, 0, candidateCount);
+            int scoredCount = scorer.score(candidates, candidateCount, threshold, estimates);
+            for (int i = 0; i < scoredCount; i++) {
+                nodeIds[retained] = candidates[i];
                 // A NaN estimate is retained.
-                kept += estimates[i] - ERRORS * scan.error(i) > threshold ? 0 : 1;
+                retained += estimates[i] - PRUNING_STANDARD_ERRORS * scorer.error(i) > threshold ? 0 : 1;
             }
         }
-        return kept;
+        return retained;
     }
 
     /** Returns the distance that a node must beat to enter the beam. */
     @HotPath
-    private float threshold(int width) {
-        return beamCount == width ? estimate(width - 1) : Float.POSITIVE_INFINITY;
+    private float threshold(int ef) {
+        return beamCount == ef ? estimate(ef - 1) : Float.POSITIVE_INFINITY;
     }
 
     /**
@@ -277,53 +277,53 @@ final class BeamSearch implements AutoCloseable {
      * loading the candidates' codes.
      */
     @HotPath
-    private void readAhead(int place) {
-        int end = Math.min(beamCount, place + PLACES_AHEAD);
-        for (int i = place; i < end; i++) {
+    private void prefetchNext(int position) {
+        int end = Math.min(beamCount, position + PREFETCH_LOOKAHEAD);
+        for (int i = position; i < end; i++) {
             if ((beam[i] & EXPANDED) == 0) {
-                touchList(node(i));
+                prefetchNeighbors(node(i));
                 return;
             }
         }
     }
 
     @HotPath
-    private void touchList(int node) {
-        long links = nodes.linksAddress(nodes.basesAcquire(), node);
-        ahead = AddressSpace.ALL.get(NodeFiles.INT, links)
-                + AddressSpace.ALL.get(NodeFiles.INT, links + NodeLayout.LINE_BYTES);
+    private void prefetchNeighbors(int node) {
+        long links = nodes.linksAddress(nodes.baseAddressesAcquire(), node);
+        prefetchSink = AddressSpace.ALL.get(NodeFiles.INT, links)
+                + AddressSpace.ALL.get(NodeFiles.INT, links + NodeLayout.CACHE_LINE_BYTES);
     }
 
     /** Collects the unvisited neighbors of a node as candidates, and returns their count. */
     @HotPath
-    private int collect(int node, int bound) {
-        if (touchedCount + DEGREE > touched.length) {
-            growTouched();
+    private int collectUnvisitedNeighbors(int node, int bound) {
+        if (visitedCount + MAX_DEGREE > visitedNodes.length) {
+            growVisitedNodes();
         }
-        NodeFiles.neighbours(AddressSpace.ALL, nodes.linksAddress(nodes.basesAcquire(), node), slots);
+        NodeFiles.readNeighbors(AddressSpace.ALL, nodes.linksAddress(nodes.baseAddressesAcquire(), node), slots);
         int count = 0;
-        for (int slot = 0; slot < DEGREE; slot++) {
-            int neighbour = slots[slot] - 1;
+        for (int slot = 0; slot < MAX_DEGREE; slot++) {
+            int neighbor = slots[slot] - 1;
             // An empty slot is -1, which fails the unsigned comparison.
-            if (Integer.compareUnsigned(neighbour, bound) < 0) {
-                long word = visited[neighbour >>> 6];
-                visited[neighbour >>> 6] = word | 1L << neighbour;
-                candidates[count] = neighbour;
-                touched[touchedCount + count] = neighbour;
-                count += (int) (~(word >>> neighbour) & 1);
+            if (Integer.compareUnsigned(neighbor, bound) < 0) {
+                long word = visited[neighbor >>> 6];
+                visited[neighbor >>> 6] = word | 1L << neighbor;
+                candidates[count] = neighbor;
+                visitedNodes[visitedCount + count] = neighbor;
+                count += (int) (~(word >>> neighbor) & 1);
             }
         }
-        touchedCount += count;
+        visitedCount += count;
         return count;
     }
 
     /** Inserts a node in sorted order. Returns its position, or {@code ef} if it is not competitive. */
     @HotPath
-    private int offer(int node, float estimate, int width) {
-        int bits = Float.floatToRawIntBits(byProducts ? estimate : Math.max(0, estimate));
-        long key = (long) sortable(bits) << 32 | (long) (Integer.MAX_VALUE - node) << 1;
-        if (beamCount == width && key >= beam[width - 1]) {
-            return width;
+    private int offer(int node, float estimate, int ef) {
+        int bits = Float.floatToRawIntBits(innerProduct ? estimate : Math.max(0, estimate));
+        long key = (long) sortableFloatBits(bits) << 32 | (long) (Integer.MAX_VALUE - node) << 1;
+        if (beamCount == ef && key >= beam[ef - 1]) {
+            return ef;
         }
         // Branchless binary search: a data-dependent branch would be mispredicted half the time.
         int low = 0;
@@ -332,40 +332,40 @@ final class BeamSearch implements AutoCloseable {
             low += beam[low + step - 1] <= key ? step : 0;
             length -= step;
         }
-        System.arraycopy(beam, low, beam, low + 1, Math.min(beamCount, width - 1) - low);
+        System.arraycopy(beam, low, beam, low + 1, Math.min(beamCount, ef - 1) - low);
         beam[low] = key;
-        beamCount = Math.min(beamCount + 1, width);
+        beamCount = Math.min(beamCount + 1, ef);
         return low;
     }
 
     /** Converts float bits to an int with the same sort order. The conversion is its own inverse. */
     @HotPath
-    private static int sortable(int bits) {
+    private static int sortableFloatBits(int bits) {
         return bits ^ (bits >> (Integer.SIZE - 1) >>> 1);
     }
 
-    private void reset(int bound, int width) {
-        for (int i = 0; i < touchedCount; i++) {
-            visited[touched[i] >>> 6] = 0;
+    private void reset(int bound, int ef) {
+        for (int i = 0; i < visitedCount; i++) {
+            visited[visitedNodes[i] >>> 6] = 0;
         }
-        touchedCount = 0;
+        visitedCount = 0;
         beamCount = 0;
         int words = (bound >>> 6) + 1;
         if (visited.length < words) {
             visited = new long[Math.max(words, 2 * visited.length)];
         }
-        if (beam.length < width) {
-            beam = new long[width];
+        if (beam.length < ef) {
+            beam = new long[ef];
         }
     }
 
-    private void growTouched() {
-        touched = Arrays.copyOf(touched, 2 * touched.length);
+    private void growVisitedNodes() {
+        visitedNodes = Arrays.copyOf(visitedNodes, 2 * visitedNodes.length);
     }
 
     /** Returns the number of results of the last search. */
     @HotPath
-    int found() {
+    int resultCount() {
         return beamCount;
     }
 
@@ -378,12 +378,12 @@ final class BeamSearch implements AutoCloseable {
     /** Returns the estimated squared distance at beam position {@code i}. */
     @HotPath
     float estimate(int i) {
-        return Float.intBitsToFloat(sortable((int) (beam[i] >>> 32)));
+        return Float.intBitsToFloat(sortableFloatBits((int) (beam[i] >>> 32)));
     }
 
     /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
-    int ahead() {
-        return ahead;
+    int prefetchSink() {
+        return prefetchSink;
     }
 
     @Override

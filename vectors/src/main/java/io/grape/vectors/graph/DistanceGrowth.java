@@ -11,13 +11,13 @@ import io.grape.platform.HotPath;
  */
 final class DistanceGrowth {
     /** Minimum number of samples for a usable estimate. */
-    private static final long LEAST_SAMPLES = 64;
+    private static final long MIN_SAMPLES = 64;
 
     /** Rank whose distance is compared with that of the last result. */
-    private static final int NEAR = 10;
+    private static final int REFERENCE_RANK = 10;
 
-    private static final int LEAST_DIVISOR = 4;
-    private static final float SHARE = 0.85f;
+    private static final int MIN_EXPANSION_DIVISOR = 4;
+    private static final float EF_FRACTION = 0.85f;
 
     private double sum;
     private long samples;
@@ -28,14 +28,14 @@ final class DistanceGrowth {
 
     /** Returns the exponent observed in a search's results, or {@link #NO_SAMPLE}. */
     @HotPath
-    static double sample(BeamSearch search, int found) {
-        if (found <= 2 * NEAR) {
+    static double sample(BeamSearch search, int resultCount) {
+        if (resultCount <= 2 * REFERENCE_RANK) {
             return NO_SAMPLE;
         }
-        float near = search.estimate(NEAR - 1);
-        float far = search.estimate(found - 1);
+        float near = search.estimate(REFERENCE_RANK - 1);
+        float far = search.estimate(resultCount - 1);
         return near > 0 && far < Float.POSITIVE_INFINITY
-                ? Math.log(far / near) / Math.log((double) found / NEAR)
+                ? Math.log(far / near) / Math.log((double) resultCount / REFERENCE_RANK)
                 : NO_SAMPLE;
     }
 
@@ -49,14 +49,14 @@ final class DistanceGrowth {
     }
 
     /** Restores the state saved in a checkpoint. */
-    void restore(double keptSum, long keptSamples) {
-        sum = keptSum;
-        samples = keptSamples;
+    void restore(double savedSum, long savedSamples) {
+        sum = savedSum;
+        samples = savedSamples;
         publish();
     }
 
     private void publish() {
-        exponent = samples < LEAST_SAMPLES ? 0 : (float) (sum / samples);
+        exponent = samples < MIN_SAMPLES ? 0 : (float) (sum / samples);
     }
 
     double sum() {
@@ -72,23 +72,23 @@ final class DistanceGrowth {
      * first few ranks are noisy.
      */
     @HotPath
-    static int anchor(int nearest) {
-        return Math.max(nearest, NEAR);
+    static int anchorRank(int k) {
+        return Math.max(k, REFERENCE_RANK);
     }
 
     /** Returns the number of nodes that a search must expand before it can terminate early. */
     @HotPath
-    static int least(int beam, int anchor) {
-        return Math.max(anchor, beam / LEAST_DIVISOR);
+    static int minExpansions(int ef, int anchorRank) {
+        return Math.max(anchorRank, ef / MIN_EXPANSION_DIVISOR);
     }
 
     /**
      * Returns the cutoff as a multiple of the anchor's squared distance, chosen so that an average search expands
-     * {@value #SHARE} of its beam. Returns infinity until there are enough samples.
+     * {@value #EF_FRACTION} of its beam. Returns infinity until there are enough samples.
      */
     @HotPath
-    float factor(int beam, int anchor) {
-        float known = exponent;
-        return known > 0 ? (float) Math.pow(Math.max(1, SHARE * beam / anchor), known) : Float.POSITIVE_INFINITY;
+    float terminationFactor(int ef, int anchorRank) {
+        float currentExponent = exponent;
+        return currentExponent > 0 ? (float) Math.pow(Math.max(1, EF_FRACTION * ef / anchorRank), currentExponent) : Float.POSITIVE_INFINITY;
     }
 }

@@ -12,54 +12,54 @@ import java.lang.foreign.MemorySegment;
  * <p>Each instance is confined to one thread. Several instances may update a graph concurrently.
  */
 final class EdgeWriter {
-    private static final int DEGREE = NodeLayout.DEGREE;
+    private static final int MAX_DEGREE = NodeLayout.MAX_DEGREE;
 
     private final NodeFiles nodes;
     private final NodeLocks locks;
     private final RowVectors rows;
-    private final EdgeSelection selection;
-    private long ahead;
+    private final NeighborSelector selector;
+    private long prefetchSink;
 
     EdgeWriter(NodeFiles nodes, NodeLocks locks, RowVectors rows) {
         this.nodes = nodes;
         this.locks = locks;
         this.rows = rows;
-        this.selection = new EdgeSelection(rows);
+        this.selector = new NeighborSelector(rows);
     }
 
     /** Writes the neighbor list of a new node. */
     @HotPath
-    void writeNew(int node, EdgeSelection edges) {
-        MemorySegment memory = nodes.memoriesAcquire()[nodes.file(node)];
+    void writeNew(int node, NeighborSelector edges) {
+        MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
         long links = nodes.linksOffset(node);
-        for (int slot = 0; slot < edges.chosenCount(); slot++) {
+        for (int slot = 0; slot < edges.selectedCount(); slot++) {
             write(memory, links, slot, edges);
-            nodes.addInEdge(edges.chosen(slot));
+            nodes.addInEdge(edges.selected(slot));
         }
     }
 
     @HotPath
-    private static void write(MemorySegment memory, long links, int slot, EdgeSelection edges) {
+    private static void write(MemorySegment memory, long links, int slot, NeighborSelector edges) {
         if (slot < edges.diverseCount()) {
-            NodeFiles.neighbourRelease(memory, links, slot, edges.chosen(slot));
+            NodeFiles.setNeighborRelease(memory, links, slot, edges.selected(slot));
         } else {
-            NodeFiles.spareRelease(memory, links, slot, edges.chosen(slot));
+            NodeFiles.setEvictableRelease(memory, links, slot, edges.selected(slot));
         }
     }
 
     /**
      * Adds an edge. If the list is full, replaces an evictable edge, or prunes the list if there is none.
      *
-     * @param must whether to add the edge even if it fails the diversity check
+     * @param required whether to add the edge even if it fails the diversity check
      * @return whether the list now contains the edge
      */
     @HotPath
-    boolean add(int from, int to, boolean must) {
+    boolean add(int from, int to, boolean required) {
         locks.lock(from);
         try {
-            MemorySegment memory = nodes.memoriesAcquire()[nodes.file(from)];
+            MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(from)];
             long links = nodes.linksOffset(from);
-            return addToRoom(memory, links, to) || addToFull(memory, links, from, to, must);
+            return addToAvailableSlot(memory, links, to) || addWithPruning(memory, links, from, to, required);
         } finally {
             locks.unlock(from);
         }
@@ -67,10 +67,10 @@ final class EdgeWriter {
 
     /** Adds an edge if the list has a free slot or an evictable edge. Returns whether the list now contains it. */
     @HotPath
-    boolean addIfRoom(int from, int to) {
+    boolean addWithoutPruning(int from, int to) {
         locks.lock(from);
         try {
-            return addToRoom(nodes.memoriesAcquire()[nodes.file(from)], nodes.linksOffset(from), to);
+            return addToAvailableSlot(nodes.mappingsAcquire()[nodes.fileIndex(from)], nodes.linksOffset(from), to);
         } finally {
             locks.unlock(from);
         }
@@ -78,24 +78,24 @@ final class EdgeWriter {
 
     /** Returns whether the list now contains the edge. */
     @HotPath
-    private boolean addToRoom(MemorySegment memory, long links, int to) {
-        int free = -1;
-        for (int slot = 0; slot < DEGREE; slot++) {
-            int neighbour = NodeFiles.neighbour(memory, links, slot);
-            if (neighbour == to) {
+    private boolean addToAvailableSlot(MemorySegment memory, long links, int to) {
+        int freeSlot = -1;
+        for (int slot = 0; slot < MAX_DEGREE; slot++) {
+            int neighbor = NodeFiles.neighbor(memory, links, slot);
+            if (neighbor == to) {
                 return true;
             }
-            free = neighbour < 0 ? slot : free;
+            freeSlot = neighbor < 0 ? slot : freeSlot;
         }
         // Evict from the end, where the farthest neighbors were originally written.
-        for (int slot = DEGREE - 1; free < 0 && slot >= 0; slot--) {
-            free = giveUp(memory, links, slot) ? slot : free;
+        for (int slot = MAX_DEGREE - 1; freeSlot < 0 && slot >= 0; slot--) {
+            freeSlot = tryEvict(memory, links, slot) ? slot : freeSlot;
         }
-        if (free < 0) {
+        if (freeSlot < 0) {
             return false;
         }
         nodes.addInEdge(to);
-        NodeFiles.neighbourRelease(memory, links, free, to);
+        NodeFiles.setNeighborRelease(memory, links, freeSlot, to);
         return true;
     }
 
@@ -104,57 +104,57 @@ final class EdgeWriter {
      * incoming edge.
      */
     @HotPath
-    private boolean giveUp(MemorySegment memory, long links, int slot) {
-        return NodeFiles.isSpare(memory, links, slot) && nodes.dropInEdge(NodeFiles.neighbour(memory, links, slot));
+    private boolean tryEvict(MemorySegment memory, long links, int slot) {
+        return NodeFiles.isEvictable(memory, links, slot) && nodes.removeInEdgeUnlessLast(NodeFiles.neighbor(memory, links, slot));
     }
 
     @HotPath
-    private boolean addToFull(MemorySegment memory, long links, int from, int to, boolean must) {
-        long read = rows.touch(from);
-        for (int slot = 0; slot < DEGREE; slot++) {
-            read += rows.touch(NodeFiles.neighbour(memory, links, slot));
+    private boolean addWithPruning(MemorySegment memory, long links, int from, int to, boolean required) {
+        long prefetched = rows.prefetch(from);
+        for (int slot = 0; slot < MAX_DEGREE; slot++) {
+            prefetched += rows.prefetch(NodeFiles.neighbor(memory, links, slot));
         }
-        ahead = read;
-        selection.begin(from);
-        selection.add(to);
-        for (int slot = 0; slot < DEGREE; slot++) {
-            selection.add(NodeFiles.neighbour(memory, links, slot));
+        prefetchSink = prefetched;
+        selector.reset(from);
+        selector.add(to);
+        for (int slot = 0; slot < MAX_DEGREE; slot++) {
+            selector.add(NodeFiles.neighbor(memory, links, slot));
         }
-        selection.select();
-        for (int slot = 0; slot < DEGREE; slot++) {
-            int neighbour = NodeFiles.neighbour(memory, links, slot);
-            if (!selection.isChosen(neighbour)) {
-                NodeFiles.spareRelease(memory, links, slot, neighbour);
+        selector.select();
+        for (int slot = 0; slot < MAX_DEGREE; slot++) {
+            int neighbor = NodeFiles.neighbor(memory, links, slot);
+            if (!selector.isSelected(neighbor)) {
+                NodeFiles.setEvictableRelease(memory, links, slot, neighbor);
             }
         }
-        if (!selection.isChosen(to) && !must) {
+        if (!selector.isSelected(to) && !required) {
             return false;
         }
         // Count the edge first, so that the target does not appear unreachable.
         nodes.addInEdge(to);
-        int free = -1;
-        for (int slot = DEGREE - 1; free < 0 && slot >= 0; slot--) {
-            free = giveUp(memory, links, slot) ? slot : free;
+        int freeSlot = -1;
+        for (int slot = MAX_DEGREE - 1; freeSlot < 0 && slot >= 0; slot--) {
+            freeSlot = tryEvict(memory, links, slot) ? slot : freeSlot;
         }
         // Every edge is diverse or is its target's last incoming edge. Evict the farthest one whose target has another.
-        for (int i = selection.chosenCount() - 1; free < 0 && i >= 0; i--) {
-            int neighbour = selection.chosen(i);
-            if (neighbour != to && nodes.dropInEdge(neighbour)) {
-                free = slotOf(memory, links, neighbour);
+        for (int i = selector.selectedCount() - 1; freeSlot < 0 && i >= 0; i--) {
+            int neighbor = selector.selected(i);
+            if (neighbor != to && nodes.removeInEdgeUnlessLast(neighbor)) {
+                freeSlot = slotOf(memory, links, neighbor);
             }
         }
-        if (free < 0) {
+        if (freeSlot < 0) {
             nodes.removeInEdge(to);
             return false;
         }
-        NodeFiles.neighbourRelease(memory, links, free, to);
+        NodeFiles.setNeighborRelease(memory, links, freeSlot, to);
         return true;
     }
 
     @HotPath
-    private static int slotOf(MemorySegment memory, long links, int neighbour) {
+    private static int slotOf(MemorySegment memory, long links, int neighbor) {
         int slot = 0;
-        while (NodeFiles.neighbour(memory, links, slot) != neighbour) {
+        while (NodeFiles.neighbor(memory, links, slot) != neighbor) {
             slot++;
         }
         return slot;
@@ -166,9 +166,9 @@ final class EdgeWriter {
      * @return whether an edge was added
      */
     @HotPath
-    boolean force(int node, EdgeSelection from) {
-        for (int i = 0; i < from.chosenCount(); i++) {
-            if (add(from.chosen(i), node, true)) {
+    boolean ensureIncomingEdge(int node, NeighborSelector from) {
+        for (int i = 0; i < from.selectedCount(); i++) {
+            if (add(from.selected(i), node, true)) {
                 return true;
             }
         }
@@ -186,30 +186,30 @@ final class EdgeWriter {
      * @param sequence edges to nodes deleted as of this sequence number are always removed
      */
     @HotPath
-    void replace(int node, EdgeSelection edges, long sequence) {
+    void replace(int node, NeighborSelector edges, long sequence) {
         locks.lock(node);
         try {
-            MemorySegment memory = nodes.memoriesAcquire()[nodes.file(node)];
+            MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
             long links = nodes.linksOffset(node);
-            for (int i = 0; i < edges.chosenCount(); i++) {
-                nodes.addInEdge(edges.chosen(i));
+            for (int i = 0; i < edges.selectedCount(); i++) {
+                nodes.addInEdge(edges.selected(i));
             }
-            for (int slot = 0; slot < DEGREE; slot++) {
-                int neighbour = NodeFiles.neighbour(memory, links, slot);
-                if (neighbour < 0) {
+            for (int slot = 0; slot < MAX_DEGREE; slot++) {
+                int neighbor = NodeFiles.neighbor(memory, links, slot);
+                if (neighbor < 0) {
                     continue;
                 }
-                if (!rows.isLiveAt(neighbour, sequence)) {
-                    nodes.removeInEdge(neighbour);
-                } else if (!nodes.dropInEdge(neighbour) && !keep(neighbour, edges)) {
-                    nodes.removeInEdge(neighbour);
+                if (!rows.isLiveAt(neighbor, sequence)) {
+                    nodes.removeInEdge(neighbor);
+                } else if (!nodes.removeInEdgeUnlessLast(neighbor) && !retainLastEdge(neighbor, edges)) {
+                    nodes.removeInEdge(neighbor);
                 }
             }
-            for (int slot = 0; slot < DEGREE; slot++) {
-                if (slot < edges.chosenCount()) {
+            for (int slot = 0; slot < MAX_DEGREE; slot++) {
+                if (slot < edges.selectedCount()) {
                     write(memory, links, slot, edges);
                 } else {
-                    NodeFiles.neighbourRelease(memory, links, slot, -1);
+                    NodeFiles.setNeighborRelease(memory, links, slot, -1);
                 }
             }
         } finally {
@@ -219,16 +219,16 @@ final class EdgeWriter {
 
     /** Removes a node's edges to nodes that are deleted as of {@code sequence}. */
     @HotPath
-    void dropDead(int node, long sequence) {
+    void removeEdgesToDeleted(int node, long sequence) {
         locks.lock(node);
         try {
-            MemorySegment memory = nodes.memoriesAcquire()[nodes.file(node)];
+            MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
             long links = nodes.linksOffset(node);
-            for (int slot = 0; slot < DEGREE; slot++) {
-                int neighbour = NodeFiles.neighbour(memory, links, slot);
-                if (neighbour >= 0 && !rows.isLiveAt(neighbour, sequence)) {
-                    nodes.removeInEdge(neighbour);
-                    NodeFiles.neighbourRelease(memory, links, slot, -1);
+            for (int slot = 0; slot < MAX_DEGREE; slot++) {
+                int neighbor = NodeFiles.neighbor(memory, links, slot);
+                if (neighbor >= 0 && !rows.isLiveAt(neighbor, sequence)) {
+                    nodes.removeInEdge(neighbor);
+                    NodeFiles.setNeighborRelease(memory, links, slot, -1);
                 }
             }
         } finally {
@@ -241,19 +241,19 @@ final class EdgeWriter {
      * if necessary.
      */
     @HotPath
-    private boolean keep(int neighbour, EdgeSelection edges) {
-        boolean kept = edges.force(neighbour);
-        for (int i = edges.chosenCount() - 1; !kept && i >= 0; i--) {
-            if (nodes.dropInEdge(edges.chosen(i))) {
-                edges.replace(i, neighbour);
-                kept = true;
+    private boolean retainLastEdge(int neighbor, NeighborSelector edges) {
+        boolean retained = edges.tryAppend(neighbor);
+        for (int i = edges.selectedCount() - 1; !retained && i >= 0; i--) {
+            if (nodes.removeInEdgeUnlessLast(edges.selected(i))) {
+                edges.replace(i, neighbor);
+                retained = true;
             }
         }
-        return kept;
+        return retained;
     }
 
     /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
-    long ahead() {
-        return ahead;
+    long prefetchSink() {
+        return prefetchSink;
     }
 }

@@ -9,47 +9,47 @@ import io.grape.platform.HotPath;
  */
 final class EntryGroups {
     /** Number of groups. A search scores the head of each. */
-    static final int GROUPS = 16;
+    static final int GROUP_COUNT = 16;
 
     /** Minimum number of members that a search scores. */
-    static final int MEMBERS = 48;
+    static final int MIN_MEMBERS_SCORED = 48;
 
-    private final int[] heads = new int[GROUPS];
-    private final int[] starts = new int[GROUPS + 1];
+    private final int[] heads = new int[GROUP_COUNT];
+    private final int[] starts = new int[GROUP_COUNT + 1];
     private final int[] members;
 
-    /** Groups the nodes, using the first {@value #GROUPS} as heads. */
+    /** Groups the nodes, using the first {@value #GROUP_COUNT} as heads. */
     EntryGroups(int[] nodes, RowVectors rows) {
         int[] groups = new int[nodes.length];
         for (int i = 0; i < nodes.length; i++) {
-            groups[i] = i < GROUPS ? i : nearest(nodes, i, rows);
+            groups[i] = i < GROUP_COUNT ? i : nearestGroup(nodes, i, rows);
         }
         members = new int[nodes.length];
-        int placed = 0;
-        for (int group = 0; group < GROUPS; group++) {
+        int memberCount = 0;
+        for (int group = 0; group < GROUP_COUNT; group++) {
             heads[group] = nodes[group];
-            starts[group] = placed;
-            for (int i = GROUPS; i < nodes.length; i++) {
+            starts[group] = memberCount;
+            for (int i = GROUP_COUNT; i < nodes.length; i++) {
                 if (groups[i] == group) {
-                    members[placed++] = nodes[i];
+                    members[memberCount++] = nodes[i];
                 }
             }
         }
-        starts[GROUPS] = placed;
+        starts[GROUP_COUNT] = memberCount;
     }
 
-    private static int nearest(int[] nodes, int node, RowVectors rows) {
+    private static int nearestGroup(int[] nodes, int node, RowVectors rows) {
         int nearest = 0;
-        float least = Float.POSITIVE_INFINITY;
-        for (int group = 0; group < GROUPS; group++) {
+        float minDistance = Float.POSITIVE_INFINITY;
+        for (int group = 0; group < GROUP_COUNT; group++) {
             float distance = RowDistance.squared(
                     rows.address(nodes[node]),
                     rows.scale(nodes[node]),
                     rows.address(nodes[group]),
                     rows.scale(nodes[group]),
                     rows.strideBytes());
-            if (distance < least) {
-                least = distance;
+            if (distance < minDistance) {
+                minDistance = distance;
                 nearest = group;
             }
         }

@@ -14,21 +14,21 @@ import org.jspecify.annotations.Nullable;
 final class EntryPoints {
     static final int CAPACITY = 256;
 
-    private static final int LEAST_GROUPED = 128;
+    private static final int MIN_ENTRIES_TO_GROUP = 128;
 
     private final AtomicIntegerArray nodes = new AtomicIntegerArray(CAPACITY);
     private volatile int count;
     private long offered;
-    private long regroupAt = LEAST_GROUPED;
+    private long regroupAt = MIN_ENTRIES_TO_GROUP;
     private volatile @Nullable EntryGroups groups;
 
     /** Offers a fully inserted node to the sample. */
     synchronized void offer(int node) {
         offered++;
         if (count < CAPACITY) {
-            int place = count;
-            nodes.setRelease(place, node);
-            count = place + 1;
+            int index = count;
+            nodes.setRelease(index, node);
+            count = index + 1;
             return;
         }
         long draw = Long.remainderUnsigned(mix(node), offered);
@@ -43,15 +43,15 @@ final class EntryPoints {
     }
 
     /** Rebuilds the groups from the current entries. Called by an inserter thread holding a reader pin. */
-    synchronized void group(RowVectors rows) {
-        int known = count;
-        regroupAt = Math.max(LEAST_GROUPED, offered + offered / 4);
-        if (known >= LEAST_GROUPED) {
-            int[] now = new int[known];
-            for (int i = 0; i < known; i++) {
-                now[i] = nodes.getAcquire(i);
+    synchronized void regroup(RowVectors rows) {
+        int size = count;
+        regroupAt = Math.max(MIN_ENTRIES_TO_GROUP, offered + offered / 4);
+        if (size >= MIN_ENTRIES_TO_GROUP) {
+            int[] snapshot = new int[size];
+            for (int i = 0; i < size; i++) {
+                snapshot[i] = nodes.getAcquire(i);
             }
-            groups = new EntryGroups(now, rows);
+            groups = new EntryGroups(snapshot, rows);
         }
     }
 
@@ -69,12 +69,12 @@ final class EntryPoints {
 
     /** Copies the entries whose node id is below {@code bound}, and returns their count. */
     @HotPath
-    int copyBelow(int bound, int[] into) {
+    int copyBelow(int bound, int[] dest) {
         int copied = 0;
-        int known = count;
-        for (int i = 0; i < known; i++) {
+        int size = count;
+        for (int i = 0; i < size; i++) {
             int node = nodes.getAcquire(i);
-            into[copied] = node;
+            dest[copied] = node;
             copied += node < bound ? 1 : 0;
         }
         return copied;
@@ -93,14 +93,14 @@ final class EntryPoints {
     }
 
     /** Restores checkpointed entries, skipping node ids at or above {@code bound}. */
-    synchronized void restore(int[] kept, int bound, long keptOffered) {
+    synchronized void restore(int[] saved, int bound, long savedOffered) {
         int restored = 0;
-        for (int node : kept) {
+        for (int node : saved) {
             if (node >= 0 && node < bound) {
                 nodes.setRelease(restored++, node);
             }
         }
-        offered = keptOffered;
+        offered = savedOffered;
         count = restored;
     }
 

@@ -8,28 +8,28 @@ import io.grape.vectors.model.VectorsException;
  *
  * @param dimension number of vector dimensions
  * @param nodesPerFile number of nodes per file, a power of two
- * @param buildBeam size of the candidate list when searching for a new node's neighbors
- * @param firstRows number of rows required before indexing starts; their mean is the quantization centroid
+ * @param efConstruction size of the candidate list when searching for a new node's neighbors
+ * @param trainingRows number of rows required before indexing starts; their mean is the quantization centroid
  * @param seed seed of the random rotation; persisted, because the codes depend on it
  */
-public record GraphConfig(int dimension, int nodesPerFile, int buildBeam, int firstRows, long seed) {
+public record GraphConfig(int dimension, int nodesPerFile, int efConstruction, int trainingRows, long seed) {
     private static final long TARGET_FILE_BYTES = 64L << 20;
-    private static final int DEFAULT_BUILD_BEAM = 128;
-    private static final int DEFAULT_FIRST_ROWS = 256;
+    private static final int DEFAULT_EF_CONSTRUCTION = 128;
+    private static final int DEFAULT_TRAINING_ROWS = 256;
     private static final long DEFAULT_SEED = 0x6772617065L;
 
     public GraphConfig {
         require(dimension >= 1 && dimension <= 4096, "dimension", dimension);
         require(nodesPerFile >= 16 && Integer.bitCount(nodesPerFile) == 1, "nodesPerFile", nodesPerFile);
-        require(buildBeam >= NodeLayout.DEGREE && buildBeam <= 4096, "efConstruction", buildBeam);
-        require(firstRows >= 1 && firstRows <= 1 << 16, "trainingRows", firstRows);
+        require(efConstruction >= NodeLayout.MAX_DEGREE && efConstruction <= 4096, "efConstruction", efConstruction);
+        require(trainingRows >= 1 && trainingRows <= 1 << 16, "trainingRows", trainingRows);
     }
 
     /** Returns the default parameters, with files of up to 64 MiB. */
     public static GraphConfig of(int dimension) {
         long nodes = TARGET_FILE_BYTES / new NodeLayout(dimension, 1).nodeBytes();
         int nodesPerFile = (int) Long.highestOneBit(Math.max(16, nodes));
-        return new GraphConfig(dimension, nodesPerFile, DEFAULT_BUILD_BEAM, DEFAULT_FIRST_ROWS, DEFAULT_SEED);
+        return new GraphConfig(dimension, nodesPerFile, DEFAULT_EF_CONSTRUCTION, DEFAULT_TRAINING_ROWS, DEFAULT_SEED);
     }
 
     private static void require(boolean condition, String name, long value) {

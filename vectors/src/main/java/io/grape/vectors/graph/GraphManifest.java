@@ -34,12 +34,12 @@ import java.util.zip.CRC32C;
  *     88     8  barrier        sequence number of the next consolidation check
  *     96   4 D  centroid       mean of the training rows, float32
  *      +   4 E  entry          entry point node ids
- *      +   4 C  checksum       see {@link CodeChecks}
+ *      +   4 C  checksum       see {@link CodeChecksums}
  *      +     4  crc            CRC32C of all preceding bytes
  * </pre>
  *
  * <p>The file is replaced atomically by a rename. Neighbor lists may be newer than the manifest; see
- * {@link ChangeMark}. If the store is opened at an earlier state than the graph, the missing rows are indexed again
+ * {@link DirtyMarker}. If the store is opened at an earlier state than the graph, the missing rows are indexed again
  * as log replay appends them in their original order.
  */
 @SuppressWarnings("ArrayRecordComponent") // read once, never shared
@@ -48,7 +48,7 @@ record GraphManifest(
         Progress progress,
         Fingerprints fingerprints,
         Growth growth,
-        float[] centre,
+        float[] centroid,
         int[] entries) {
     /**
      * Indexing progress.
@@ -56,18 +56,18 @@ record GraphManifest(
      * @param indexed rows below this were inserted, or skipped as deleted
      * @param offered number of nodes offered to the entry point sample
      * @param sequence highest sequence number that the graph may depend on
-     * @param mark sequence number of the next consolidation check
+     * @param barrier sequence number of the next consolidation check
      */
-    record Progress(int indexed, long offered, long sequence, long mark) {}
+    record Progress(int indexed, long offered, long sequence, long barrier) {}
 
     /**
      * Values used to verify that the graph matches the store and that its codes are intact.
      *
      * @param first fingerprint of row 0
      * @param last fingerprint of the last indexed row
-     * @param codes checksums computed by {@link CodeChecks}
+     * @param codeChecksums checksums computed by {@link CodeChecksums}
      */
-    record Fingerprints(long first, long last, int[] codes) {}
+    record Fingerprints(long first, long last, int[] codeChecksums) {}
 
     /**
      * Saved state of {@link DistanceGrowth}.
@@ -77,7 +77,7 @@ record GraphManifest(
      */
     record Growth(double sum, long samples) {}
 
-    static final String NAME = "graph.manifest";
+    static final String FILE_NAME = "graph.manifest";
 
     private static final int FORMAT_VERSION = 4;
     private static final int FIXED_BYTES = 96;
@@ -86,45 +86,45 @@ record GraphManifest(
     /** Durably deletes the manifest. */
     static void delete(Path directory) {
         try {
-            Files.deleteIfExists(directory.resolve(NAME));
-            DurableFile.forceDirectory(directory);
+            Files.deleteIfExists(directory.resolve(FILE_NAME));
+            DurableFile.syncDirectory(directory);
         } catch (IOException e) {
-            throw new VectorsException(Reason.IO_FAILED, "cannot delete " + directory.resolve(NAME), e);
+            throw new VectorsException(Reason.IO_FAILED, "cannot delete " + directory.resolve(FILE_NAME), e);
         }
     }
 
     static boolean exists(Path directory) {
-        return Files.exists(directory.resolve(NAME));
+        return Files.exists(directory.resolve(FILE_NAME));
     }
 
     void write(Path directory) {
-        int[] checks = fingerprints.codes();
-        int numbers = centre.length + entries.length + checks.length;
-        int length = FIXED_BYTES + Integer.BYTES * numbers + Integer.BYTES;
+        int[] checksums = fingerprints.codeChecksums();
+        int valueCount = centroid.length + entries.length + checksums.length;
+        int length = FIXED_BYTES + Integer.BYTES * valueCount + Integer.BYTES;
         ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
         bytes.putLong(MAGIC).putInt(FORMAT_VERSION).putInt(config.dimension()).putInt(config.nodesPerFile());
         bytes.putInt(progress.indexed())
                 .putInt(entries.length)
-                .putInt(config.firstRows())
+                .putInt(config.trainingRows())
                 .putLong(config.seed());
         bytes.putLong(progress.offered());
         bytes.putLong(fingerprints.first()).putLong(fingerprints.last());
         bytes.putDouble(growth.sum()).putLong(growth.samples());
-        bytes.putLong(progress.sequence()).putLong(progress.mark());
-        for (float component : centre) {
+        bytes.putLong(progress.sequence()).putLong(progress.barrier());
+        for (float component : centroid) {
             bytes.putFloat(component);
         }
         for (int entry : entries) {
             bytes.putInt(entry);
         }
-        for (int check : checks) {
-            bytes.putInt(check);
+        for (int checksum : checksums) {
+            bytes.putInt(checksum);
         }
         bytes.putInt(crc(bytes.array(), bytes.position())).flip();
         try {
-            DurableFile.replace(directory, NAME, bytes);
+            DurableFile.replace(directory, FILE_NAME, bytes);
         } catch (IOException e) {
-            throw new VectorsException(Reason.IO_FAILED, "cannot write " + directory.resolve(NAME), e);
+            throw new VectorsException(Reason.IO_FAILED, "cannot write " + directory.resolve(FILE_NAME), e);
         }
     }
 
@@ -135,8 +135,8 @@ record GraphManifest(
      *     {@code CORRUPT_FILE}, {@code UNSUPPORTED_VERSION} or {@code IO_FAILED}
      */
     static GraphManifest read(Path directory, GraphConfig config) {
-        Path path = directory.resolve(NAME);
-        byte[] content = DiskReads.all(path);
+        Path path = directory.resolve(FILE_NAME);
+        byte[] content = DiskReads.readAllBytes(path);
         ByteBuffer bytes = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
         if (content.length < FIXED_BYTES + Integer.BYTES || bytes.getLong(0) != MAGIC) {
             throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is truncated or is not a graph manifest");
@@ -152,31 +152,31 @@ record GraphManifest(
         }
         if (bytes.getInt(12) != config.dimension()
                 || bytes.getInt(16) != config.nodesPerFile()
-                || bytes.getInt(28) != config.firstRows()
+                || bytes.getInt(28) != config.trainingRows()
                 || bytes.getLong(32) != config.seed()) {
             throw new VectorsException(Reason.SHAPE_MISMATCH, "file " + path + " was written with different graph parameters, expected " + config);
         }
-        float[] centre = new float[bytes.getInt(12)];
+        float[] centroid = new float[bytes.getInt(12)];
         int[] entries = new int[bytes.getInt(24)];
-        int[] checks = new int[CodeChecks.count(bytes.getInt(20), config.nodesPerFile())];
+        int[] checksums = new int[CodeChecksums.chunkCount(bytes.getInt(20), config.nodesPerFile())];
         if (entries.length > EntryPoints.CAPACITY
-                || FIXED_BYTES + Integer.BYTES * ((long) centre.length + entries.length + checks.length) != crcOffset) {
+                || FIXED_BYTES + Integer.BYTES * ((long) centroid.length + entries.length + checksums.length) != crcOffset) {
             throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is corrupt: length " + content.length + " does not match its header");
         }
         bytes.position(FIXED_BYTES);
-        for (int i = 0; i < centre.length; i++) {
-            centre[i] = bytes.getFloat();
+        for (int i = 0; i < centroid.length; i++) {
+            centroid[i] = bytes.getFloat();
         }
         for (int i = 0; i < entries.length; i++) {
             entries[i] = bytes.getInt();
         }
-        for (int i = 0; i < checks.length; i++) {
-            checks[i] = bytes.getInt();
+        for (int i = 0; i < checksums.length; i++) {
+            checksums[i] = bytes.getInt();
         }
-        Fingerprints fingerprints = new Fingerprints(bytes.getLong(48), bytes.getLong(56), checks);
+        Fingerprints fingerprints = new Fingerprints(bytes.getLong(48), bytes.getLong(56), checksums);
         Growth growth = new Growth(bytes.getDouble(64), bytes.getLong(72));
         Progress progress = new Progress(bytes.getInt(20), bytes.getLong(40), bytes.getLong(80), bytes.getLong(88));
-        return new GraphManifest(config, progress, fingerprints, growth, centre, entries);
+        return new GraphManifest(config, progress, fingerprints, growth, centroid, entries);
     }
 
     private static int crc(byte[] bytes, int length) {

@@ -7,11 +7,11 @@ public final class GraphSearcher implements AutoCloseable {
     private final VectorGraph graph;
     private final BeamSearch search;
     private int indexed;
-    private LostNodes lost = LostNodes.NONE;
+    private UnreachableNodes unreachable = UnreachableNodes.NONE;
 
     public GraphSearcher(VectorGraph graph) {
         this.graph = graph;
-        this.search = new BeamSearch(graph.nodes(), graph.isOfProducts());
+        this.search = new BeamSearch(graph.nodes(), graph.usesInnerProduct());
     }
 
     /**
@@ -28,7 +28,7 @@ public final class GraphSearcher implements AutoCloseable {
      */
     @HotPath
     public int begin() {
-        lost = graph.lostAcquire();
+        unreachable = graph.unreachableAcquire();
         indexed = graph.indexedAcquire();
         return indexed;
     }
@@ -44,15 +44,15 @@ public final class GraphSearcher implements AutoCloseable {
      * the graph results.
      */
     @HotPath
-    public LostNodes lost() {
-        return lost;
+    public UnreachableNodes unreachable() {
+        return unreachable;
     }
 
     /** Sets the query from {@link #vector}, overwriting that buffer. Call after {@link #begin}. */
     @HotPath
     public void prepare() {
         if (indexed > 0) {
-            search.prepare(graph.space());
+            search.prepare(graph.transform());
         }
     }
 
@@ -62,35 +62,35 @@ public final class GraphSearcher implements AutoCloseable {
      * <p>Terminates early if distances grow faster with rank than is average for this graph; see
      * {@link DistanceGrowth}.
      *
-     * @param beam size of the candidate list; larger values trade speed for recall
-     * @param nearest number of results needed; pass {@code ef} to disable early termination
+     * @param ef size of the candidate list; larger values trade speed for recall
+     * @param k number of results needed; pass {@code ef} to disable early termination
      * @return the number of results, which are read with {@link #row}
      */
     @HotPath
-    public int search(int beam, int nearest) {
+    public int search(int ef, int k) {
         if (indexed == 0) {
             return 0;
         }
-        search.lookUpTo(DistanceGrowth.anchor(nearest), beam, graph.growth());
-        return search.run(graph.entries(), indexed, beam, BeamSearch.ALL);
+        search.configureEarlyTermination(DistanceGrowth.anchorRank(k), ef, graph.growth());
+        return search.run(graph.entries(), indexed, ef, BeamSearch.NO_EXCLUSION);
     }
 
     /**
      * Filters rows in place, retaining those whose quantized estimate may be within the squared distance
      * {@code threshold}. Call after {@link #prepare}.
      *
-     * @param rows rows that are indexed or were encoded by {@link EarlyCodes}
+     * @param rows rows that are indexed or were encoded by {@link EagerCodeWriter}
      * @return the number of rows retained
      */
     @HotPath
-    public int keepNear(int[] rows, int count, float threshold) {
-        return search.keepNear(rows, count, threshold);
+    public int retainWithin(int[] rows, int count, float threshold) {
+        return search.retainWithin(rows, count, threshold);
     }
 
     /** Returns whether the last search stopped before expanding all candidates. */
     @HotPath
-    public boolean endedEarly() {
-        return indexed > 0 && search.endedEarly();
+    public boolean terminatedEarly() {
+        return indexed > 0 && search.terminatedEarly();
     }
 
     /** Returns the row of result {@code i}. Results are ordered by estimated distance, nearest first. */

@@ -42,7 +42,7 @@ final class NodeFileHeader {
         file.set(INT, 8, FORMAT_VERSION);
         file.set(INT, 12, layout.dimension());
         file.set(INT, 16, layout.codeStride());
-        file.set(INT, 20, NodeLayout.DEGREE);
+        file.set(INT, 20, NodeLayout.MAX_DEGREE);
         file.set(INT, 24, layout.nodesPerFile());
         file.set(INT, 28, fileIndex);
         file.set(LONG, 32, file.byteSize());
@@ -57,13 +57,13 @@ final class NodeFileHeader {
      * @throws VectorsException with {@code CORRUPT_FILE}, {@code UNSUPPORTED_VERSION} or {@code SHAPE_MISMATCH} if a
      *     field has an unexpected value
      */
-    static void check(Path path, MemorySegment file, NodeLayout layout, long seed, int fileIndex) {
+    static void validate(Path path, MemorySegment file, NodeLayout layout, long seed, int fileIndex) {
         expect(path, "magic", MAGIC, file.get(LONG, 0), Reason.CORRUPT_FILE);
         expect(path, "header CRC", crc(file), file.get(INT, CRC_OFFSET), Reason.CORRUPT_FILE);
         expect(path, "format version", FORMAT_VERSION, file.get(INT, 8), Reason.UNSUPPORTED_VERSION);
         expect(path, "dimension", layout.dimension(), file.get(INT, 12), Reason.SHAPE_MISMATCH);
         expect(path, "code stride", layout.codeStride(), file.get(INT, 16), Reason.SHAPE_MISMATCH);
-        expect(path, "degree", NodeLayout.DEGREE, file.get(INT, 20), Reason.SHAPE_MISMATCH);
+        expect(path, "degree", NodeLayout.MAX_DEGREE, file.get(INT, 20), Reason.SHAPE_MISMATCH);
         expect(path, "nodes per file", layout.nodesPerFile(), file.get(INT, 24), Reason.SHAPE_MISMATCH);
         expect(path, "file index", fileIndex, file.get(INT, 28), Reason.CORRUPT_FILE);
         expect(path, "file length", file.byteSize(), file.get(LONG, 32), Reason.CORRUPT_FILE);

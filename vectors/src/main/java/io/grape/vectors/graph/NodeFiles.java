@@ -1,7 +1,7 @@
 package io.grape.vectors.graph;
 
 import io.grape.platform.HotPath;
-import io.grape.vectors.graph.simd.LinkLoads;
+import io.grape.vectors.graph.simd.NeighborCopyKernel;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
@@ -30,14 +30,14 @@ final class NodeFiles implements AutoCloseable {
     private static final VarHandle SLOT = INT.varHandle();
     private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(int[].class);
     /** Slot flag for an edge that any new edge may replace. */
-    private static final int SPARE = Integer.MIN_VALUE;
+    private static final int EVICTABLE = Integer.MIN_VALUE;
 
-    private static final int WRITE_AHEAD_NODES = 1024;
+    private static final int PREALLOCATION_NODES = 1024;
 
     /** In-degrees are allocated in pages, because an array per file would cost even the smallest graph a megabyte. */
     private static final int PAGE_BITS = 13;
 
-    private static final int IN_PAGE = (1 << PAGE_BITS) - 1;
+    private static final int PAGE_MASK = (1 << PAGE_BITS) - 1;
 
     private final Path directory;
     private final NodeLayout layout;
@@ -48,13 +48,13 @@ final class NodeFiles implements AutoCloseable {
     private final int codeStride;
     private final long linksOffset;
     private volatile MappedFile[] files = {};
-    private volatile MemorySegment[] memories = {};
-    private volatile long[] bases = {};
+    private volatile MemorySegment[] mappings = {};
+    private volatile long[] baseAddresses = {};
     private volatile int[][] inDegrees = {};
-    private int prepared;
-    private int withCodes;
+    private int allocatedNodes;
+    private int allocatedCodes;
     /** Offset in the last file up to which space for codes is allocated. */
-    private long preparedCodes;
+    private long codeLimitOffset;
 
     NodeFiles(Path directory, NodeLayout layout, long seed, DiskBudget budget) {
         this.directory = directory;
@@ -73,14 +73,14 @@ final class NodeFiles implements AutoCloseable {
 
     /** Returns the file mappings. The array is copy-on-write. */
     @HotPath
-    MemorySegment[] memoriesAcquire() {
-        return memories;
+    MemorySegment[] mappingsAcquire() {
+        return mappings;
     }
 
     /** Returns the base addresses of the file mappings. The array is copy-on-write. */
     @HotPath
-    long[] basesAcquire() {
-        return bases;
+    long[] baseAddressesAcquire() {
+        return baseAddresses;
     }
 
     /** Returns the address of a node's code in {@code AddressSpace.ALL}. */
@@ -92,12 +92,12 @@ final class NodeFiles implements AutoCloseable {
     /** Returns the address of a node's neighbor list in {@code AddressSpace.ALL}. */
     @HotPath
     long linksAddress(long[] addresses, int node) {
-        return addresses[node >>> shift] + linksOffset + (long) (node & mask) * NodeLayout.LINK_BYTES;
+        return addresses[node >>> shift] + linksOffset + (long) (node & mask) * NodeLayout.NEIGHBOR_LIST_BYTES;
     }
 
-    /** Returns the index in {@link #memoriesAcquire} of the file that contains a node. */
+    /** Returns the index in {@link #mappingsAcquire} of the file that contains a node. */
     @HotPath
-    int file(int node) {
+    int fileIndex(int node) {
         return node >>> shift;
     }
 
@@ -108,24 +108,24 @@ final class NodeFiles implements AutoCloseable {
 
     @HotPath
     long linksOffset(int node) {
-        return linksOffset + (long) (node & mask) * NodeLayout.LINK_BYTES;
+        return linksOffset + (long) (node & mask) * NodeLayout.NEIGHBOR_LIST_BYTES;
     }
 
     /** Encodes a rotated, centered vector for a node whose code space is allocated. */
     @HotPath
     void writeCode(int node, float[] vector) {
-        NodeCode.write(vector, memories[file(node)], codeOffset(node), layout);
+        RaBitQEncoder.encode(vector, mappings[fileIndex(node)], codeOffset(node), layout);
     }
 
     /** Returns the neighbor in a slot, or -1 if the slot is empty. */
     @HotPath
-    static int neighbour(MemorySegment memory, long links, int slot) {
-        return ((int) SLOT.getOpaque(memory, links + ((long) slot << 2)) & ~SPARE) - 1;
+    static int neighbor(MemorySegment memory, long links, int slot) {
+        return ((int) SLOT.getOpaque(memory, links + ((long) slot << 2)) & ~EVICTABLE) - 1;
     }
 
     /** Returns whether a slot holds an edge that any new edge may replace. */
     @HotPath
-    static boolean isSpare(MemorySegment memory, long links, int slot) {
+    static boolean isEvictable(MemorySegment memory, long links, int slot) {
         return (int) SLOT.getOpaque(memory, links + ((long) slot << 2)) < 0;
     }
 
@@ -134,13 +134,13 @@ final class NodeFiles implements AutoCloseable {
      * empty slot. Slots are aligned and cannot tear, but a concurrent update may yield a mix of old and new slots.
      */
     @HotPath
-    static void neighbours(MemorySegment memory, long links, int[] into) {
-        if (Kernels.usesVectors()) {
-            LinkLoads.copy(memory, links, into, NodeLayout.DEGREE);
+    static void readNeighbors(MemorySegment memory, long links, int[] dest) {
+        if (Kernels.isSimdEnabled()) {
+            NeighborCopyKernel.copy(memory, links, dest, NodeLayout.MAX_DEGREE);
         } else {
-            MemorySegment.copy(memory, INT, links, into, 0, NodeLayout.DEGREE);
-            for (int slot = 0; slot < NodeLayout.DEGREE; slot++) {
-                into[slot] &= ~SPARE;
+            MemorySegment.copy(memory, INT, links, dest, 0, NodeLayout.MAX_DEGREE);
+            for (int slot = 0; slot < NodeLayout.MAX_DEGREE; slot++) {
+                dest[slot] &= ~EVICTABLE;
             }
         }
     }
@@ -150,52 +150,52 @@ final class NodeFiles implements AutoCloseable {
      * of the slot. Requires the node's lock.
      */
     @HotPath
-    static void neighbourRelease(MemorySegment memory, long links, int slot, int neighbour) {
-        SLOT.setRelease(memory, links + ((long) slot << 2), neighbour + 1);
+    static void setNeighborRelease(MemorySegment memory, long links, int slot, int neighbor) {
+        SLOT.setRelease(memory, links + ((long) slot << 2), neighbor + 1);
     }
 
-    /** Like {@link #neighbourRelease}, but marks the edge as evictable. */
+    /** Like {@link #setNeighborRelease}, but marks the edge as evictable. */
     @HotPath
-    static void spareRelease(MemorySegment memory, long links, int slot, int neighbour) {
-        SLOT.setRelease(memory, links + ((long) slot << 2), neighbour + 1 | SPARE);
+    static void setEvictableRelease(MemorySegment memory, long links, int slot, int neighbor) {
+        SLOT.setRelease(memory, links + ((long) slot << 2), neighbor + 1 | EVICTABLE);
     }
 
     /** Returns the number of edges that point to a node. */
     @HotPath
     int inDegree(int node) {
-        return (int) COUNT.getOpaque(inDegrees[node >>> PAGE_BITS], node & IN_PAGE);
+        return (int) COUNT.getOpaque(inDegrees[node >>> PAGE_BITS], node & PAGE_MASK);
     }
 
     @HotPath
     void addInEdge(int node) {
-        COUNT.getAndAdd(inDegrees[node >>> PAGE_BITS], node & IN_PAGE, 1);
+        COUNT.getAndAdd(inDegrees[node >>> PAGE_BITS], node & PAGE_MASK, 1);
     }
 
     /** Non-atomic version of {@link #addInEdge} for single-threaded recovery. */
-    void countInEdge(int node) {
-        inDegrees[node >>> PAGE_BITS][node & IN_PAGE]++;
+    void addInEdgePlain(int node) {
+        inDegrees[node >>> PAGE_BITS][node & PAGE_MASK]++;
     }
 
     /** Decrements a node's in-degree unless it would reach zero. Returns whether it was decremented. */
     @HotPath
-    boolean dropInEdge(int node) {
+    boolean removeInEdgeUnlessLast(int node) {
         int[] counts = inDegrees[node >>> PAGE_BITS];
-        if ((int) COUNT.getAndAdd(counts, node & IN_PAGE, -1) > 1) {
+        if ((int) COUNT.getAndAdd(counts, node & PAGE_MASK, -1) > 1) {
             return true;
         }
-        COUNT.getAndAdd(counts, node & IN_PAGE, 1);
+        COUNT.getAndAdd(counts, node & PAGE_MASK, 1);
         return false;
     }
 
     /** Decrements a node's in-degree unconditionally. */
     @HotPath
     void removeInEdge(int node) {
-        COUNT.getAndAdd(inDegrees[node >>> PAGE_BITS], node & IN_PAGE, -1);
+        COUNT.getAndAdd(inDegrees[node >>> PAGE_BITS], node & PAGE_MASK, -1);
     }
 
     /** Returns the number of nodes whose code space is allocated. Requires the graph's lock. */
-    int withCodes() {
-        return withCodes;
+    int allocatedCodes() {
+        return allocatedCodes;
     }
 
     /**
@@ -205,21 +205,21 @@ final class NodeFiles implements AutoCloseable {
      *     graph existed
      * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, leaving the graph unchanged
      */
-    void prepare(int node, long nextRowBytes) {
-        prepareCode(node, nextRowBytes);
-        if (node >= prepared) {
-            int end = endAhead(node);
+    void allocate(int node, long nextRowBytes) {
+        allocateCode(node, nextRowBytes);
+        if (node >= allocatedNodes) {
+            int end = preallocationEnd(node);
             long links = linksOffset(node);
-            files[file(node)].zeroFillInPages(links, links + (long) (end - node) * NodeLayout.LINK_BYTES);
-            preparedUpTo(end);
+            files[fileIndex(node)].zeroFillInPages(links, links + (long) (end - node) * NodeLayout.NEIGHBOR_LIST_BYTES);
+            markAllocated(end);
         }
     }
 
     /**
-     * Like {@link #prepare}, but for the code only. Zero-filling a neighbor list long before it is used would cause
+     * Like {@link #allocate}, but for the code only. Zero-filling a neighbor list long before it is used would cause
      * needless writeback.
      */
-    void prepareCode(int node, long nextRowBytes) {
+    void allocateCode(int node, long nextRowBytes) {
         if (files.length == 0 && !budget.fits(layout.fileBytes() + nextRowBytes)) {
             throw new VectorsException(
                     Reason.BUDGET_EXCEEDED,
@@ -228,46 +228,46 @@ final class NodeFiles implements AutoCloseable {
         while (node >>> shift >= files.length) {
             createFile();
         }
-        if (node >= withCodes) {
-            int end = endAhead(node);
+        if (node >= allocatedCodes) {
+            int end = preallocationEnd(node);
             long codes = codeOffset(node) + (long) (end - node) * codeStride;
-            if (codes > preparedCodes) {
-                preparedCodes = files[file(node)].zeroFillAhead(preparedCodes, codes, linksOffset);
+            if (codes > codeLimitOffset) {
+                codeLimitOffset = files[fileIndex(node)].zeroFillToHugePageEnd(codeLimitOffset, codes, linksOffset);
             }
-            withCodes = end;
+            allocatedCodes = end;
         }
     }
 
-    private int endAhead(int node) {
-        return (int) Math.min((long) (file(node) + 1) << shift, (long) node + WRITE_AHEAD_NODES);
+    private int preallocationEnd(int node) {
+        return (int) Math.min((long) (fileIndex(node) + 1) << shift, (long) node + PREALLOCATION_NODES);
     }
 
-    private void preparedUpTo(int end) {
+    private void markAllocated(int end) {
         int pages = Math.ceilDiv(end, 1 << PAGE_BITS);
         if (pages > inDegrees.length) {
-            int[][] more = Arrays.copyOf(inDegrees, pages);
+            int[][] grown = Arrays.copyOf(inDegrees, pages);
             for (int page = inDegrees.length; page < pages; page++) {
-                more[page] = new int[1 << PAGE_BITS];
+                grown[page] = new int[1 << PAGE_BITS];
             }
-            inDegrees = more;
+            inDegrees = grown;
         }
-        prepared = end;
+        allocatedNodes = end;
     }
 
     private void createFile() {
         Path path = path(files.length);
         long bytes = layout.fileBytes();
-        budget.reserveSpare(path, bytes);
+        budget.reserveOptional(path, bytes);
         try {
             Files.deleteIfExists(path);
             MappedFile file = MappedFile.create(path, bytes);
             try {
                 file.zeroFill(0, NodeLayout.HEADER_BYTES);
                 // A SIMD load of the last code can extend into the first neighbor list, so allocate that too.
-                file.zeroFill(linksOffset, linksOffset + NodeLayout.LINK_BYTES);
+                file.zeroFill(linksOffset, linksOffset + NodeLayout.NEIGHBOR_LIST_BYTES);
                 NodeFileHeader.write(file.memory(), layout, seed, files.length);
                 add(file);
-                preparedCodes = NodeLayout.HEADER_BYTES;
+                codeLimitOffset = NodeLayout.HEADER_BYTES;
             } catch (RuntimeException e) {
                 file.close();
                 throw e;
@@ -291,17 +291,17 @@ final class NodeFiles implements AutoCloseable {
         for (int first = 0; first < count; first += layout.nodesPerFile()) {
             MappedFile file = MappedFile.open(path(files.length), layout.fileBytes());
             try {
-                NodeFileHeader.check(file.path(), file.memory(), layout, seed, files.length);
+                NodeFileHeader.validate(file.path(), file.memory(), layout, seed, files.length);
             } catch (RuntimeException e) {
                 file.close();
                 throw e;
             }
-            budget.adopt(file.bytes());
+            budget.reserveUnchecked(file.bytes());
             add(file);
         }
-        preparedUpTo(count);
-        withCodes = count;
-        preparedCodes = codeOffset(count);
+        markAllocated(count);
+        allocatedCodes = count;
+        codeLimitOffset = codeOffset(count);
     }
 
     /**
@@ -316,21 +316,21 @@ final class NodeFiles implements AutoCloseable {
             long codes = codeOffset(node);
             long links = linksOffset(node);
             file.requireReadable(codes, codes + (long) (end - node) * codeStride);
-            file.requireReadable(links, links + (long) (end - node) * NodeLayout.LINK_BYTES);
+            file.requireReadable(links, links + (long) (end - node) * NodeLayout.NEIGHBOR_LIST_BYTES);
             node = end;
         }
     }
 
     private void add(MappedFile file) {
-        MemorySegment[] moreMemories = Arrays.copyOf(memories, memories.length + 1);
-        moreMemories[memories.length] = file.memory();
-        long[] moreBases = Arrays.copyOf(bases, bases.length + 1);
-        moreBases[bases.length] = file.address();
-        MappedFile[] more = Arrays.copyOf(files, files.length + 1);
-        more[files.length] = file;
-        memories = moreMemories;
-        bases = moreBases;
-        files = more;
+        MemorySegment[] newMappings = Arrays.copyOf(mappings, mappings.length + 1);
+        newMappings[mappings.length] = file.memory();
+        long[] newAddresses = Arrays.copyOf(baseAddresses, baseAddresses.length + 1);
+        newAddresses[baseAddresses.length] = file.address();
+        MappedFile[] grown = Arrays.copyOf(files, files.length + 1);
+        grown[files.length] = file;
+        mappings = newMappings;
+        baseAddresses = newAddresses;
+        files = grown;
     }
 
     private Path path(int index) {
@@ -350,19 +350,19 @@ final class NodeFiles implements AutoCloseable {
     }
 
     /** Releases the disk budget charged by {@link #open}. Call after closing. */
-    void releaseAll() {
+    void releaseBudget() {
         budget.release(files.length * layout.fileBytes());
     }
 
     /** Syncs all files, flushing the ranges used by the first {@code count} nodes in chunks. */
-    void force(int count) {
-        long left = count;
+    void sync(int count) {
+        long remaining = count;
         for (MappedFile file : files) {
-            long nodes = Math.min(left, layout.nodesPerFile());
-            left -= nodes;
-            file.forceInPieces(0, NodeLayout.HEADER_BYTES + nodes * codeStride);
-            file.forceInPieces(linksOffset, linksOffset + nodes * NodeLayout.LINK_BYTES);
-            file.force();
+            long nodes = Math.min(remaining, layout.nodesPerFile());
+            remaining -= nodes;
+            file.syncInChunks(0, NodeLayout.HEADER_BYTES + nodes * codeStride);
+            file.syncInChunks(linksOffset, linksOffset + nodes * NodeLayout.NEIGHBOR_LIST_BYTES);
+            file.sync();
         }
     }
 

@@ -11,10 +11,10 @@ package io.grape.vectors.graph;
  *      +  N 128   links         32 slots per node: neighbor id + 1, or 0 if empty; the top bit marks an
  *                               evictable edge; slots use release writes and opaque reads
  *
- * Code for up to {@value #LARGEST_PLAIN} dimensions; W = ceil(D / 4)
+ * Code for up to {@value #MAX_SINGLE_LINE_DIMENSION} dimensions; W = ceil(D / 4)
  * offset   size   field         meaning
  *      0    2 W   quantized     4 bits per dimension; dimension n W + w is nibble n of 16-bit word w
- *  S - 8      4   factor        correction factor f, see {@link NodeCode}
+ *  S - 8      4   factor        correction factor f, see {@link RaBitQEncoder}
  *  S - 4      4   norm          squared norm of the centered vector
  *
  * Code for higher dimensions; G = 8 ceil(D / 64)
@@ -38,20 +38,20 @@ package io.grape.vectors.graph;
  */
 record NodeLayout(int dimension, int nodesPerFile) {
     /** Maximum number of neighbors per node. */
-    static final int DEGREE = 32;
+    static final int MAX_DEGREE = 32;
 
-    static final int LINE_BYTES = 64;
+    static final int CACHE_LINE_BYTES = 64;
 
     static final int HEADER_BYTES = 64;
-    static final int LINK_BYTES = DEGREE * Integer.BYTES;
+    static final int NEIGHBOR_LIST_BYTES = MAX_DEGREE * Integer.BYTES;
     /**
      * Highest dimension at which a 4-bit code and its factors fit in one cache line, so that a binary code would not
      * help.
      */
-    static final int LARGEST_PLAIN = 112;
+    static final int MAX_SINGLE_LINE_DIMENSION = 112;
 
     private static final int FACTOR_BYTES = 8;
-    private static final int SIGN_FACTOR_BYTES = 16;
+    private static final int BINARY_FACTOR_BYTES = 16;
 
     /** Returns the dimension rounded up to a multiple of four. */
     int paddedDimension() {
@@ -64,36 +64,36 @@ record NodeLayout(int dimension, int nodesPerFile) {
     }
 
     /** Returns whether a binary code precedes the 4-bit code. */
-    boolean hasSigns() {
-        return dimension > LARGEST_PLAIN;
+    boolean hasBinaryCode() {
+        return dimension > MAX_SINGLE_LINE_DIMENSION;
     }
 
     /** Returns the size of the binary code, or 0 if there is none. */
-    int signBytes() {
-        return hasSigns() ? (dimension + 63) / 64 * 8 : 0;
+    int binaryCodeBytes() {
+        return hasBinaryCode() ? (dimension + 63) / 64 * 8 : 0;
     }
 
     /** Returns the offset of the binary code's correction factor, which is followed by its standard error. */
-    int signFactorOffset() {
-        return signBytes();
+    int binaryFactorOffset() {
+        return binaryCodeBytes();
     }
 
-    int levelOffset() {
-        return hasSigns() ? toLines(signBytes() + SIGN_FACTOR_BYTES) : 0;
+    int quantizedOffset() {
+        return hasBinaryCode() ? alignToCacheLine(binaryCodeBytes() + BINARY_FACTOR_BYTES) : 0;
     }
 
     /** Returns the distance in bytes between consecutive codes. */
     int codeStride() {
-        int levels = 2 * words();
-        return toLines(levelOffset() + levels + (hasSigns() ? 0 : FACTOR_BYTES));
+        int quantizedBytes = 2 * words();
+        return alignToCacheLine(quantizedOffset() + quantizedBytes + (hasBinaryCode() ? 0 : FACTOR_BYTES));
     }
 
     int factorOffset() {
-        return hasSigns() ? signBytes() + SIGN_FACTOR_BYTES - Float.BYTES : codeStride() - FACTOR_BYTES;
+        return hasBinaryCode() ? binaryCodeBytes() + BINARY_FACTOR_BYTES - Float.BYTES : codeStride() - FACTOR_BYTES;
     }
 
     int normOffset() {
-        return hasSigns() ? signBytes() + FACTOR_BYTES : codeStride() - Float.BYTES;
+        return hasBinaryCode() ? binaryCodeBytes() + FACTOR_BYTES : codeStride() - Float.BYTES;
     }
 
     long linksOffset() {
@@ -101,15 +101,15 @@ record NodeLayout(int dimension, int nodesPerFile) {
     }
 
     long fileBytes() {
-        return linksOffset() + (long) nodesPerFile * LINK_BYTES;
+        return linksOffset() + (long) nodesPerFile * NEIGHBOR_LIST_BYTES;
     }
 
     /** Returns the combined size of a node's code and neighbor list. */
     int nodeBytes() {
-        return codeStride() + LINK_BYTES;
+        return codeStride() + NEIGHBOR_LIST_BYTES;
     }
 
-    private static int toLines(int bytes) {
-        return (bytes + LINE_BYTES - 1) & -LINE_BYTES;
+    private static int alignToCacheLine(int bytes) {
+        return (bytes + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     }
 }

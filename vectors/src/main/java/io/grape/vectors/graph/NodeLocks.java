@@ -8,19 +8,19 @@ final class NodeLocks {
     private static final int STRIPES = 1 << 12;
     private static final int SPACING = 4;
 
-    private final AtomicIntegerArray taken = new AtomicIntegerArray(STRIPES * SPACING);
+    private final AtomicIntegerArray locked = new AtomicIntegerArray(STRIPES * SPACING);
 
     @HotPath
     void lock(int node) {
         int stripe = stripe(node);
-        while (!taken.compareAndSet(stripe, 0, 1)) {
+        while (!locked.compareAndSet(stripe, 0, 1)) {
             Thread.onSpinWait();
         }
     }
 
     @HotPath
     void unlock(int node) {
-        taken.setRelease(stripe(node), 0);
+        locked.setRelease(stripe(node), 0);
     }
 
     private static int stripe(int node) {

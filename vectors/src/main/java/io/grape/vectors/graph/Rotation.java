@@ -1,7 +1,7 @@
 package io.grape.vectors.graph;
 
 import io.grape.platform.HotPath;
-import io.grape.vectors.graph.simd.Transforms;
+import io.grape.vectors.graph.simd.HadamardKernel;
 import io.grape.vectors.kernel.Kernels;
 import java.util.SplittableRandom;
 
@@ -17,14 +17,14 @@ final class Rotation {
     private static final int ROUNDS = 4;
 
     private final int dimension;
-    private final int power;
+    private final int transformSize;
     private final float scale;
     private final float[] signs;
 
     Rotation(int dimension, long seed) {
         this.dimension = dimension;
-        power = Integer.highestOneBit(dimension);
-        scale = (float) (1 / Math.sqrt(power));
+        transformSize = Integer.highestOneBit(dimension);
+        scale = (float) (1 / Math.sqrt(transformSize));
         signs = new float[ROUNDS * dimension];
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < signs.length; i++) {
@@ -40,7 +40,7 @@ final class Rotation {
             for (int i = 0; i < dimension; i++) {
                 vector[i] *= signs[first + i];
             }
-            transform(vector, (round & 1) == 0 ? 0 : dimension - power);
+            hadamard(vector, (round & 1) == 0 ? 0 : dimension - transformSize);
         }
     }
 
@@ -49,30 +49,30 @@ final class Rotation {
      * registers.
      */
     @HotPath
-    private void transform(float[] vector, int start) {
+    private void hadamard(float[] vector, int start) {
         int half = 1;
-        if (Kernels.usesVectors() && power >= Transforms.lanes()) {
-            for (int level = 0; half < Transforms.lanes(); level++) {
-                Transforms.lanes(vector, start, power, level);
+        if (Kernels.isSimdEnabled() && transformSize >= HadamardKernel.lanes()) {
+            for (int level = 0; half < HadamardKernel.lanes(); level++) {
+                HadamardKernel.lanes(vector, start, transformSize, level);
                 half <<= 1;
             }
-            for (; half < power; half <<= 1) {
-                Transforms.vectors(vector, start, power, half);
+            for (; half < transformSize; half <<= 1) {
+                HadamardKernel.butterflyAcrossVectors(vector, start, transformSize, half);
             }
         } else {
-            for (; half < power; half <<= 1) {
-                for (int block = start; block < start + power; block += half << 1) {
-                    transformBlock(vector, block, half);
+            for (; half < transformSize; half <<= 1) {
+                for (int block = start; block < start + transformSize; block += half << 1) {
+                    butterfly(vector, block, half);
                 }
             }
         }
-        for (int i = start; i < start + power; i++) {
+        for (int i = start; i < start + transformSize; i++) {
             vector[i] *= scale;
         }
     }
 
     @HotPath
-    private static void transformBlock(float[] vector, int block, int half) {
+    private static void butterfly(float[] vector, int block, int half) {
         for (int i = block; i < block + half; i++) {
             float a = vector[i];
             float b = vector[i + half];

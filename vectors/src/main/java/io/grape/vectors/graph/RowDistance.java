@@ -2,7 +2,7 @@ package io.grape.vectors.graph;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import io.grape.vectors.graph.simd.RowDistances;
+import io.grape.vectors.graph.simd.RowDistanceKernel;
 import io.grape.vectors.kernel.Kernels;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -17,13 +17,13 @@ import java.nio.ByteOrder;
 public final class RowDistance {
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-    private static final int STEP = Kernels.vectorBytes();
+    private static final int SIMD_BYTES = Kernels.vectorBytes();
 
-    private static final float LEAST_SCALE = 1e-12f;
-    private static final float LARGEST_SCALE = 1e12f;
+    private static final float MIN_SCALE = 1e-12f;
+    private static final float MAX_SCALE = 1e12f;
 
     /** Smallest squared norm for which the inverted vector can be squared without overflow. */
-    private static final float LEAST_SQUARED_LENGTH = 1e-36f;
+    private static final float MIN_SQUARED_NORM = 1e-36f;
 
     private RowDistance() {}
 
@@ -32,9 +32,9 @@ public final class RowDistance {
      * or 0 for a near-zero vector.
      */
     @HotPath
-    public static float inverting(long row, int bytes) {
-        float squared = ordered(row, 1, row, 0, bytes);
-        return squared < LEAST_SQUARED_LENGTH ? 0 : 1 / squared;
+    public static float inversionScale(long row, int bytes) {
+        float squared = squaredByRatio(row, 1, row, 0, bytes);
+        return squared < MIN_SQUARED_NORM ? 0 : 1 / squared;
     }
 
     /**
@@ -45,12 +45,12 @@ public final class RowDistance {
     @HotPath
     static float squared(long a, float aScale, long b, float bScale, int bytes) {
         // Order the operands by scale, so that the result is exactly symmetric.
-        float least = Math.min(aScale, bScale);
-        float most = Math.max(aScale, bScale);
-        if (least < LEAST_SCALE || most > LARGEST_SCALE) {
-            return scaled(a, aScale, b, bScale, bytes);
+        float minScale = Math.min(aScale, bScale);
+        float maxScale = Math.max(aScale, bScale);
+        if (minScale < MIN_SCALE || maxScale > MAX_SCALE) {
+            return squaredWithScales(a, aScale, b, bScale, bytes);
         }
-        return aScale == least ? ordered(a, aScale, b, bScale, bytes) : ordered(b, bScale, a, aScale, bytes);
+        return aScale == minScale ? squaredByRatio(a, aScale, b, bScale, bytes) : squaredByRatio(b, bScale, a, aScale, bytes);
     }
 
     /**
@@ -58,11 +58,11 @@ public final class RowDistance {
      * two.
      */
     @HotPath
-    private static float ordered(long a, float aScale, long b, float bScale, int bytes) {
+    private static float squaredByRatio(long a, float aScale, long b, float bScale, int bytes) {
         float ratio = bScale / aScale;
-        float sum = Kernels.usesVectors()
-                ? RowDistances.byRatio(a, b, ratio, bytes)
-                : byRatio(a, b, ratio, bytes, 0, Float.BYTES);
+        float sum = Kernels.isSimdEnabled()
+                ? RowDistanceKernel.sumByRatio(a, b, ratio, bytes)
+                : sumByRatio(a, b, ratio, bytes, 0, Float.BYTES);
         return aScale * aScale * sum;
     }
 
@@ -71,17 +71,17 @@ public final class RowDistance {
      * multiple of the stride after it.
      */
     @HotPath
-    private static float byRatio(long a, long b, float ratio, int bytes, int lane, int apart) {
-        if (apart < STEP) {
-            return byRatio(a, b, ratio, bytes, lane, 2 * apart) + byRatio(a, b, ratio, bytes, lane + apart, 2 * apart);
+    private static float sumByRatio(long a, long b, float ratio, int bytes, int lane, int laneStride) {
+        if (laneStride < SIMD_BYTES) {
+            return sumByRatio(a, b, ratio, bytes, lane, 2 * laneStride) + sumByRatio(a, b, ratio, bytes, lane + laneStride, 2 * laneStride);
         }
         float even = 0;
         float odd = 0;
-        for (int at = lane; at < bytes; at += 2 * STEP) {
-            float first = Math.fma(load(b, at), -ratio, load(a, at));
+        for (int offset = lane; offset < bytes; offset += 2 * SIMD_BYTES) {
+            float first = Math.fma(load(b, offset), -ratio, load(a, offset));
             even = Math.fma(first, first, even);
-            if (at + STEP < bytes) {
-                float second = Math.fma(load(b, at + STEP), -ratio, load(a, at + STEP));
+            if (offset + SIMD_BYTES < bytes) {
+                float second = Math.fma(load(b, offset + SIMD_BYTES), -ratio, load(a, offset + SIMD_BYTES));
                 odd = Math.fma(second, second, odd);
             }
         }
@@ -90,28 +90,28 @@ public final class RowDistance {
 
     /** Fallback for extreme scales, whose square or ratio would overflow or underflow a float. */
     @HotPath
-    private static float scaled(long a, float aScale, long b, float bScale, int bytes) {
-        return Kernels.usesVectors()
-                ? RowDistances.scaled(a, aScale, b, bScale, bytes)
-                : scaled(a, aScale, b, bScale, bytes, 0, Float.BYTES);
+    private static float squaredWithScales(long a, float aScale, long b, float bScale, int bytes) {
+        return Kernels.isSimdEnabled()
+                ? RowDistanceKernel.squaredWithScales(a, aScale, b, bScale, bytes)
+                : squaredWithScales(a, aScale, b, bScale, bytes, 0, Float.BYTES);
     }
 
     @HotPath
-    private static float scaled(long a, float aScale, long b, float bScale, int bytes, int lane, int apart) {
-        if (apart < STEP) {
-            return scaled(a, aScale, b, bScale, bytes, lane, 2 * apart)
-                    + scaled(a, aScale, b, bScale, bytes, lane + apart, 2 * apart);
+    private static float squaredWithScales(long a, float aScale, long b, float bScale, int bytes, int lane, int laneStride) {
+        if (laneStride < SIMD_BYTES) {
+            return squaredWithScales(a, aScale, b, bScale, bytes, lane, 2 * laneStride)
+                    + squaredWithScales(a, aScale, b, bScale, bytes, lane + laneStride, 2 * laneStride);
         }
         float sum = 0;
-        for (int at = lane; at < bytes; at += STEP) {
-            float difference = load(a, at) * aScale - load(b, at) * bScale;
+        for (int offset = lane; offset < bytes; offset += SIMD_BYTES) {
+            float difference = load(a, offset) * aScale - load(b, offset) * bScale;
             sum = Math.fma(difference, difference, sum);
         }
         return sum;
     }
 
     @HotPath
-    private static float load(long row, int at) {
-        return AddressSpace.ALL.get(FLOAT, row + at);
+    private static float load(long row, int offset) {
+        return AddressSpace.ALL.get(FLOAT, row + offset);
     }
 }

@@ -11,10 +11,10 @@ import java.util.Arrays;
  */
 public interface RowVectors {
     /** Sequence number that denotes the latest state in {@link #isLiveAt}. */
-    long NOW = Long.MAX_VALUE;
+    long LATEST = Long.MAX_VALUE;
 
-    /** Maximum sample size of {@link #areMostlyDead}. */
-    int SAMPLED_ROWS = 16_384;
+    /** Maximum sample size of {@link #areMostlyDeleted}. */
+    int MAX_SAMPLED_ROWS = 16_384;
 
     /** Returns the number of rows. Rows are append-only. */
     long rowCount();
@@ -52,25 +52,25 @@ public interface RowVectors {
      *
      * @return a value that the caller must store, so that the JIT cannot eliminate the loads
      */
-    long touch(int row);
+    long prefetch(int row);
 
     /** Returns whether the row is neither replaced nor deleted as of {@code sequence}. */
     boolean isLiveAt(int row, long sequence);
 
-    /** Returns the sequence number at which the row was replaced or deleted, or {@link #NOW} if it is live. */
-    long endedAt(int row);
+    /** Returns the sequence number at which the row was replaced or deleted, or {@link #LATEST} if it is live. */
+    long deletedAt(int row);
 
     /** Estimates by sampling whether most rows from {@code first} onwards are deleted as of {@code sequence}. */
-    default boolean areMostlyDead(int first, long sequence) {
+    default boolean areMostlyDeleted(int first, long sequence) {
         long end = rowCount();
-        long step = 1 + (end - first) / SAMPLED_ROWS;
-        long looked = 0;
-        long dead = 0;
+        long step = 1 + (end - first) / MAX_SAMPLED_ROWS;
+        long sampled = 0;
+        long deleted = 0;
         for (long row = first; row < end; row += step) {
-            looked++;
-            dead += isLiveAt((int) row, sequence) ? 0 : 1;
+            sampled++;
+            deleted += isLiveAt((int) row, sequence) ? 0 : 1;
         }
-        return 2 * dead > looked;
+        return 2 * deleted > sampled;
     }
 
     /** Returns the sequence number at which the row was appended. Increases with the row number. */
@@ -81,12 +81,12 @@ public interface RowVectors {
 
     /** Copies a row's scaled vector and zero-fills the rest of the array. */
     @HotPath
-    default void copy(int row, int dimension, float[] into) {
-        long at = address(row);
+    default void copy(int row, int dimension, float[] dest) {
+        long address = address(row);
         float scale = scale(row);
         for (int i = 0; i < dimension; i++) {
-            into[i] = AddressSpace.ALL.get(NodeFiles.FLOAT, at + ((long) i << 2)) * scale;
+            dest[i] = AddressSpace.ALL.get(NodeFiles.FLOAT, address + ((long) i << 2)) * scale;
         }
-        Arrays.fill(into, dimension, into.length, 0);
+        Arrays.fill(dest, dimension, dest.length, 0);
     }
 }

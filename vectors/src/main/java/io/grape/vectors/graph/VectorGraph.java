@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * is derived state: {@link #checkpoint} makes it durable, and it is rebuilt if it is corrupt or its parameters have
  * changed.
  *
- * <p>Each {@link Linker} and the single {@link GraphSweep} are confined to a thread. Readers search concurrently,
+ * <p>Each {@link GraphInserter} and the single {@link GraphMaintenance} are confined to a thread. Readers search concurrently,
  * each holding a pin and using its own {@link GraphSearcher}.
  */
 public final class VectorGraph implements AutoCloseable {
@@ -32,10 +32,10 @@ public final class VectorGraph implements AutoCloseable {
      * Minimum number of operations between consolidation barriers. The interval grows with the number of indexed
      * rows.
      */
-    private static final long LEAST_OPERATIONS = 64;
+    private static final long MIN_BARRIER_INTERVAL = 64;
 
-    private static final int ROWS_DIVISOR = 16;
-    private static final long FAR_BEHIND_ROWS = 16_384;
+    private static final int BARRIER_INTERVAL_DIVISOR = 16;
+    private static final long LARGE_BACKLOG_ROWS = 16_384;
 
     private final Path directory;
     private final GraphConfig config;
@@ -45,24 +45,24 @@ public final class VectorGraph implements AutoCloseable {
     private final Rotation rotation;
     private final EntryPoints entries = new EntryPoints();
     private final DistanceGrowth growth = new DistanceGrowth();
-    private final List<Linker> linkers = new ArrayList<>();
-    private final Object checkpointing = new Object();
-    private final ChangeMark changes;
-    private float[] centre = {};
-    private volatile @Nullable QuerySpace space;
+    private final List<GraphInserter> inserters = new ArrayList<>();
+    private final Object checkpointLock = new Object();
+    private final DirtyMarker dirtyMarker;
+    private float[] centroid = {};
+    private volatile @Nullable QuantizationTransform transform;
     private volatile int claimed;
     private volatile int indexed;
-    private volatile boolean counted = true;
-    private boolean surveyed;
-    private volatile LostNodes lost = LostNodes.NONE;
-    private final CodeChecks checks;
+    private volatile boolean verified = true;
+    private boolean reachabilityChecked;
+    private volatile UnreachableNodes unreachable = UnreachableNodes.NONE;
+    private final CodeChecksums checksums;
     /** Holds the expected code checksums until a reopened graph has been verified. */
-    private volatile @Nullable GraphManifest checked;
-    private volatile long linked;
-    private volatile long retired;
-    private volatile long mark = LEAST_OPERATIONS;
+    private volatile @Nullable GraphManifest manifestToVerify;
+    private volatile long insertedCount;
+    private volatile long removedCount;
+    private volatile long barrier = MIN_BARRIER_INTERVAL;
     /** Rows appended before this sequence number are inserted as of it. */
-    private volatile long since;
+    private volatile long minInsertSequence;
 
     private VectorGraph(Path directory, GraphConfig config, RowVectors rows, DiskBudget budget) {
         this.directory = directory;
@@ -70,8 +70,8 @@ public final class VectorGraph implements AutoCloseable {
         this.rows = rows;
         NodeLayout layout = new NodeLayout(config.dimension(), config.nodesPerFile());
         this.nodes = new NodeFiles(directory, layout, config.seed(), budget);
-        this.changes = new ChangeMark(directory);
-        this.checks = new CodeChecks(nodes);
+        this.dirtyMarker = new DirtyMarker(directory);
+        this.checksums = new CodeChecksums(nodes);
         this.rotation = new Rotation(layout.paddedDimension(), config.seed());
     }
 
@@ -90,14 +90,14 @@ public final class VectorGraph implements AutoCloseable {
                 return graph;
             } catch (VectorsException e) {
                 graph.close();
-                graph.nodes.releaseAll();
+                graph.nodes.releaseBudget();
                 if (e.reason() == Reason.IO_FAILED || e.reason() == Reason.DISK_FULL) {
                     throw e;
                 }
                 LOGGER.warn("Rebuilding graph index: directory={} reason=\"{}\"", directory, e.getMessage());
             }
         }
-        discard(directory);
+        deleteFiles(directory);
         return new VectorGraph(directory, config, rows, budget);
     }
 
@@ -110,7 +110,7 @@ public final class VectorGraph implements AutoCloseable {
         // The store may be behind the graph, but the rows that they share must match.
         GraphManifest.Progress progress = manifest.progress();
         int upTo = (int) Math.min(progress.indexed(), rows.rowCount());
-        if (upTo < config.firstRows()
+        if (upTo < config.trainingRows()
                 || rows.fingerprint(0) != manifest.fingerprints().first()
                 || (upTo == progress.indexed()
                         && rows.fingerprint(upTo - 1) != manifest.fingerprints().last())) {
@@ -122,40 +122,40 @@ public final class VectorGraph implements AutoCloseable {
             throw new VectorsException(Reason.CORRUPT_FILE, "graph has no entry point");
         }
         growth.restore(manifest.growth().sum(), manifest.growth().samples());
-        makeSpace(manifest.centre());
-        mark = progress.mark();
-        since = beginning(upTo);
-        checked = manifest;
-        counted = false;
-        boolean changed = changes.restore();
-        if (changed || upTo < progress.indexed() || rows.sequence() < progress.sequence()) {
+        initTransform(manifest.centroid());
+        barrier = progress.barrier();
+        minInsertSequence = catchUpSequence(upTo);
+        manifestToVerify = manifest;
+        verified = false;
+        boolean dirty = dirtyMarker.restore();
+        if (dirty || upTo < progress.indexed() || rows.sequence() < progress.sequence()) {
             nodes.requireReadable(0, upTo);
-            survey(upTo);
+            checkReachability(upTo);
         }
         claimed = upTo;
         indexed = upTo;
     }
 
     /** Runs crash recovery on neighbor lists that may be ahead of the recovered state. */
-    private void survey(int upTo) {
-        changes.begin();
+    private void checkReachability(int upTo) {
+        dirtyMarker.beginUpdate();
         try {
-            GraphSurvey survey = new GraphSurvey(nodes, rows, entries, upTo);
-            lost = survey.run();
-            linked = survey.linked();
-            surveyed = true;
-            entries.group(rows);
+            ReachabilityCheck check = new ReachabilityCheck(nodes, rows, entries, upTo);
+            unreachable = check.run();
+            insertedCount = check.connectedCount();
+            reachabilityChecked = true;
+            entries.regroup(rows);
         } finally {
-            changes.end();
+            dirtyMarker.endUpdate();
         }
         LOGGER.info(
                 "Recovering graph modified after its checkpoint: directory={} nodesToReinsert={} nodes={}",
                 directory,
-                lost.count(),
+                unreachable.count(),
                 upTo);
     }
 
-    private static void discard(Path directory) {
+    private static void deleteFiles(Path directory) {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "graph{-*,.manifest,.changed}")) {
             for (Path file : files) {
                 Files.delete(file);
@@ -166,17 +166,17 @@ public final class VectorGraph implements AutoCloseable {
     }
 
     /** Returns the dimension of transformed vectors, including padding. */
-    public int codedDimension() {
+    public int paddedDimension() {
         return nodes.layout().paddedDimension();
     }
 
     /**
-     * Rotates and centers a vector in place. The vector must be zero-padded to {@link #codedDimension}. Thread-safe,
+     * Rotates and centers a vector in place. The vector must be zero-padded to {@link #paddedDimension}. Thread-safe,
      * but requires at least one indexed row.
      */
     @HotPath
-    public void enter(float[] vector) {
-        space().enter(vector);
+    public void applyTransform(float[] vector) {
+        transform().apply(vector);
     }
 
     /** Returns the construction parameters. */
@@ -198,77 +198,77 @@ public final class VectorGraph implements AutoCloseable {
     /** Returns the number of nodes inserted and not yet removed. Thread-safe, but approximate during updates. */
     @HotPath
     public long nodeCount() {
-        return linked - retired;
+        return insertedCount - removedCount;
     }
 
     /** Adds nodes found during recovery to the node count. */
-    synchronized void addLinked(long count) {
-        linked += count;
+    synchronized void addInserted(long count) {
+        insertedCount += count;
     }
 
-    synchronized void addRetired(long count) {
-        retired += count;
+    synchronized void addRemoved(long count) {
+        removedCount += count;
     }
 
     /** Creates an inserter for use by one thread. */
-    public synchronized Linker newLinker() {
-        Linker linker = new Linker(this, nodes, locks, rows);
-        linkers.add(linker);
-        return linker;
+    public synchronized GraphInserter newInserter() {
+        GraphInserter inserter = new GraphInserter(this, nodes, locks, rows);
+        inserters.add(inserter);
+        return inserter;
     }
 
     /**
      * Creates the maintenance task, which must run on the given inserter's thread. Only one may be in use at a time.
      */
-    public GraphSweep newSweep(Linker linker) {
-        return new GraphSweep(this, linker, nodes, rows);
+    public GraphMaintenance newMaintenance(GraphInserter inserter) {
+        return new GraphMaintenance(this, inserter, nodes, rows);
     }
 
-    synchronized void leave(Linker linker) {
-        linkers.remove(linker);
+    synchronized void unregister(GraphInserter inserter) {
+        inserters.remove(inserter);
     }
 
     /**
      * Claims the next row to insert. Returns -1 if no row is ready, the barrier blocks it, or the graph is still
      * being verified.
      */
-    synchronized int claim(Linker linker) {
+    synchronized int claim(GraphInserter inserter) {
         int node = claimed;
-        if (!counted || node >= rows.rowCount() || node == Integer.MAX_VALUE) {
+        if (!verified || node >= rows.rowCount() || node == Integer.MAX_VALUE) {
             return -1;
         }
-        if (space == null) {
-            if (rows.rowCount() < config.firstRows()) {
+        if (transform == null) {
+            if (rows.rowCount() < config.trainingRows()) {
                 return -1;
             }
-            makeSpace(QuerySpace.mean(rows, config));
-            since = beginning(0);
-            mark = Math.max(mark, since);
+            initTransform(QuantizationTransform.mean(rows, config));
+            minInsertSequence = catchUpSequence(0);
+            barrier = Math.max(barrier, minInsertSequence);
         }
-        if (rows.createdAt(node) > mark) {
+        if (rows.createdAt(node) > barrier) {
             return -1;
         }
-        nodes.prepare(node, rows.nextFileBytes());
-        changes.begin();
-        linker.current = node;
+        nodes.allocate(node, rows.nextFileBytes());
+        dirtyMarker.beginUpdate();
+        inserter.currentNode = node;
         claimed = node + 1;
         return node;
     }
 
     /** Completes an insertion started by {@link #claim}. */
-    synchronized void complete(Linker linker, boolean isLinked, double grown) {
-        if (isLinked) {
-            linked++;
-            growth.add(grown);
-            entries.offer(linker.current);
+    synchronized void complete(GraphInserter inserter, boolean inserted, double growthSample) {
+        if (inserted) {
+            insertedCount++;
+            growth.add(growthSample);
+            entries.offer(inserter.currentNode);
         }
-        linker.current = Linker.IDLE;
-        changes.end();
-        int done = claimed;
-        for (int i = 0; i < linkers.size(); i++) {
-            done = Math.min(done, linkers.get(i).current);
+        inserter.currentNode = GraphInserter.IDLE;
+        dirtyMarker.endUpdate();
+        int completedPrefix = claimed;
+        for (int i = 0; i < inserters.size(); i++) {
+            completedPrefix = Math.min(completedPrefix, inserters.get(i).currentNode);
         }
-        indexed = done;
+        indexed = completedPrefix;
     }
 
     /**
@@ -276,56 +276,56 @@ public final class VectorGraph implements AutoCloseable {
      * Inserting as of that number skips the deleted rows, which saves work when points are overwritten faster than
      * they are indexed.
      */
-    private long beginning(int first) {
+    private long catchUpSequence(int first) {
         long sequence = rows.sequence();
-        return rows.areMostlyDead(first, sequence) ? sequence : 0;
+        return rows.areMostlyDeleted(first, sequence) ? sequence : 0;
     }
 
     /** Returns the sequence number as of which a row is inserted. Rows deleted by then get no edges. */
     @HotPath
-    long linksAsOf(int row) {
-        return Math.max(since, rows.createdAt(row));
+    long insertSequence(int row) {
+        return Math.max(minInsertSequence, rows.createdAt(row));
     }
 
     /**
      * Returns the sequence number of the next consolidation check. Later rows are not inserted until the barrier
      * advances.
      */
-    long mark() {
-        return mark;
+    long barrier() {
+        return barrier;
     }
 
     /** Returns whether exactly the rows up to the barrier have been indexed. */
-    synchronized boolean isMarkReached() {
-        return rows.sequence() >= mark
+    synchronized boolean isBarrierReached() {
+        return rows.sequence() >= barrier
                 && claimed == indexed
-                && space != null
-                && (claimed >= rows.rowCount() || rows.createdAt(claimed) > mark);
+                && transform != null
+                && (claimed >= rows.rowCount() || rows.createdAt(claimed) > barrier);
     }
 
     /** Returns whether the next row is waiting for the barrier to advance. */
-    synchronized boolean isMarkWaitedFor() {
-        return claimed < rows.rowCount() && rows.createdAt(claimed) > mark;
+    synchronized boolean isBlockedByBarrier() {
+        return claimed < rows.rowCount() && rows.createdAt(claimed) > barrier;
     }
 
     /**
      * Advances to the first later barrier at or after the given sequence number. Skips to the current sequence number
      * if the backlog is large and mostly deleted.
      */
-    synchronized void passMark(long operation) {
-        long step = Math.max(LEAST_OPERATIONS, indexed / ROWS_DIVISOR);
-        mark += step * Math.max(1, Math.ceilDiv(operation - mark, step));
-        if (rows.rowCount() - claimed >= FAR_BEHIND_ROWS) {
-            since = Math.max(since, beginning(claimed));
-            mark = Math.max(mark, since);
+    synchronized void advanceBarrier(long minSequence) {
+        long step = Math.max(MIN_BARRIER_INTERVAL, indexed / BARRIER_INTERVAL_DIVISOR);
+        barrier += step * Math.max(1, Math.ceilDiv(minSequence - barrier, step));
+        if (rows.rowCount() - claimed >= LARGE_BACKLOG_ROWS) {
+            minInsertSequence = Math.max(minInsertSequence, catchUpSequence(claimed));
+            barrier = Math.max(barrier, minInsertSequence);
         }
     }
 
-    private void makeSpace(float[] mean) {
+    private void initTransform(float[] mean) {
         float[] padded = new float[nodes.layout().paddedDimension()];
         System.arraycopy(mean, 0, padded, 0, mean.length);
-        centre = mean;
-        space = new QuerySpace(rotation, padded);
+        centroid = mean;
+        transform = new QuantizationTransform(rotation, padded);
     }
 
     /**
@@ -333,19 +333,19 @@ public final class VectorGraph implements AutoCloseable {
      * pin.
      */
     public void checkpoint() {
-        synchronized (checkpointing) {
+        synchronized (checkpointLock) {
             GraphManifest manifest = manifest();
             if (manifest != null) {
-                nodes.force(manifest.progress().indexed());
+                nodes.sync(manifest.progress().indexed());
                 manifest.write(directory);
-                changes.reached();
+                dirtyMarker.onCheckpointComplete();
             }
         }
     }
 
     /** Deletes the manifest, so that the graph is rebuilt when next opened. */
-    void forgetCheckpoint() {
-        synchronized (checkpointing) {
+    void deleteCheckpoint() {
+        synchronized (checkpointLock) {
             GraphManifest.delete(directory);
         }
     }
@@ -354,22 +354,22 @@ public final class VectorGraph implements AutoCloseable {
         int upTo = indexed;
         // Keep the previous manifest until all unreachable nodes are reinserted, because it has the checksums of the
         // original codes.
-        if (upTo < config.firstRows() || !counted || lost.count() > 0) {
+        if (upTo < config.trainingRows() || !verified || unreachable.count() > 0) {
             return null;
         }
-        changes.cut();
-        int[] starts = new int[entries.count()];
-        for (int i = 0; i < starts.length; i++) {
+        dirtyMarker.onCheckpointStart();
+        int[] entryNodes = new int[entries.count()];
+        for (int i = 0; i < entryNodes.length; i++) {
             // With concurrent inserters, an entry point may be beyond the indexed prefix. Recovery drops it.
-            starts[i] = entries.node(i);
+            entryNodes[i] = entries.node(i);
         }
         return new GraphManifest(
                 config,
-                new GraphManifest.Progress(upTo, entries.offered(), rows.sequence(), mark),
-                new GraphManifest.Fingerprints(rows.fingerprint(0), rows.fingerprint(upTo - 1), checks.upTo(upTo)),
+                new GraphManifest.Progress(upTo, entries.offered(), rows.sequence(), barrier),
+                new GraphManifest.Fingerprints(rows.fingerprint(0), rows.fingerprint(upTo - 1), checksums.computeUpTo(upTo)),
                 new GraphManifest.Growth(growth.sum(), growth.samples()),
-                centre,
-                starts);
+                centroid,
+                entryNodes);
     }
 
     /**
@@ -378,14 +378,14 @@ public final class VectorGraph implements AutoCloseable {
      * @return the number of indexed nodes in the chunk if its checksum differs; 0 if it matches or no chunk starts
      *     there
      */
-    int damagedCodes(int first) {
-        GraphManifest manifest = checked;
-        int size = checks.chunkNodes();
+    int countCorruptCodes(int first) {
+        GraphManifest manifest = manifestToVerify;
+        int size = checksums.chunkNodes();
         if (manifest == null || first % size != 0) {
             return 0;
         }
         int count = Math.min(size, manifest.progress().indexed() - first);
-        return checks.matches(first, count, manifest.fingerprints().codes()[first / size])
+        return checksums.matches(first, count, manifest.fingerprints().codeChecksums()[first / size])
                 ? 0
                 : Math.min(count, indexed - first);
     }
@@ -394,36 +394,36 @@ public final class VectorGraph implements AutoCloseable {
      * Returns whether a reachability check rebuilt the in-degrees during opening. Set before the graph is shared with
      * other threads.
      */
-    boolean isSurveyed() {
-        return surveyed;
+    boolean isReachabilityChecked() {
+        return reachabilityChecked;
     }
 
-    boolean isCounted() {
-        return counted;
+    boolean isVerified() {
+        return verified;
     }
 
-    void setCounted() {
-        checked = null;
-        counted = true;
+    void markVerified() {
+        manifestToVerify = null;
+        verified = true;
     }
 
     /** Returns the nodes that searches must score directly because the graph may not reach them. */
     @HotPath
-    public LostNodes lostAcquire() {
-        return lost;
+    public UnreachableNodes unreachableAcquire() {
+        return unreachable;
     }
 
-    void lostRelease(LostNodes left) {
-        lost = left;
+    void setUnreachableRelease(UnreachableNodes remaining) {
+        unreachable = remaining;
     }
 
-    ChangeMark changes() {
-        return changes;
+    DirtyMarker dirtyMarker() {
+        return dirtyMarker;
     }
 
     /** Returns whether neighbor lists may have changed since the last checkpoint. Thread-safe. */
-    public boolean isChanged() {
-        return changes.isSet();
+    public boolean isDirty() {
+        return dirtyMarker.isDirty();
     }
 
     @HotPath
@@ -446,14 +446,14 @@ public final class VectorGraph implements AutoCloseable {
 
     /** Returns whether searches maximize the inner product. */
     @HotPath
-    boolean isOfProducts() {
+    boolean usesInnerProduct() {
         return rows.areInverted();
     }
 
     /** Returns the transform, which exists once a row has been indexed. */
     @HotPath
-    QuerySpace space() {
-        return requireNonNull(space);
+    QuantizationTransform transform() {
+        return requireNonNull(transform);
     }
 
     /** Unmaps all files. No search or insertion may be in progress. */

@@ -1,8 +1,8 @@
 package io.grape.vectors.id;
 
-import io.grape.platform.AwaitedTask;
+import io.grape.platform.JoinableTask;
 import io.grape.platform.HotPath;
-import io.grape.platform.Processors;
+import io.grape.platform.CpuAffinity;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.DiskBudget;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Maps point ids to rows for one store.
  *
- * <p>The map is resized incrementally. At {@value #GROW_AT_PERCENT}% load, a background {@link IdMapGrowth} creates
+ * <p>The map is resized incrementally. At {@value #GROW_AT_PERCENT}% load, a background {@link IdMapResizeTask} creates
  * and fills a map of twice the capacity. The writer then applies each operation to both maps and copies a few of the
  * remaining rows each time. When none remain, the new map is swapped in. The old one is deleted in the background
  * once no reader pins it.
@@ -33,9 +33,9 @@ public final class IdMap implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(IdMap.class);
     private static final int GROW_AT_PERCENT = 60;
     private static final int WAIT_AT_PERCENT = 85;
-    private static final int REFUSE_AT_PERCENT = 95;
+    private static final int REJECT_AT_PERCENT = 95;
     private static final int RETRIES_PER_MAP = 64;
-    private static final int LEAST_COPIED = 4;
+    private static final int MIN_COPY_STEP = 4;
 
     private final Path directory;
     private final DiskBudget budget;
@@ -45,15 +45,15 @@ public final class IdMap implements AutoCloseable {
     private final RowEntry copyEntry = new RowEntry();
 
     private volatile IdMapFile current;
-    private final LongArrayList removed = new LongArrayList();
-    private @Nullable IdMapGrowth growth;
-    private @Nullable IdMapFile larger;
-    private @Nullable AwaitedTask<Boolean> deletion;
-    private long copied;
+    private final LongArrayList pendingRemovals = new LongArrayList();
+    private @Nullable IdMapResizeTask resizeTask;
+    private @Nullable IdMapFile nextMap;
+    private @Nullable JoinableTask<Boolean> deletion;
+    private long copiedRows;
     private int copyStep;
-    private long retryAt;
+    private long retryAtSize;
     /** Capacity of the current map, or of the next map once its disk space is reserved. */
-    private volatile long provided;
+    private volatile long reservedCapacity;
 
     private int generation;
 
@@ -61,7 +61,7 @@ public final class IdMap implements AutoCloseable {
     IdMap(IdMapFile current, int generation, IdMapOpener opener) {
         this.current = current;
         this.generation = generation;
-        this.provided = current.entries();
+        this.reservedCapacity = current.capacity();
         this.directory = opener.directory();
         this.budget = opener.budget();
         this.pins = opener.pins();
@@ -80,8 +80,8 @@ public final class IdMap implements AutoCloseable {
     /** Sets the row of a point. Writer thread only. */
     @HotPath
     public void put(PointKey key, RowEntry entry) {
-        if (larger != null) {
-            larger.map().put(key, entry);
+        if (nextMap != null) {
+            nextMap.map().put(key, entry);
         }
         current.map().put(key, entry);
     }
@@ -90,25 +90,25 @@ public final class IdMap implements AutoCloseable {
      * Sets the row of a point and reads its previous row in a single lookup. Writer thread only.
      *
      * @param entry the new row
-     * @param before receives the previous row, if any; must not be the same object as {@code entry}
+     * @param previous receives the previous row, if any; must not be the same object as {@code entry}
      * @return whether the point existed
      */
     @HotPath
-    public boolean replace(PointKey key, RowEntry entry, RowEntry before) {
-        if (larger != null) {
-            larger.map().put(key, entry);
+    public boolean replace(PointKey key, RowEntry entry, RowEntry previous) {
+        if (nextMap != null) {
+            nextMap.map().put(key, entry);
         }
         try (ExternalMapQueryContext<PointKey, RowEntry, ?> query =
                 current.map().queryContext(key)) {
             query.updateLock().lock();
             Data<RowEntry> value = query.wrapValueAsData(entry);
-            MapEntry<PointKey, RowEntry> found = query.entry();
-            if (found == null) {
+            MapEntry<PointKey, RowEntry> existing = query.entry();
+            if (existing == null) {
                 insert(query, value);
                 return false;
             }
-            found.value().getUsing(before);
-            found.doReplaceValue(value);
+            existing.value().getUsing(previous);
+            existing.doReplaceValue(value);
             return true;
         }
     }
@@ -129,12 +129,12 @@ public final class IdMap implements AutoCloseable {
     /** Removes a point. Writer thread only. */
     @HotPath
     public void remove(PointKey key) {
-        if (larger != null) {
-            larger.map().remove(key);
-        } else if (growth != null) {
+        if (nextMap != null) {
+            nextMap.map().remove(key);
+        } else if (resizeTask != null) {
             // The resize task may already have copied this point.
-            removed.addLong(key.idMost());
-            removed.addLong(key.idLeast());
+            pendingRemovals.addLong(key.idHigh());
+            pendingRemovals.addLong(key.idLow());
         }
         current.map().remove(key);
     }
@@ -145,8 +145,8 @@ public final class IdMap implements AutoCloseable {
     }
 
     /** Returns the number of entries that the current map was sized for. */
-    public long entries() {
-        return current.entries();
+    public long capacity() {
+        return current.capacity();
     }
 
     /**
@@ -155,8 +155,8 @@ public final class IdMap implements AutoCloseable {
     @HotPath
     public long newFileBytes(long points) {
         long bytes = 0;
-        for (long entries = provided; points * 100 >= entries * REFUSE_AT_PERCENT; entries *= 2) {
-            bytes += 2 * entries * IdMapFile.ESTIMATED_BYTES_PER_ENTRY;
+        for (long capacity = reservedCapacity; points * 100 >= capacity * REJECT_AT_PERCENT; capacity *= 2) {
+            bytes += 2 * capacity * IdMapFile.ESTIMATED_BYTES_PER_ENTRY;
         }
         return bytes;
     }
@@ -165,7 +165,7 @@ public final class IdMap implements AutoCloseable {
      * Registers Chronicle's shutdown hook early, without loading Chronicle Map. Otherwise, opening the first map
      * during JVM shutdown would fail to register the hook and leave Chronicle's classes unusable. Thread-safe.
      */
-    public static void prepareProcess() {
+    public static void registerShutdownHook() {
         PriorityHook.add(0, () -> {});
     }
 
@@ -179,108 +179,108 @@ public final class IdMap implements AutoCloseable {
      * map and the rows are consistent.
      */
     @HotPath
-    public void advance(long liveCount) {
-        if (larger != null) {
-            copySome(larger);
-        } else if (growth != null) {
+    public void advanceResize(long liveCount) {
+        if (nextMap != null) {
+            copyBatch(nextMap);
+        } else if (resizeTask != null) {
             // Block only as a last resort, when points arrive faster than the new file can be created.
-            if (growth.isDone() || liveCount * 100 >= current.entries() * WAIT_AT_PERCENT) {
-                adopt(growth, liveCount);
+            if (resizeTask.isDone() || liveCount * 100 >= current.capacity() * WAIT_AT_PERCENT) {
+                takeOverResize(resizeTask, liveCount);
             }
-        } else if (liveCount * 100 >= current.entries() * GROW_AT_PERCENT && liveCount >= retryAt) {
-            growIfThereIsRoom(liveCount);
+        } else if (liveCount * 100 >= current.capacity() * GROW_AT_PERCENT && liveCount >= retryAtSize) {
+            tryStartResize(liveCount);
         }
     }
 
     /**
-     * Ensures capacity for one more point. The writer calls this after {@link #advance}, except for removals.
+     * Ensures capacity for one more point. The writer calls this after {@link #advanceResize}, except for removals.
      *
      * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL} if the map is nearly full and cannot
      *     be resized
      */
     @HotPath
-    public void requireRoom(long liveCount) {
-        if (liveCount * 100 >= current.entries() * REFUSE_AT_PERCENT && larger == null) {
-            growNow(liveCount);
+    public void ensureCapacity(long liveCount) {
+        if (liveCount * 100 >= current.capacity() * REJECT_AT_PERCENT && nextMap == null) {
+            resizeNow(liveCount);
         }
     }
 
-    private void growIfThereIsRoom(long liveCount) {
-        retryAt = liveCount + current.entries() / RETRIES_PER_MAP;
-        if (!budget.fits(2 * current.entries() * IdMapFile.ESTIMATED_BYTES_PER_ENTRY + rows.nextFileBytes())) {
+    private void tryStartResize(long liveCount) {
+        retryAtSize = liveCount + current.capacity() / RETRIES_PER_MAP;
+        if (!budget.fits(2 * current.capacity() * IdMapFile.ESTIMATED_BYTES_PER_ENTRY + rows.nextFileBytes())) {
             // The map still has free entries, and rows already accepted need the remaining budget.
-            warnNotGrown("insufficient disk budget");
+            logResizeFailure("insufficient disk budget");
             return;
         }
         try {
-            growth = grow();
+            resizeTask = startResize();
         } catch (VectorsException e) {
-            warnNotGrown(e.getMessage());
+            logResizeFailure(e.getMessage());
         }
     }
 
-    private IdMapGrowth grow() {
-        long entries = current.entries() * 2;
-        IdMapGrowth begun = IdMapGrowth.begin(IdMapOpener.file(directory, generation + 1), entries, budget, rows);
-        provided = entries;
-        return begun;
+    private IdMapResizeTask startResize() {
+        long capacity = current.capacity() * 2;
+        IdMapResizeTask task = IdMapResizeTask.start(IdMapOpener.file(directory, generation + 1), capacity, budget, rows);
+        reservedCapacity = capacity;
+        return task;
     }
 
     /** Resizes synchronously. Retried for every point, because space may have been freed. */
-    private void growNow(long liveCount) {
-        IdMapGrowth begun = growth;
-        adopt(begun == null ? grow() : begun, liveCount);
-        if (larger == null) {
+    private void resizeNow(long liveCount) {
+        IdMapResizeTask task = resizeTask;
+        takeOverResize(task == null ? startResize() : task, liveCount);
+        if (nextMap == null) {
             throw new VectorsException(
                     Reason.BUDGET_EXCEEDED,
                     "id map " + current.path() + " is full at " + liveCount + " points and could not be resized");
         }
     }
 
-    private void warnNotGrown(@Nullable String why) {
-        LOGGER.warn("Id map resize failed: capacity={} reason=\"{}\"", current.entries(), why);
+    private void logResizeFailure(@Nullable String reason) {
+        LOGGER.warn("Id map resize failed: capacity={} reason=\"{}\"", current.capacity(), reason);
     }
 
-    private void adopt(IdMapGrowth made, long liveCount) {
-        made.stop();
+    private void takeOverResize(IdMapResizeTask task, long liveCount) {
+        task.stop();
         try {
-            IdMapGrowth.Filled filled = made.take();
-            larger = filled.file();
-            copied = filled.copied();
+            IdMapResizeTask.Result result = task.join();
+            nextMap = result.file();
+            copiedRows = result.copiedRows();
             // Choose the step so that copying finishes before half of the free entries are used.
-            long room = current.entries() * REFUSE_AT_PERCENT / 100 - liveCount;
-            long left = rows.rowCount() - copied + removed.size() / 2;
-            copyStep = LEAST_COPIED + (int) (2 * left / Math.max(1, room));
-            retryAt = 0;
+            long freeEntries = current.capacity() * REJECT_AT_PERCENT / 100 - liveCount;
+            long remainingWork = rows.rowCount() - copiedRows + pendingRemovals.size() / 2;
+            copyStep = MIN_COPY_STEP + (int) (2 * remainingWork / Math.max(1, freeEntries));
+            retryAtSize = 0;
         } catch (CompletionException e) {
-            removed.clear();
-            provided = current.entries();
-            warnNotGrown(e.getMessage());
+            pendingRemovals.clear();
+            reservedCapacity = current.capacity();
+            logResizeFailure(e.getMessage());
         } finally {
-            growth = null;
+            resizeTask = null;
         }
     }
 
-    private void copySome(IdMapFile target) {
+    private void copyBatch(IdMapFile target) {
         int step = copyStep;
-        for (; step > 0 && !removed.isEmpty(); step--) {
-            forget(target);
+        for (; step > 0 && !pendingRemovals.isEmpty(); step--) {
+            applyPendingRemoval(target);
         }
-        long end = Math.min(rows.rowCount(), copied + step);
-        for (; copied < end; copied++) {
-            if (rows.read(copied, copyKey, copyEntry)) {
+        long end = Math.min(rows.rowCount(), copiedRows + step);
+        for (; copiedRows < end; copiedRows++) {
+            if (rows.read(copiedRows, copyKey, copyEntry)) {
                 target.map().put(copyKey, copyEntry);
             }
         }
-        if (copied == rows.rowCount() && removed.isEmpty()) {
+        if (copiedRows == rows.rowCount() && pendingRemovals.isEmpty()) {
             swap(target);
         }
     }
 
     /** Applies a removal made during the background copy, unless the point has been inserted again since. */
-    private void forget(IdMapFile target) {
-        long least = removed.removeAt(removed.size() - 1);
-        copyKey.set(removed.removeAt(removed.size() - 1), least);
+    private void applyPendingRemoval(IdMapFile target) {
+        long idLow = pendingRemovals.removeAt(pendingRemovals.size() - 1);
+        copyKey.set(pendingRemovals.removeAt(pendingRemovals.size() - 1), idLow);
         if (current.map().getUsing(copyKey, copyEntry) == null) {
             target.map().remove(copyKey);
         }
@@ -289,24 +289,24 @@ public final class IdMap implements AutoCloseable {
     private void swap(IdMapFile target) {
         IdMapFile old = current;
         current = target;
-        larger = null;
+        nextMap = null;
         generation++;
-        pins.retire(() -> deleteBeside(old));
-        LOGGER.info("Id map resized: capacity={} points={} file={}", target.entries(), size(), target.path());
+        pins.retire(() -> deleteAsync(old));
+        LOGGER.info("Id map resized: capacity={} points={} file={}", target.capacity(), size(), target.path());
     }
 
     /**
      * Deletes the file on a background thread, because the OS blocks while it frees the pages and discards the disk
      * blocks.
      */
-    private void deleteBeside(IdMapFile old) {
+    private void deleteAsync(IdMapFile old) {
         awaitDeletion();
         budget.release(old.bytes());
-        deletion = new AwaitedTask<>(() -> {
+        deletion = new JoinableTask<>(() -> {
             old.delete();
             return true;
         });
-        Processors.unboundThreads("grape-id-map-remover").newThread(deletion).start();
+        CpuAffinity.unboundThreads("grape-id-map-remover").newThread(deletion).start();
     }
 
     private void awaitDeletion() {
@@ -326,21 +326,21 @@ public final class IdMap implements AutoCloseable {
     @Override
     public void close() {
         awaitDeletion();
-        if (growth != null) {
-            abandon(growth);
-            growth = null;
+        if (resizeTask != null) {
+            abortResize(resizeTask);
+            resizeTask = null;
         }
-        if (larger != null) {
-            larger.delete(budget);
-            larger = null;
+        if (nextMap != null) {
+            nextMap.delete(budget);
+            nextMap = null;
         }
         current.close();
     }
 
-    private void abandon(IdMapGrowth begun) {
-        begun.stop();
+    private void abortResize(IdMapResizeTask task) {
+        task.stop();
         try {
-            begun.take().file().delete(budget);
+            task.join().file().delete(budget);
         } catch (CompletionException e) {
             LOGGER.debug("Aborted id map resize had already failed: reason=\"{}\"", e.getMessage());
         }

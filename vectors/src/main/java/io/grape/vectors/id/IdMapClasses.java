@@ -42,10 +42,10 @@ public final class IdMapClasses {
             return;
         }
         Map<String, byte[]> compiled = compile();
-        for (Map.Entry<String, byte[]> one : compiled.entrySet()) {
-            Path file = classes.resolve(one.getKey().replace('.', '/') + ".class");
+        for (Map.Entry<String, byte[]> entry : compiled.entrySet()) {
+            Path file = classes.resolve(entry.getKey().replace('.', '/') + ".class");
             Files.createDirectories(file.getParent());
-            Files.write(file, one.getValue());
+            Files.write(file, entry.getValue());
         }
         Files.createDirectories(stamp.getParent());
         Files.writeString(stamp, libraries);

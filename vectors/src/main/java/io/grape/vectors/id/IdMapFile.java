@@ -25,18 +25,18 @@ final class IdMapFile implements AutoCloseable {
     private static final double MAX_BLOAT = 2.0;
 
     private final Path path;
-    private final long entries;
+    private final long capacity;
     private final ChronicleMap<PointKey, RowEntry> map;
 
-    private IdMapFile(Path path, long entries, ChronicleMap<PointKey, RowEntry> map) {
+    private IdMapFile(Path path, long capacity, ChronicleMap<PointKey, RowEntry> map) {
         this.path = path;
-        this.entries = entries;
+        this.capacity = capacity;
         this.map = map;
     }
 
-    static IdMapFile create(Path path, long entries, DiskBudget budget) {
-        reserve(path, entries, budget);
-        return createReserved(path, entries, budget);
+    static IdMapFile create(Path path, long capacity, DiskBudget budget) {
+        reserve(path, capacity, budget);
+        return createReserved(path, capacity, budget);
     }
 
     /**
@@ -44,20 +44,20 @@ final class IdMapFile implements AutoCloseable {
      *
      * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, in which case nothing is reserved
      */
-    static void reserve(Path path, long entries, DiskBudget budget) {
-        budget.reserve(path, entries * ESTIMATED_BYTES_PER_ENTRY);
+    static void reserve(Path path, long capacity, DiskBudget budget) {
+        budget.reserve(path, capacity * ESTIMATED_BYTES_PER_ENTRY);
     }
 
     /** Creates a file whose budget is already reserved. Releases the reservation on failure. */
-    static IdMapFile createReserved(Path path, long entries, DiskBudget budget) {
-        long estimate = entries * ESTIMATED_BYTES_PER_ENTRY;
+    static IdMapFile createReserved(Path path, long capacity, DiskBudget budget) {
+        long estimate = capacity * ESTIMATED_BYTES_PER_ENTRY;
         try {
-            IdMapFile file = new IdMapFile(path, entries, map(path, entries));
-            budget.adopt(file.bytes() - estimate);
+            IdMapFile file = new IdMapFile(path, capacity, map(path, capacity));
+            budget.reserveUnchecked(file.bytes() - estimate);
             return file;
         } catch (IOException e) {
             budget.release(estimate);
-            throw notMade(path, e);
+            throw cleanUpFailedCreate(path, e);
         } catch (RuntimeException e) {
             budget.release(estimate);
             throw e;
@@ -68,28 +68,28 @@ final class IdMapFile implements AutoCloseable {
      * Deletes a partially created file and returns the exception to throw. Otherwise, Chronicle Map's next attempt
      * would wait for that file to be initialized.
      */
-    private static VectorsException notMade(Path path, IOException cause) {
-        VectorsException full =
+    private static VectorsException cleanUpFailedCreate(Path path, IOException cause) {
+        VectorsException failure =
                 new VectorsException(Reason.DISK_FULL, "cannot create id map " + path + "; the disk may be full", cause);
         try {
             Files.deleteIfExists(path);
         } catch (IOException e) {
-            full.addSuppressed(e);
+            failure.addSuppressed(e);
         }
-        return full;
+        return failure;
     }
 
-    static IdMapFile openExisting(Path path, long entries, DiskBudget budget) {
+    static IdMapFile openExisting(Path path, long capacity, DiskBudget budget) {
         try {
-            IdMapFile file = new IdMapFile(path, entries, map(path, entries));
-            budget.adopt(file.bytes());
+            IdMapFile file = new IdMapFile(path, capacity, map(path, capacity));
+            budget.reserveUnchecked(file.bytes());
             return file;
         } catch (IOException e) {
             throw new VectorsException(Reason.IO_FAILED, "cannot open the id map " + path, e);
         }
     }
 
-    private static ChronicleMap<PointKey, RowEntry> map(Path path, long entries) throws IOException {
+    private static ChronicleMap<PointKey, RowEntry> map(Path path, long capacity) throws IOException {
         return ChronicleMapBuilder.of(PointKey.class, RowEntry.class)
                 .name("grape-ids")
                 .keyReaderAndDataAccess(PointKeyCodec.INSTANCE, new PointKeyAccess())
@@ -103,7 +103,7 @@ final class IdMapFile implements AutoCloseable {
                 .putReturnsNull(true)
                 .removeReturnsNull(true)
                 .maxBloatFactor(MAX_BLOAT)
-                .entries(entries)
+                .entries(capacity)
                 .createPersistedTo(path.toFile());
     }
 
@@ -111,8 +111,8 @@ final class IdMapFile implements AutoCloseable {
         return map;
     }
 
-    long entries() {
-        return entries;
+    long capacity() {
+        return capacity;
     }
 
     Path path() {

@@ -33,66 +33,66 @@ import org.slf4j.LoggerFactory;
  */
 public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, LiveRows rows) {
     private static final Logger LOGGER = LoggerFactory.getLogger(IdMapOpener.class);
-    private static final String VOUCHER = "ids.clean";
-    private static final int VOUCHER_BYTES = 40;
+    private static final String MARKER_FILE = "ids.clean";
+    private static final int MARKER_BYTES = 40;
     /** Version of the map file, which embeds the names of its serializer classes. */
-    private static final int FORMAT = 2;
+    private static final int FORMAT_VERSION = 2;
 
     private static final int READ_BYTES = 1 << 20;
 
-    private record Voucher(long sequence, long size, long entries, int generation, int checksum) {}
+    private record CleanShutdownMarker(long sequence, long size, long capacity, int generation, int checksum) {}
 
     /**
      * Opens or rebuilds the map.
      *
-     * @param live number of live rows
-     * @param initialEntries minimum capacity of a rebuilt map
+     * @param liveCount number of live rows
+     * @param initialCapacity minimum capacity of a rebuilt map
      */
-    public IdMap open(long sequence, long live, long initialEntries) {
+    public IdMap open(long sequence, long liveCount, long initialCapacity) {
         try {
-            Voucher voucher = takeVoucher();
-            if (voucher != null && voucher.sequence() == sequence && voucher.size() == live) {
-                Path path = file(directory, voucher.generation());
-                if (Files.isRegularFile(path) && checksum(path) == voucher.checksum()) {
+            CleanShutdownMarker marker = consumeMarker();
+            if (marker != null && marker.sequence() == sequence && marker.size() == liveCount) {
+                Path path = file(directory, marker.generation());
+                if (Files.isRegularFile(path) && checksum(path) == marker.checksum()) {
                     return new IdMap(
-                            IdMapFile.openExisting(path, voucher.entries(), budget), voucher.generation(), this);
+                            IdMapFile.openExisting(path, marker.capacity(), budget), marker.generation(), this);
                 }
                 LOGGER.warn("Rebuilding missing or corrupt id map: file={}", path);
             }
             deleteFiles();
-            return rebuild(live, initialEntries);
+            return rebuild(liveCount, initialCapacity);
         } catch (IOException e) {
             throw new VectorsException(Reason.IO_FAILED, "cannot open the id map in " + directory, e);
         }
     }
 
     /** Creates a map for twice the live points or, if space is short, the smallest map that holds them. */
-    private IdMapFile create(long live, long initialEntries) {
+    private IdMapFile create(long liveCount, long initialCapacity) {
         Path path = file(directory, 0);
         try {
-            return IdMapFile.create(path, entriesFor(2 * live, initialEntries), budget);
+            return IdMapFile.create(path, capacityFor(2 * liveCount, initialCapacity), budget);
         } catch (VectorsException e) {
-            if (live == 0) {
+            if (liveCount == 0) {
                 throw e;
             }
             LOGGER.warn("Insufficient space, creating id map without headroom: directory={} reason=\"{}\"", directory, e.getMessage());
-            long least = entriesFor(live, initialEntries);
+            long minCapacity = capacityFor(liveCount, initialCapacity);
             // The store already used this space, so skip the limit check, as for its other existing files.
-            budget.adopt(least * IdMapFile.ESTIMATED_BYTES_PER_ENTRY);
-            return IdMapFile.createReserved(path, least, budget);
+            budget.reserveUnchecked(minCapacity * IdMapFile.ESTIMATED_BYTES_PER_ENTRY);
+            return IdMapFile.createReserved(path, minCapacity, budget);
         }
     }
 
-    private static long entriesFor(long points, long initialEntries) {
-        long entries = initialEntries;
-        while (entries < points) {
-            entries *= 2;
+    private static long capacityFor(long points, long initialCapacity) {
+        long capacity = initialCapacity;
+        while (capacity < points) {
+            capacity *= 2;
         }
-        return entries;
+        return capacity;
     }
 
-    private IdMap rebuild(long live, long initialEntries) {
-        IdMapFile file = create(live, initialEntries);
+    private IdMap rebuild(long liveCount, long initialCapacity) {
+        IdMapFile file = create(liveCount, initialCapacity);
         PointKey key = new PointKey();
         RowEntry entry = new RowEntry();
         for (long row = 0; row < rows.rowCount(); row++) {
@@ -100,12 +100,12 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
                 file.map().put(key, entry);
             }
         }
-        if (file.map().longSize() != live) {
+        if (file.map().longSize() != liveCount) {
             long size = file.map().longSize();
             file.delete(budget);
             throw new VectorsException(
                     Reason.CORRUPT_FILE,
-                    "segments in " + directory + " contain " + size + " distinct live ids, but the manifest records " + live);
+                    "segments in " + directory + " contain " + size + " distinct live ids, but the manifest records " + liveCount);
         }
         return new IdMap(file, 0, this);
     }
@@ -114,9 +114,9 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
      * Closes and syncs a map, then writes the clean shutdown marker. If that fails, for example on a full disk, the
      * map is rebuilt when next opened.
      */
-    public void closeAndVouch(IdMap map, long sequence) {
-        ByteBuffer bytes = ByteBuffer.allocate(VOUCHER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        bytes.putLong(sequence).putLong(map.size()).putLong(map.entries()).putInt(map.generation());
+    public void closeAndMarkClean(IdMap map, long sequence) {
+        ByteBuffer bytes = ByteBuffer.allocate(MARKER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        bytes.putLong(sequence).putLong(map.size()).putLong(map.capacity()).putInt(map.generation());
         Path path = file(directory, map.generation());
         map.close();
         try {
@@ -126,7 +126,7 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
             try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
                 channel.force(true);
             }
-            Files.write(directory.resolve(VOUCHER), bytes.array());
+            Files.write(directory.resolve(MARKER_FILE), bytes.array());
         } catch (IOException e) {
             LOGGER.warn(
                     "Cannot write clean shutdown marker, id map will be rebuilt on restart: file={} reason=\"{}\"", path, e.toString());
@@ -138,32 +138,32 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
         CRC32C crc = new CRC32C();
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ);
                 Arena arena = Arena.ofConfined()) {
-            ByteBuffer piece = arena.allocate(READ_BYTES).asByteBuffer();
-            while (channel.read(piece.clear()) >= 0) {
-                crc.update(piece.flip());
+            ByteBuffer buffer = arena.allocate(READ_BYTES).asByteBuffer();
+            while (channel.read(buffer.clear()) >= 0) {
+                crc.update(buffer.flip());
             }
         }
         return (int) crc.getValue();
     }
 
-    private @Nullable Voucher takeVoucher() throws IOException {
-        Path path = directory.resolve(VOUCHER);
+    private @Nullable CleanShutdownMarker consumeMarker() throws IOException {
+        Path path = directory.resolve(MARKER_FILE);
         if (!Files.exists(path)) {
             return null;
         }
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(path)).order(ByteOrder.LITTLE_ENDIAN);
         Files.delete(path);
-        if (bytes.capacity() != VOUCHER_BYTES || bytes.getLong(VOUCHER_BYTES - Long.BYTES) != crc(bytes)) {
+        if (bytes.capacity() != MARKER_BYTES || bytes.getLong(MARKER_BYTES - Long.BYTES) != crc(bytes)) {
             LOGGER.warn("Rebuilding id map, clean shutdown marker is corrupt or incompatible: file={}", path);
             return null;
         }
-        return new Voucher(bytes.getLong(0), bytes.getLong(8), bytes.getLong(16), bytes.getInt(24), bytes.getInt(28));
+        return new CleanShutdownMarker(bytes.getLong(0), bytes.getLong(8), bytes.getLong(16), bytes.getInt(24), bytes.getInt(28));
     }
 
     private static long crc(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
-        crc.update(FORMAT);
-        crc.update(bytes.slice(0, VOUCHER_BYTES - Long.BYTES));
+        crc.update(FORMAT_VERSION);
+        crc.update(bytes.slice(0, MARKER_BYTES - Long.BYTES));
         return crc.getValue();
     }
 

@@ -22,7 +22,7 @@ abstract class LongPairAccess<T> extends AbstractData<T> implements DataAccess<T
     static final int BYTES = 2 * Long.BYTES;
 
     private long[] longs = new long[2];
-    private @Nullable BytesStore<?, ?> written;
+    private @Nullable BytesStore<?, ?> serialized;
     private @Nullable T instance;
 
     /** Binds this accessor to the object passed to {@link #getData}. */
@@ -51,10 +51,10 @@ abstract class LongPairAccess<T> extends AbstractData<T> implements DataAccess<T
 
     @Override
     public final RandomDataInput bytes() {
-        BytesStore<?, ?> store = written;
+        BytesStore<?, ?> store = serialized;
         if (store == null) {
             store = BytesStore.wrap(new byte[BYTES]);
-            written = store;
+            serialized = store;
         }
         writeTo(store, 0);
         return store;

@@ -2,21 +2,21 @@ package io.grape.vectors.id;
 
 /** A mutable, reusable 128-bit point id. The map compares keys by their serialized bytes. Not thread-safe. */
 public final class PointKey {
-    private long idMost;
-    private long idLeast;
+    private long idHigh;
+    private long idLow;
 
     /** Sets the id and returns this. */
-    public PointKey set(long most, long least) {
-        idMost = most;
-        idLeast = least;
+    public PointKey set(long high, long low) {
+        idHigh = high;
+        idLow = low;
         return this;
     }
 
-    long idMost() {
-        return idMost;
+    long idHigh() {
+        return idHigh;
     }
 
-    long idLeast() {
-        return idLeast;
+    long idLow() {
+        return idLow;
     }
 }

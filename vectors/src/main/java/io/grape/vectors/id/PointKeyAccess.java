@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 final class PointKeyAccess extends LongPairAccess<PointKey> {
     @Override
     public Data<PointKey> getData(PointKey key) {
-        return set(key, key.idMost(), key.idLeast());
+        return set(key, key.idHigh(), key.idLow());
     }
 
     @Override
     public PointKey getUsing(@Nullable PointKey using) {
-        PointKey from = get();
-        return (using == null ? new PointKey() : using).set(from.idMost(), from.idLeast());
+        PointKey source = get();
+        return (using == null ? new PointKey() : using).set(source.idHigh(), source.idLow());
     }
 
     @Override

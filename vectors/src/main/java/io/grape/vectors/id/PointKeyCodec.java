@@ -18,8 +18,8 @@ final class PointKeyCodec implements SizedReader<PointKey>, ReadResolvable<Point
     @Override
     public PointKey read(Bytes in, long size, @Nullable PointKey using) {
         PointKey key = using == null ? new PointKey() : using;
-        long most = in.readLong();
-        return key.set(most, in.readLong());
+        long idHigh = in.readLong();
+        return key.set(idHigh, in.readLong());
     }
 
     @Override

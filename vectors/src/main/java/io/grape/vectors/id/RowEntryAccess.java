@@ -13,8 +13,8 @@ final class RowEntryAccess extends LongPairAccess<RowEntry> {
 
     @Override
     public RowEntry getUsing(@Nullable RowEntry using) {
-        RowEntry from = get();
-        return (using == null ? new RowEntry() : using).set(from.segment(), from.ordinal(), from.version());
+        RowEntry source = get();
+        return (using == null ? new RowEntry() : using).set(source.segment(), source.ordinal(), source.version());
     }
 
     @Override

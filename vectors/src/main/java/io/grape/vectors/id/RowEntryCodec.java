@@ -15,8 +15,8 @@ final class RowEntryCodec implements SizedReader<RowEntry>, ReadResolvable<RowEn
     @Override
     public RowEntry read(Bytes in, long size, @Nullable RowEntry using) {
         RowEntry entry = using == null ? new RowEntry() : using;
-        long place = in.readLong();
-        return entry.set((int) place, (int) (place >>> Integer.SIZE), in.readLong());
+        long location = in.readLong();
+        return entry.set((int) location, (int) (location >>> Integer.SIZE), in.readLong());
     }
 
     @Override

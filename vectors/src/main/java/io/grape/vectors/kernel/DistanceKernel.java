@@ -6,7 +6,7 @@ import java.lang.foreign.MemorySegment;
  * Scores a query against consecutive float32 rows.
  *
  * <p>{@code query} holds {@code strideBytes} bytes from offset 0, and row {@code i} starts at {@code rowsOffset + i *
- * strideBytes}. {@code rowCount} must be a multiple of {@link #ROWS_AT_A_TIME}. Scores are written to
+ * strideBytes}. {@code rowCount} must be a multiple of {@link #ROWS_PER_ITERATION}. Scores are written to
  * {@code out[0..rowCount)}. Both segments must be off-heap, as heap segments are about twice as slow.
  */
 public interface DistanceKernel {
@@ -14,7 +14,7 @@ public interface DistanceKernel {
     int ROW_ALIGNMENT_BYTES = 64;
 
     /** Number of rows scored per loop iteration, so that their horizontal sums overlap. */
-    int ROWS_AT_A_TIME = 4;
+    int ROWS_PER_ITERATION = 4;
 
     /** Computes the dot product of the query with each row. */
     void dot(MemorySegment query, MemorySegment rows, long rowsOffset, int strideBytes, int rowCount, float[] out);

@@ -24,10 +24,10 @@ import java.nio.ByteOrder;
  */
 public interface FastScan {
     /** Number of rows per block. */
-    int ROWS = 32;
+    int BLOCK_ROWS = 32;
 
     /** Number of dimensions per group. */
-    int COMPONENTS = 4;
+    int GROUP_DIMENSIONS = 4;
 
     /** Size of a group, both in a block and in a lookup table. */
     int GROUP_BYTES = 16;
@@ -36,7 +36,7 @@ public interface FastScan {
     int GROUP_MULTIPLE = 16;
 
     /** Maximum table entry, chosen so that the sum of four fits in a byte. */
-    int LARGEST_ENTRY = 63;
+    int MAX_ENTRY = 63;
 
     /** Layout for writing eight table entries at once, lowest byte first. */
     ValueLayout.OfLong ENTRIES = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -49,14 +49,14 @@ public interface FastScan {
     void scan(MemorySegment table, MemorySegment blocks, long blocksOffset, int groups, int blockCount, short[] out);
 
     /** Returns the padded number of groups for the given dimension. */
-    static int groups(int dimension) {
-        int components = COMPONENTS * GROUP_MULTIPLE;
-        return (dimension + components - 1) / components * GROUP_MULTIPLE;
+    static int groupCount(int dimension) {
+        int alignment = GROUP_DIMENSIONS * GROUP_MULTIPLE;
+        return (dimension + alignment - 1) / alignment * GROUP_MULTIPLE;
     }
 
     /** Returns the size of a block. */
     static int blockBytes(int dimension) {
-        return groups(dimension) * GROUP_BYTES;
+        return groupCount(dimension) * GROUP_BYTES;
     }
 
     /** Returns the index of the byte within each group that holds a row's nibble. */
@@ -68,16 +68,16 @@ public interface FastScan {
     /** Returns the bit offset of a row's nibble within its byte. */
     @HotPath
     static int shiftOfRow(int row) {
-        return row < ROWS / 2 ? 0 : COMPONENTS;
+        return row < BLOCK_ROWS / 2 ? 0 : GROUP_DIMENSIONS;
     }
 
     /** Sets one bit of a row's code. The block must have been zero-initialized. */
     @HotPath
     static void setBit(MemorySegment blocks, long block, int row, int component) {
-        long at = block + (long) (component / COMPONENTS) * GROUP_BYTES + byteOfRow(row);
-        int bit = component % COMPONENTS + shiftOfRow(row);
-        int bits = blocks.get(ValueLayout.JAVA_BYTE, at) | 1 << bit;
-        blocks.set(ValueLayout.JAVA_BYTE, at, (byte) bits);
+        long position = block + (long) (component / GROUP_DIMENSIONS) * GROUP_BYTES + byteOfRow(row);
+        int bit = component % GROUP_DIMENSIONS + shiftOfRow(row);
+        int bits = blocks.get(ValueLayout.JAVA_BYTE, position) | 1 << bit;
+        blocks.set(ValueLayout.JAVA_BYTE, position, (byte) bits);
     }
 
     /**
@@ -90,49 +90,49 @@ public interface FastScan {
     static void writeTable(float[] query, MemorySegment table, float[] result) {
         float range = 0;
         float offset = 0;
-        for (int first = 0; first < query.length; first += COMPONENTS) {
+        for (int first = 0; first < query.length; first += GROUP_DIMENSIONS) {
             float sum = 0;
-            float spread = 0;
-            for (int i = 0; i < COMPONENTS; i++) {
-                float component = steps(query, first + i, 1);
+            float absSum = 0;
+            for (int i = 0; i < GROUP_DIMENSIONS; i++) {
+                float component = scaledValue(query, first + i, 1);
                 sum += component;
-                spread += Math.abs(component);
+                absSum += Math.abs(component);
             }
             // Add the sum of the negative values.
-            offset += (sum - spread) / 2;
-            range = Math.max(range, spread);
+            offset += (sum - absSum) / 2;
+            range = Math.max(range, absSum);
         }
-        float perStep = range > 0 ? LARGEST_ENTRY / range : 0;
-        int groups = groups(query.length);
+        float inverseStep = range > 0 ? MAX_ENTRY / range : 0;
+        int groups = groupCount(query.length);
         for (int group = 0; group < groups; group++) {
-            writeGroup(query, group, perStep, table);
+            writeGroup(query, group, inverseStep, table);
         }
-        result[0] = range / LARGEST_ENTRY;
+        result[0] = range / MAX_ENTRY;
         result[1] = offset;
     }
 
     @HotPath
-    private static void writeGroup(float[] query, int group, float perStep, MemorySegment table) {
-        int first = group * COMPONENTS;
-        float a = steps(query, first, perStep);
-        float b = steps(query, first + 1, perStep);
-        float c = steps(query, first + 2, perStep);
-        float d = steps(query, first + 3, perStep);
+    private static void writeGroup(float[] query, int group, float inverseStep, MemorySegment table) {
+        int first = group * GROUP_DIMENSIONS;
+        float a = scaledValue(query, first, inverseStep);
+        float b = scaledValue(query, first + 1, inverseStep);
+        float c = scaledValue(query, first + 2, inverseStep);
+        float d = scaledValue(query, first + 3, inverseStep);
         // Subtract the group's minimum sum so that no entry is negative, and add 0.5 for rounding.
-        float none = (Math.abs(a) + Math.abs(b) + Math.abs(c) + Math.abs(d) - (a + b + c + d) + 1) / 2;
-        long at = (long) group * GROUP_BYTES;
-        table.set(ENTRIES, at, entries(none, a, b) | entries(none + c, a, b) << Integer.SIZE);
-        table.set(ENTRIES, at + Long.BYTES, entries(none + d, a, b) | entries(none + c + d, a, b) << Integer.SIZE);
+        float base = (Math.abs(a) + Math.abs(b) + Math.abs(c) + Math.abs(d) - (a + b + c + d) + 1) / 2;
+        long position = (long) group * GROUP_BYTES;
+        table.set(ENTRIES, position, packEntries(base, a, b) | packEntries(base + c, a, b) << Integer.SIZE);
+        table.set(ENTRIES, position + Long.BYTES, packEntries(base + d, a, b) | packEntries(base + c + d, a, b) << Integer.SIZE);
     }
 
     @HotPath
-    private static float steps(float[] query, int component, float perStep) {
-        return component < query.length ? query[component] * perStep : 0;
+    private static float scaledValue(float[] query, int component, float inverseStep) {
+        return component < query.length ? query[component] * inverseStep : 0;
     }
 
     /** Packs the entries for the four subsets of {@code a} and {@code b}, one per byte. */
     @HotPath
-    private static long entries(float none, float a, float b) {
-        return (long) none | (long) (none + a) << 8 | (long) (none + b) << 16 | (long) (none + a + b) << 24;
+    private static long packEntries(float base, float a, float b) {
+        return (long) base | (long) (base + a) << 8 | (long) (base + b) << 16 | (long) (base + a + b) << 24;
     }
 }

@@ -20,28 +20,28 @@ public final class Kernels {
 
     /** Tests set the property to cover widths that the machine lacks. */
     private static final int VECTOR_BITS =
-            Integer.getInteger("grape.vector.bits", HAS_MODULE ? Species.bitsOfMachine() : Long.SIZE);
+            Integer.getInteger("grape.vector.bits", HAS_MODULE ? Species.preferredBits() : Long.SIZE);
 
-    private static final DistanceKernel CHOSEN = choose(HAS_MODULE);
+    private static final DistanceKernel DISTANCE_KERNEL = choose(HAS_MODULE);
 
-    private static volatile boolean vectors = !(CHOSEN instanceof ScalarKernel);
+    private static volatile boolean simdEnabled = !(DISTANCE_KERNEL instanceof ScalarKernel);
 
     private Kernels() {}
 
     /** Returns the distance kernel of this process. */
-    public static DistanceKernel chosen() {
-        return CHOSEN;
+    public static DistanceKernel distanceKernel() {
+        return DISTANCE_KERNEL;
     }
 
     /** Returns whether the graph and quantization loops use the Vector API. */
     @HotPath
-    public static boolean usesVectors() {
-        return vectors;
+    public static boolean isSimdEnabled() {
+        return simdEnabled;
     }
 
     /** Switches the graph and quantization loops to their scalar versions and back, so that tests can compare the two. */
     public static void useScalarLoops(boolean scalar) {
-        vectors = !scalar && !(CHOSEN instanceof ScalarKernel);
+        simdEnabled = !scalar && !(DISTANCE_KERNEL instanceof ScalarKernel);
     }
 
     /** Returns the SIMD register width in bytes. */
@@ -52,7 +52,7 @@ public final class Kernels {
 
     /** Returns a scanner for binary codes. */
     public static FastScan fastScan() {
-        return CHOSEN instanceof ScalarKernel ? new ScalarFastScan() : new PanamaFastScan();
+        return DISTANCE_KERNEL instanceof ScalarKernel ? new ScalarFastScan() : new PanamaFastScan();
     }
 
     static DistanceKernel choose(boolean hasModule) {

@@ -16,7 +16,7 @@ import jdk.incubator.vector.VectorSpecies;
  */
 final class PanamaKernel implements DistanceKernel {
     private static final VectorSpecies<Float> SPECIES = LaneSum.SPECIES;
-    private static final int STEP = SPECIES.vectorByteSize();
+    private static final int SIMD_BYTES = SPECIES.vectorByteSize();
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     /** Returns the SIMD width in bits. */
@@ -28,18 +28,18 @@ final class PanamaKernel implements DistanceKernel {
     @Override
     public void dot(
             MemorySegment query, MemorySegment rows, long rowsOffset, int strideBytes, int rowCount, float[] out) {
-        int quarter = rowCount / ROWS_AT_A_TIME;
-        long apart = (long) quarter * strideBytes;
+        int quarter = rowCount / ROWS_PER_ITERATION;
+        long quarterBytes = (long) quarter * strideBytes;
         for (int row = 0; row < quarter; row++) {
             long row0 = rowsOffset + (long) row * strideBytes;
-            long row1 = row0 + apart;
-            long row2 = row1 + apart;
-            long row3 = row2 + apart;
+            long row1 = row0 + quarterBytes;
+            long row2 = row1 + quarterBytes;
+            long row3 = row2 + quarterBytes;
             FloatVector sum0 = FloatVector.zero(SPECIES);
             FloatVector sum1 = FloatVector.zero(SPECIES);
             FloatVector sum2 = FloatVector.zero(SPECIES);
             FloatVector sum3 = FloatVector.zero(SPECIES);
-            for (int i = 0; i < strideBytes; i += STEP) {
+            for (int i = 0; i < strideBytes; i += SIMD_BYTES) {
                 FloatVector q = FloatVector.fromMemorySegment(SPECIES, query, i, ORDER);
                 sum0 = FloatVector.fromMemorySegment(SPECIES, rows, row0 + i, ORDER)
                         .fma(q, sum0);
@@ -61,18 +61,18 @@ final class PanamaKernel implements DistanceKernel {
     @Override
     public void squaredDistance(
             MemorySegment query, MemorySegment rows, long rowsOffset, int strideBytes, int rowCount, float[] out) {
-        int quarter = rowCount / ROWS_AT_A_TIME;
-        long apart = (long) quarter * strideBytes;
+        int quarter = rowCount / ROWS_PER_ITERATION;
+        long quarterBytes = (long) quarter * strideBytes;
         for (int row = 0; row < quarter; row++) {
             long row0 = rowsOffset + (long) row * strideBytes;
-            long row1 = row0 + apart;
-            long row2 = row1 + apart;
-            long row3 = row2 + apart;
+            long row1 = row0 + quarterBytes;
+            long row2 = row1 + quarterBytes;
+            long row3 = row2 + quarterBytes;
             FloatVector sum0 = FloatVector.zero(SPECIES);
             FloatVector sum1 = FloatVector.zero(SPECIES);
             FloatVector sum2 = FloatVector.zero(SPECIES);
             FloatVector sum3 = FloatVector.zero(SPECIES);
-            for (int i = 0; i < strideBytes; i += STEP) {
+            for (int i = 0; i < strideBytes; i += SIMD_BYTES) {
                 FloatVector q = FloatVector.fromMemorySegment(SPECIES, query, i, ORDER);
                 FloatVector d0 = FloatVector.fromMemorySegment(SPECIES, rows, row0 + i, ORDER)
                         .sub(q);
@@ -98,7 +98,7 @@ final class PanamaKernel implements DistanceKernel {
     @Override
     public float dot(MemorySegment query, MemorySegment rows, long rowOffset, int strideBytes) {
         FloatVector sum = FloatVector.zero(SPECIES);
-        for (int i = 0; i < strideBytes; i += STEP) {
+        for (int i = 0; i < strideBytes; i += SIMD_BYTES) {
             FloatVector q = FloatVector.fromMemorySegment(SPECIES, query, i, ORDER);
             sum = FloatVector.fromMemorySegment(SPECIES, rows, rowOffset + i, ORDER)
                     .fma(q, sum);
@@ -110,7 +110,7 @@ final class PanamaKernel implements DistanceKernel {
     @Override
     public float squaredDistance(MemorySegment query, MemorySegment rows, long rowOffset, int strideBytes) {
         FloatVector sum = FloatVector.zero(SPECIES);
-        for (int i = 0; i < strideBytes; i += STEP) {
+        for (int i = 0; i < strideBytes; i += SIMD_BYTES) {
             FloatVector q = FloatVector.fromMemorySegment(SPECIES, query, i, ORDER);
             FloatVector difference = FloatVector.fromMemorySegment(SPECIES, rows, rowOffset + i, ORDER)
                     .sub(q);

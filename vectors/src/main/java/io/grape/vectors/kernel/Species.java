@@ -14,12 +14,12 @@ public final class Species {
      * Returns the species for a primitive type. Store it in a {@code static final} field so that C2 treats it as a
      * constant.
      */
-    public static <E> VectorSpecies<E> of(Class<E> lane) {
-        return VectorSpecies.of(lane, VectorShape.forBitSize(Kernels.vectorBytes() * Byte.SIZE));
+    public static <E> VectorSpecies<E> of(Class<E> elementType) {
+        return VectorSpecies.of(elementType, VectorShape.forBitSize(Kernels.vectorBytes() * Byte.SIZE));
     }
 
     /** Returns the width that the Vector API prefers on this machine. */
-    static int bitsOfMachine() {
+    static int preferredBits() {
         return VectorShape.preferredShape().vectorBitSize();
     }
 }

@@ -11,7 +11,7 @@ public enum Reason {
     /** {@code k} is not between 1 and {@code Searcher.MAX_K}. */
     INVALID_K,
     /** {@code ef} is not between 0 and {@code Searcher.MAX_K}. */
-    INVALID_BEAM,
+    INVALID_EF,
     /** The payload exceeds the maximum size. */
     PAYLOAD_TOO_LARGE,
     /** The next file would exceed the store's budget; delete points or raise the budget. */

@@ -12,13 +12,13 @@ public final class VectorsException extends RuntimeException {
     private final Reason reason;
 
     /** Creates an exception without a cause. */
-    public VectorsException(Reason reason, String text) {
-        this(reason, text, null);
+    public VectorsException(Reason reason, String message) {
+        this(reason, message, null);
     }
 
     /** Creates an exception with an underlying cause. */
-    public VectorsException(Reason reason, String text, @Nullable Throwable cause) {
-        super(text, cause);
+    public VectorsException(Reason reason, String message, @Nullable Throwable cause) {
+        super(message, cause);
         this.reason = reason;
     }
 

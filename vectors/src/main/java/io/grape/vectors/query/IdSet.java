@@ -9,13 +9,13 @@ import java.util.Arrays;
  * <p>Allocates only when it grows. Not thread-safe.
  */
 public final class IdSet {
-    private static final int FIRST_CAPACITY = 16;
-    private static final long FACTOR = 0x9E37_79B9_7F4A_7C15L;
+    private static final int INITIAL_CAPACITY = 16;
+    private static final long HASH_MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 
-    private long[] mosts = new long[FIRST_CAPACITY];
-    private long[] leasts = new long[FIRST_CAPACITY];
+    private long[] idHighs = new long[INITIAL_CAPACITY];
+    private long[] idLows = new long[INITIAL_CAPACITY];
     /** Each slot holds an id's index plus 1, or 0 if empty. The load factor is at most 0.5. */
-    private int[] table = new int[2 * FIRST_CAPACITY];
+    private int[] table = new int[2 * INITIAL_CAPACITY];
 
     private int size;
 
@@ -34,24 +34,24 @@ public final class IdSet {
      * @return true if the id was not already present
      */
     @HotPath
-    public boolean add(long most, long least) {
-        if (size == mosts.length) {
+    public boolean add(long high, long low) {
+        if (size == idHighs.length) {
             grow();
         }
-        int slot = find(most, least);
+        int slot = findSlot(high, low);
         if (table[slot] != 0) {
             return false;
         }
-        mosts[size] = most;
-        leasts[size] = least;
+        idHighs[size] = high;
+        idLows[size] = low;
         table[slot] = ++size;
         return true;
     }
 
     /** Returns whether an id is in the set. */
     @HotPath
-    public boolean contains(long most, long least) {
-        return size > 0 && table[find(most, least)] != 0;
+    public boolean contains(long high, long low) {
+        return size > 0 && table[findSlot(high, low)] != 0;
     }
 
     /** Returns the number of ids. */
@@ -62,25 +62,25 @@ public final class IdSet {
 
     /** Returns the high 64 bits of id {@code i}, in insertion order. */
     @HotPath
-    public long most(int i) {
-        return mosts[i];
+    public long high(int i) {
+        return idHighs[i];
     }
 
     /** Returns the low 64 bits of id {@code i}, in insertion order. */
     @HotPath
-    public long least(int i) {
-        return leasts[i];
+    public long low(int i) {
+        return idLows[i];
     }
 
     /** Returns the slot that holds the id, or the empty slot where it would be inserted. */
     @HotPath
-    private int find(long most, long least) {
+    private int findSlot(long high, long low) {
         int mask = table.length - 1;
-        long mixed = (most * FACTOR ^ least) * FACTOR;
-        int slot = (int) (mixed >>> 32) & mask;
+        long hash = (high * HASH_MULTIPLIER ^ low) * HASH_MULTIPLIER;
+        int slot = (int) (hash >>> 32) & mask;
         while (table[slot] != 0) {
-            int place = table[slot] - 1;
-            if (leasts[place] == least && mosts[place] == most) {
+            int index = table[slot] - 1;
+            if (idLows[index] == low && idHighs[index] == high) {
                 break;
             }
             slot = (slot + 1) & mask;
@@ -89,11 +89,11 @@ public final class IdSet {
     }
 
     private void grow() {
-        mosts = Arrays.copyOf(mosts, 2 * size);
-        leasts = Arrays.copyOf(leasts, 2 * size);
+        idHighs = Arrays.copyOf(idHighs, 2 * size);
+        idLows = Arrays.copyOf(idLows, 2 * size);
         table = new int[4 * size];
         for (int i = 0; i < size; i++) {
-            table[find(mosts[i], leasts[i])] = i + 1;
+            table[findSlot(idHighs[i], idLows[i])] = i + 1;
         }
     }
 }

@@ -13,10 +13,10 @@ import org.roaringbitmap.RoaringBitmap;
  */
 public final class SearchParameters {
     /** Lets the searcher choose {@code ef}. */
-    public static final int DEFAULT_BEAM = 0;
+    public static final int DEFAULT_EF = 0;
 
     /** How the id set filters results. */
-    public enum Ids {
+    public enum IdFilterMode {
         /** The id set is ignored. */
         NONE,
         /** Only points in the id set may be returned. */
@@ -26,8 +26,8 @@ public final class SearchParameters {
     }
 
     private final IdSet ids = new IdSet();
-    private Ids idsMean = Ids.NONE;
-    private int beam;
+    private IdFilterMode idFilterMode = IdFilterMode.NONE;
+    private int ef;
     private boolean exact;
     private float scoreLimit = Float.NaN;
     private @Nullable RoaringBitmap rows;
@@ -38,8 +38,8 @@ public final class SearchParameters {
     @HotPath
     public SearchParameters reset() {
         ids.clear();
-        idsMean = Ids.NONE;
-        beam = DEFAULT_BEAM;
+        idFilterMode = IdFilterMode.NONE;
+        ef = DEFAULT_EF;
         exact = false;
         scoreLimit = Float.NaN;
         rows = null;
@@ -47,17 +47,17 @@ public final class SearchParameters {
         return this;
     }
 
-    /** Sets the candidate list size for graph search, or {@link #DEFAULT_BEAM} for the default. */
+    /** Sets the candidate list size for graph search, or {@link #DEFAULT_EF} for the default. */
     @HotPath
-    public SearchParameters beam(int candidates) {
-        beam = candidates;
+    public SearchParameters ef(int candidates) {
+        ef = candidates;
         return this;
     }
 
     /** Sets whether to score every point instead of using the graph. */
     @HotPath
-    public SearchParameters exact(boolean wanted) {
-        exact = wanted;
+    public SearchParameters exact(boolean enabled) {
+        exact = enabled;
         return this;
     }
 
@@ -66,15 +66,15 @@ public final class SearchParameters {
      * disables it.
      */
     @HotPath
-    public SearchParameters scoreLimit(float worst) {
-        scoreLimit = worst;
+    public SearchParameters scoreLimit(float limit) {
+        scoreLimit = limit;
         return this;
     }
 
     /** Sets how {@link #ids} filters results. Populate the set before searching. */
     @HotPath
-    public SearchParameters idsMean(Ids meaning) {
-        idsMean = meaning;
+    public SearchParameters idFilterMode(IdFilterMode mode) {
+        idFilterMode = mode;
         return this;
     }
 
@@ -92,15 +92,15 @@ public final class SearchParameters {
 
     /** Sets a deadline at which the search stops and returns partial results. */
     @HotPath
-    public SearchParameters deadline(NanoClock nanoClock, long atNs) {
+    public SearchParameters deadline(NanoClock nanoClock, long expiryNs) {
         clock = nanoClock;
-        deadlineNs = atNs;
+        deadlineNs = expiryNs;
         return this;
     }
 
     @HotPath
-    public int beam() {
-        return beam;
+    public int ef() {
+        return ef;
     }
 
     @HotPath
@@ -120,8 +120,8 @@ public final class SearchParameters {
     }
 
     @HotPath
-    public Ids idsMean() {
-        return idsMean;
+    public IdFilterMode idFilterMode() {
+        return idFilterMode;
     }
 
     @HotPath
@@ -131,8 +131,8 @@ public final class SearchParameters {
 
     /** Returns whether a point passes the id and row filters. */
     @HotPath
-    public boolean accepts(int row, long idMost, long idLeast) {
-        if (idsMean != Ids.NONE && ids.contains(idMost, idLeast) != (idsMean == Ids.ALLOWED)) {
+    public boolean accepts(int row, long idHigh, long idLow) {
+        if (idFilterMode != IdFilterMode.NONE && ids.contains(idHigh, idLow) != (idFilterMode == IdFilterMode.ALLOWED)) {
             return false;
         }
         return rows == null || rows.contains(row);
@@ -141,7 +141,7 @@ public final class SearchParameters {
     /** Returns true if no id or row filter is set. */
     @HotPath
     public boolean acceptsAll() {
-        return idsMean == Ids.NONE && rows == null;
+        return idFilterMode == IdFilterMode.NONE && rows == null;
     }
 
     /** Returns whether the deadline has passed. */

@@ -40,9 +40,9 @@ public final class DiskBudget {
         }
     }
 
-    /** Like {@link #reserve}, but for a nonessential file, which must leave {@link DiskSpace#keptBytes} free. */
-    public void reserveSpare(Path file, long bytes) {
-        requireSpace(file, bytes + space.keptBytes());
+    /** Like {@link #reserve}, but for a nonessential file, which must leave {@link DiskSpace#reservedBytes} free. */
+    public void reserveOptional(Path file, long bytes) {
+        requireSpace(file, bytes + space.reservedBytes());
         reserve(file, bytes);
     }
 
@@ -68,7 +68,7 @@ public final class DiskBudget {
     }
 
     /** Accounts for an existing file without checking the limit. */
-    public void adopt(long bytes) {
+    public void reserveUnchecked(long bytes) {
         reservedBytes.addAndGet(bytes);
     }
 

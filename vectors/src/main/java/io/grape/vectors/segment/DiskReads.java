@@ -33,45 +33,45 @@ public final class DiskReads {
      * @throws VectorsException with {@code CORRUPT_FILE} on a read error or a premature end of file, or
      *     {@code IO_FAILED} if the channel is closed
      */
-    public static void fill(FileChannel channel, Path path, long offset, ByteBuffer target) {
-        long at = offset;
+    public static void readFully(FileChannel channel, Path path, long offset, ByteBuffer target) {
+        long position = offset;
         while (target.hasRemaining()) {
-            int read = readSome(channel, path, at, target);
-            if (read < 0) {
-                throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " ends at offset " + at);
+            int bytesRead = readSome(channel, path, position, target);
+            if (bytesRead < 0) {
+                throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " ends at offset " + position);
             }
-            at += read;
+            position += bytesRead;
         }
     }
 
-    /** Returns the number of bytes read, or -1 at the end of the file. Reports errors like {@link #fill}. */
-    private static int readSome(FileChannel channel, Path path, long at, ByteBuffer target) {
+    /** Returns the number of bytes read, or -1 at the end of the file. Reports errors like {@link #readFully}. */
+    private static int readSome(FileChannel channel, Path path, long position, ByteBuffer target) {
         try {
-            return channel.read(target, at);
+            return channel.read(target, position);
         } catch (ClosedChannelException e) {
             throw new VectorsException(Reason.IO_FAILED, "cannot read " + path + ": channel closed", e);
         } catch (IOException e) {
             throw new VectorsException(
                     Reason.CORRUPT_FILE,
-                    "file " + path + " cannot be read at offset " + at + ": " + e.getMessage(),
+                    "file " + path + " cannot be read at offset " + position + ": " + e.getMessage(),
                     e);
         }
     }
 
-    /** Checks that {@code [from, to)} is readable. Reports errors like {@link #fill}. */
-    static void require(FileChannel channel, Path path, long from, long to, ByteBuffer scratch) {
-        for (long at = from; at < to; at += scratch.limit()) {
-            scratch.clear().limit((int) Math.min(scratch.capacity(), to - at));
-            fill(channel, path, at, scratch);
+    /** Checks that {@code [from, to)} is readable. Reports errors like {@link #readFully}. */
+    static void requireReadable(FileChannel channel, Path path, long from, long to, ByteBuffer scratch) {
+        for (long position = from; position < to; position += scratch.limit()) {
+            scratch.clear().limit((int) Math.min(scratch.capacity(), to - position));
+            readFully(channel, path, position, scratch);
         }
     }
 
     /**
      * Reads a small file completely.
      *
-     * @throws VectorsException if the file cannot be opened or read; see {@link #fill}
+     * @throws VectorsException if the file cannot be opened or read; see {@link #readFully}
      */
-    public static byte[] all(Path path) {
+    public static byte[] readAllBytes(Path path) {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(channel.size()) + 1);
             while (readSome(channel, path, bytes.position(), bytes) >= 0) {
@@ -81,15 +81,15 @@ public final class DiskReads {
             }
             return Arrays.copyOf(bytes.array(), bytes.position());
         } catch (IOException e) {
-            throw notOpened(path, e);
+            throw openFailure(path, e);
         }
     }
 
     /** Translates a failure to open a file: {@code CORRUPT_FILE} for a device error, otherwise {@code IO_FAILED}. */
-    static VectorsException notOpened(Path path, IOException cause) {
-        boolean device = cause instanceof FileSystemException failure && DEVICE_ERROR.equals(failure.getReason());
+    static VectorsException openFailure(Path path, IOException cause) {
+        boolean deviceError = cause instanceof FileSystemException failure && DEVICE_ERROR.equals(failure.getReason());
         return new VectorsException(
-                device ? Reason.CORRUPT_FILE : Reason.IO_FAILED,
+                deviceError ? Reason.CORRUPT_FILE : Reason.IO_FAILED,
                 "cannot open " + path + ": " + cause.getMessage(),
                 cause);
     }

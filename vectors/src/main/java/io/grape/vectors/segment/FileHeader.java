@@ -64,23 +64,23 @@ public final class FileHeader {
         file.set(INT, CRC_OFFSET, crc(file, CRC_OFFSET));
     }
 
-    static void check(Path path, MemorySegment file, long magic, SegmentLayout layout, int fileIndex) {
+    static void validate(Path path, MemorySegment file, long magic, SegmentLayout layout, int fileIndex) {
         expect(path, MAGIC_OFFSET, "magic", magic, file.get(LONG, MAGIC_OFFSET), Reason.CORRUPT_FILE);
         int crc = crc(file, CRC_OFFSET);
         expect(path, CRC_OFFSET, "header CRC", crc, file.get(INT, CRC_OFFSET), Reason.CORRUPT_FILE);
         int version = file.get(INT, VERSION_OFFSET);
         expect(path, VERSION_OFFSET, "format version", FORMAT_VERSION, version, Reason.UNSUPPORTED_VERSION);
-        expectShape(path, METRIC_OFFSET, "metric", layout.metricCode(), file);
-        expectShape(path, DIMENSION_OFFSET, "dimension", layout.dimension(), file);
-        expectShape(path, STRIDE_OFFSET, "stride", layout.strideBytes(), file);
-        expectShape(path, ROW_CAPACITY_OFFSET, "row capacity", layout.rowCapacity(), file);
+        expectParam(path, METRIC_OFFSET, "metric", layout.metricCode(), file);
+        expectParam(path, DIMENSION_OFFSET, "dimension", layout.dimension(), file);
+        expectParam(path, STRIDE_OFFSET, "stride", layout.strideBytes(), file);
+        expectParam(path, ROW_CAPACITY_OFFSET, "row capacity", layout.rowCapacity(), file);
         int index = file.get(INT, FILE_INDEX_OFFSET);
         expect(path, FILE_INDEX_OFFSET, "file index", fileIndex, index, Reason.CORRUPT_FILE);
         long bytes = file.get(LONG, FILE_BYTES_OFFSET);
         expect(path, FILE_BYTES_OFFSET, "file length", file.byteSize(), bytes, Reason.CORRUPT_FILE);
     }
 
-    private static void expectShape(Path path, int offset, String field, int expected, MemorySegment file) {
+    private static void expectParam(Path path, int offset, String field, int expected, MemorySegment file) {
         expect(path, offset, field, expected, file.get(INT, offset), Reason.SHAPE_MISMATCH);
     }
 

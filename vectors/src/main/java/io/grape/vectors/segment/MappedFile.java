@@ -75,14 +75,14 @@ public final class MappedFile implements AutoCloseable {
             FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
             try {
                 requireLength(path, channel, bytes);
-                DiskReads.require(channel, path, 0, Math.min(bytes, PAGE_BYTES), ByteBuffer.allocate(PAGE_BYTES));
+                DiskReads.requireReadable(channel, path, 0, Math.min(bytes, PAGE_BYTES), ByteBuffer.allocate(PAGE_BYTES));
             } catch (IOException | RuntimeException e) {
                 channel.close();
                 throw e;
             }
             return map(path, channel, bytes);
         } catch (IOException e) {
-            throw DiskReads.notOpened(path, e);
+            throw DiskReads.openFailure(path, e);
         }
     }
 
@@ -141,7 +141,7 @@ public final class MappedFile implements AutoCloseable {
     /**
      * Like {@link #zeroFill}, but callable from a background thread. The writer must not access the range meanwhile.
      */
-    void zeroFillBeside(long from, long to) {
+    void zeroFillConcurrently(long from, long to) {
         zeroFill(ZEROS.duplicate(), from, to, HUGE_PAGE_BYTES);
     }
 
@@ -154,15 +154,15 @@ public final class MappedFile implements AutoCloseable {
     }
 
     /** Issues one write per aligned chunk. The chunk size must be a power of two. */
-    private void zeroFill(ByteBuffer source, long from, long to, int pieceBytes) {
+    private void zeroFill(ByteBuffer source, long from, long to, int chunkBytes) {
         try {
-            for (long at = from; at < to; ) {
-                long end = Math.min(to, (at & -pieceBytes) + pieceBytes);
-                source.clear().limit((int) (end - at));
-                at += channel.write(source, at);
+            for (long position = from; position < to; ) {
+                long end = Math.min(to, (position & -chunkBytes) + chunkBytes);
+                source.clear().limit((int) (end - position));
+                position += channel.write(source, position);
             }
         } catch (IOException e) {
-            throw notWritten(from, to, e);
+            throw writeFailure(from, to, e);
         }
     }
 
@@ -180,7 +180,7 @@ public final class MappedFile implements AutoCloseable {
      * @param limit maximum end offset
      * @return the end offset of the filled range
      */
-    public long zeroFillAhead(long from, long to, long limit) {
+    public long zeroFillToHugePageEnd(long from, long to, long limit) {
         long end = Math.min(limit, endOfPage(to - 1, HUGE_PAGE_BYTES));
         zeroFill(from, end);
         return end;
@@ -199,7 +199,7 @@ public final class MappedFile implements AutoCloseable {
                 channel.write(bytes, to - bytes.remaining());
             }
         } catch (IOException e) {
-            throw notWritten(from, to, e);
+            throw writeFailure(from, to, e);
         }
     }
 
@@ -208,13 +208,13 @@ public final class MappedFile implements AutoCloseable {
      * not contend for the inode lock.
      */
     @HotPath
-    void store(ByteBuffer bytes, long from) {
+    void writeMapped(ByteBuffer bytes, long from) {
         int length = bytes.remaining();
         window.wrap(address() + Objects.checkFromIndexSize(from, length, bytes()), length);
         window.putBytes(0, bytes, length);
     }
 
-    private VectorsException notWritten(long from, long to, IOException cause) {
+    private VectorsException writeFailure(long from, long to, IOException cause) {
         return new VectorsException(
                 Reason.DISK_FULL, "cannot write bytes " + from + ".." + to + " of " + path + "; the disk may be full", cause);
     }
@@ -225,17 +225,17 @@ public final class MappedFile implements AutoCloseable {
      * @throws VectorsException with {@code CORRUPT_FILE}, naming the offset, if a read fails
      */
     public void requireReadable(long from, long to) {
-        DiskReads.require(channel, path, from, to, ByteBuffer.allocateDirect(READ_BYTES));
+        DiskReads.requireReadable(channel, path, from, to, ByteBuffer.allocateDirect(READ_BYTES));
     }
 
     /**
-     * Syncs {@code [from, to)} one huge page at a time, skipping a trailing partial page. Call before {@link #force},
+     * Syncs {@code [from, to)} one huge page at a time, skipping a trailing partial page. Call before {@link #sync},
      * because one large sync stalls other syncs on the device. Thread-safe. A failure is fatal.
      */
-    public void forceInPieces(long from, long to) {
+    public void syncInChunks(long from, long to) {
         try {
-            for (long at = from & -HUGE_PAGE_BYTES; at + HUGE_PAGE_BYTES <= to; at += HUGE_PAGE_BYTES) {
-                memory.asSlice(at, HUGE_PAGE_BYTES).force();
+            for (long position = from & -HUGE_PAGE_BYTES; position + HUGE_PAGE_BYTES <= to; position += HUGE_PAGE_BYTES) {
+                memory.asSlice(position, HUGE_PAGE_BYTES).force();
             }
         } catch (UncheckedIOException e) {
             throw new VectorsException(Reason.IO_FAILED, "cannot sync " + path, e);
@@ -243,7 +243,7 @@ public final class MappedFile implements AutoCloseable {
     }
 
     /** Syncs all writes to the device. A failure is fatal and must not be retried. */
-    public void force() {
+    public void sync() {
         try {
             memory.force();
             channel.force(true);

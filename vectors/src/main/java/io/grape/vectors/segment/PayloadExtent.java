@@ -21,18 +21,18 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class PayloadExtent implements AutoCloseable {
     private static final int ALIGNMENT_BYTES = 8;
-    private static final int WRITE_AHEAD_BYTES = 1 << 20;
+    private static final int PREALLOCATION_BYTES = 1 << 20;
 
     private final MappedFile file;
     private final UnsafeBuffer mapping;
-    private long used;
-    private long prepared;
+    private long usedBytes;
+    private long allocatedBytes;
 
-    private PayloadExtent(MappedFile file, long used) {
+    private PayloadExtent(MappedFile file, long usedBytes) {
         this.file = file;
         this.mapping = new UnsafeBuffer(file.address(), Math.toIntExact(file.bytes()));
-        this.used = used;
-        this.prepared = used;
+        this.usedBytes = usedBytes;
+        this.allocatedBytes = usedBytes;
     }
 
     /** Creates an empty extent. The caller must have reserved its size from the disk budget. */
@@ -49,11 +49,11 @@ public final class PayloadExtent implements AutoCloseable {
     }
 
     /** Opens an extent at its checkpointed length. */
-    public static PayloadExtent open(Path path, long bytes, int index, long used) {
+    public static PayloadExtent open(Path path, long bytes, int index, long usedBytes) {
         MappedFile file = MappedFile.open(path, bytes);
         try {
-            FileHeader.check(path, file.memory(), FileHeader.PAYLOAD_MAGIC, SegmentLayout.NO_ROWS, index);
-            return new PayloadExtent(file, used);
+            FileHeader.validate(path, file.memory(), FileHeader.PAYLOAD_MAGIC, SegmentLayout.NO_ROWS, index);
+            return new PayloadExtent(file, usedBytes);
         } catch (RuntimeException e) {
             file.close();
             throw e;
@@ -63,7 +63,7 @@ public final class PayloadExtent implements AutoCloseable {
     /** Returns whether a payload of {@code length} bytes fits. */
     @HotPath
     public boolean fits(int length) {
-        return used + length <= mapping.capacity();
+        return usedBytes + length <= mapping.capacity();
     }
 
     /**
@@ -72,23 +72,23 @@ public final class PayloadExtent implements AutoCloseable {
      * @throws io.grape.vectors.model.VectorsException with {@code DISK_FULL}, leaving the extent unchanged
      */
     @HotPath
-    public void prepare(int length) {
-        if (used + length > prepared) {
-            long end = Math.min(mapping.capacity(), used + Math.max(length, WRITE_AHEAD_BYTES));
-            file.zeroFill(prepared, end);
-            prepared = end;
+    public void allocate(int length) {
+        if (usedBytes + length > allocatedBytes) {
+            long end = Math.min(mapping.capacity(), usedBytes + Math.max(length, PREALLOCATION_BYTES));
+            file.zeroFill(allocatedBytes, end);
+            allocatedBytes = end;
         }
     }
 
-    /** Appends a payload and returns its offset. Call {@link #prepare} first. Writer thread only. */
+    /** Appends a payload and returns its offset. Call {@link #allocate} first. Writer thread only. */
     @HotPath
     public int append(DirectBuffer source, int offset, int length) {
-        long at = used;
+        long position = usedBytes;
         source.boundsCheck(offset, length);
-        mapping.putBytes(Objects.checkFromIndexSize((int) at, length, mapping.capacity()), source, offset, length);
+        mapping.putBytes(Objects.checkFromIndexSize((int) position, length, mapping.capacity()), source, offset, length);
         // Do not pad past the end of an unaligned file; manifest validation would reject the length.
-        used = Math.min(mapping.capacity(), (at + length + ALIGNMENT_BYTES - 1) & -ALIGNMENT_BYTES);
-        return (int) at;
+        usedBytes = Math.min(mapping.capacity(), (position + length + ALIGNMENT_BYTES - 1) & -ALIGNMENT_BYTES);
+        return (int) position;
     }
 
     /**
@@ -103,8 +103,8 @@ public final class PayloadExtent implements AutoCloseable {
     }
 
     /** Returns the number of bytes in use, including the header. */
-    public long used() {
-        return used;
+    public long usedBytes() {
+        return usedBytes;
     }
 
     /** Returns the file length. */
@@ -113,8 +113,8 @@ public final class PayloadExtent implements AutoCloseable {
     }
 
     /** Syncs the file. Writer thread only. */
-    public void force() {
-        file.force();
+    public void sync() {
+        file.sync();
     }
 
     @Override

@@ -30,18 +30,18 @@ public final class ReaderPins {
     /** A reader's registration. Used by at most one thread at a time. */
     public final class Pin {
         // A separate object per pin reduces false sharing between readers.
-        private final AtomicLong entered = new AtomicLong(IDLE);
+        private final AtomicLong pinnedEpoch = new AtomicLong(IDLE);
 
         /** Starts a read. All reachable resources stay mapped until {@link #leave}. */
         @HotPath
         public void enter() {
-            entered.set(epoch.get());
+            pinnedEpoch.set(epoch.get());
         }
 
         /** Ends a read. Resources obtained since {@link #enter} must no longer be used. */
         @HotPath
         public void leave() {
-            entered.setRelease(IDLE);
+            pinnedEpoch.setRelease(IDLE);
         }
 
         /** Unregisters this pin. */
@@ -67,13 +67,13 @@ public final class ReaderPins {
         if (retired.isEmpty()) {
             return 0;
         }
-        long oldest = oldestEntered();
-        List<Retired> free = new ArrayList<>();
+        long oldest = oldestPinnedEpoch();
+        List<Retired> reclaimable = new ArrayList<>();
         while (!retired.isEmpty() && retired.peek().epoch() < oldest) {
-            free.add(retired.remove());
+            reclaimable.add(retired.remove());
         }
-        free.forEach(resource -> resource.close().run());
-        return free.size();
+        reclaimable.forEach(resource -> resource.close().run());
+        return reclaimable.size();
     }
 
     /**
@@ -94,10 +94,10 @@ public final class ReaderPins {
         return !retired.isEmpty();
     }
 
-    private long oldestEntered() {
+    private long oldestPinnedEpoch() {
         long oldest = IDLE;
         for (Pin pin : pins) {
-            oldest = Math.min(oldest, pin.entered.get());
+            oldest = Math.min(oldest, pin.pinnedEpoch.get());
         }
         return oldest;
     }

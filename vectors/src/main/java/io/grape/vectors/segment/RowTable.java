@@ -31,26 +31,26 @@ public final class RowTable implements AutoCloseable {
     private final SegmentLayout layout;
     private final long extentBytes;
     private final DiskBudget budget;
-    private final VectorsAhead ahead;
-    private final Executor helper;
+    private final BatchVectorWriter batchWriter;
+    private final Executor preallocationExecutor;
 
     private volatile Segment[] segments = {};
     private volatile PayloadExtent[] extents = {};
-    private volatile long published;
-    private long oldest;
+    private volatile long publishedSequence;
+    private long oldestSequence;
 
     /**
      * Creates a table with no open files.
      *
-     * @param helper preallocates pages in the background; it may delay or drop tasks
+     * @param preallocationExecutor preallocates pages in the background; it may delay or drop tasks
      */
-    public RowTable(Path directory, SegmentLayout layout, long extentBytes, DiskBudget budget, Executor helper) {
-        this.helper = helper;
+    public RowTable(Path directory, SegmentLayout layout, long extentBytes, DiskBudget budget, Executor preallocationExecutor) {
+        this.preallocationExecutor = preallocationExecutor;
         this.directory = directory;
         this.layout = layout;
         this.extentBytes = extentBytes;
         this.budget = budget;
-        this.ahead = new VectorsAhead(layout);
+        this.batchWriter = new BatchVectorWriter(layout);
     }
 
     /**
@@ -64,22 +64,22 @@ public final class RowTable implements AutoCloseable {
                     Reason.SHAPE_MISMATCH,
                     "store " + directory + " has " + sizes.segmentRows() + " rows per segment and payload files of " + sizes.extentBytes() + " bytes, but the configuration specifies " + layout.rowCapacity() + " and " + extentBytes);
         }
-        deleteAfter(sizes.segments(), manifest.extentUsed().length);
-        long left = manifest.rows();
+        deleteFilesAfterCheckpoint(sizes.segments(), manifest.extentUsed().length);
+        long remainingRows = manifest.rows();
         for (int i = 0; i < sizes.segments(); i++) {
-            int rows = (int) Math.min(left, layout.rowCapacity());
-            left -= rows;
-            Segment segment = Segment.open(segmentPath(i), layout, i, rows, manifest.sequence(), helper);
+            int rows = (int) Math.min(remainingRows, layout.rowCapacity());
+            remainingRows -= rows;
+            Segment segment = Segment.open(segmentPath(i), layout, i, rows, manifest.sequence(), preallocationExecutor);
             addSegment(segment);
-            budget.adopt(segment.bytes());
+            budget.reserveUnchecked(segment.bytes());
         }
         for (int i = 0; i < manifest.extentUsed().length; i++) {
             PayloadExtent extent = PayloadExtent.open(extentPath(i), extentBytes, i, manifest.extentUsed()[i]);
             addExtent(extent);
-            budget.adopt(extent.bytes());
+            budget.reserveUnchecked(extent.bytes());
         }
-        oldest = manifest.oldest();
-        published = manifest.sequence();
+        oldestSequence = manifest.oldestSequence();
+        publishedSequence = manifest.sequence();
     }
 
     /** Returns the segments in creation order. The array is copy-on-write. */
@@ -90,20 +90,20 @@ public final class RowTable implements AutoCloseable {
 
     /** Returns the oldest readable snapshot sequence number, which is 0 unless the store was created by compaction. */
     @HotPath
-    public long oldest() {
-        return oldest;
+    public long oldestSequence() {
+        return oldestSequence;
     }
 
     /** Returns the last published sequence number. */
     @HotPath
     public long publishedAcquire() {
-        return published;
+        return publishedSequence;
     }
 
     /** Makes all operations up to {@code sequence} visible to readers. Writer thread only. */
     @HotPath
     public void publish(long sequence) {
-        published = sequence;
+        publishedSequence = sequence;
     }
 
     /**
@@ -112,17 +112,17 @@ public final class RowTable implements AutoCloseable {
      * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, with no visible change
      */
     @HotPath
-    public Segment openSegment() {
+    public Segment segmentForAppend() {
         Segment last = lastSegment();
-        last.prepareRow(last.rowsAcquire());
+        last.allocateRow(last.rowsAcquire());
         return last;
     }
 
     @HotPath
     private Segment lastSegment() {
-        Segment[] all = segments;
-        Segment last = all.length == 0 ? null : all[all.length - 1];
-        return last == null || last.rowsAcquire() == layout.rowCapacity() ? newSegment(all.length) : last;
+        Segment[] current = segments;
+        Segment last = current.length == 0 ? null : current[current.length - 1];
+        return last == null || last.rowsAcquire() == layout.rowCapacity() ? newSegment(current.length) : last;
     }
 
     /**
@@ -133,11 +133,11 @@ public final class RowTable implements AutoCloseable {
      * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, with no visible change
      */
     @HotPath
-    public void writeAhead(int count, DirectBuffer vectors, int offset) {
-        if (ahead.isWorthIt(count)) {
-            ahead.write(lastSegment(), count, vectors, offset);
+    public void prewriteVectors(int count, DirectBuffer vectors, int offset) {
+        if (batchWriter.shouldBatch(count)) {
+            batchWriter.write(lastSegment(), count, vectors, offset);
         } else if (count > 0) {
-            lastSegment().prepareFewVectors(count);
+            lastSegment().allocateSmallBatch(count);
         }
     }
 
@@ -146,8 +146,8 @@ public final class RowTable implements AutoCloseable {
      * upsert.
      */
     @HotPath
-    public int nextAhead() {
-        return ahead.next();
+    public int nextPrewrittenRow() {
+        return batchWriter.next();
     }
 
     /**
@@ -160,14 +160,14 @@ public final class RowTable implements AutoCloseable {
         if (length == 0) {
             return 0;
         }
-        PayloadExtent[] all = extents;
-        PayloadExtent last = all.length == 0 ? null : all[all.length - 1];
+        PayloadExtent[] current = extents;
+        PayloadExtent last = current.length == 0 ? null : current[current.length - 1];
         if (last == null || !last.fits(length)) {
-            last = newExtent(all.length);
+            last = newExtent(current.length);
         }
-        last.prepare(length);
-        int at = last.append(payload, offset, length);
-        return (long) (extents.length - 1) << Integer.SIZE | at;
+        last.allocate(length);
+        int extentOffset = last.append(payload, offset, length);
+        return (long) (extents.length - 1) << Integer.SIZE | extentOffset;
     }
 
     /** Copies a payload to {@code target}. Readers must hold a pin. */
@@ -178,8 +178,8 @@ public final class RowTable implements AutoCloseable {
 
     /** Returns the number of rows, including deleted rows. */
     public long rowCount() {
-        Segment[] all = segments;
-        return all.length == 0 ? 0 : (long) (all.length - 1) * layout.rowCapacity() + all[all.length - 1].rowsAcquire();
+        Segment[] current = segments;
+        return current.length == 0 ? 0 : (long) (current.length - 1) * layout.rowCapacity() + current[current.length - 1].rowsAcquire();
     }
 
     /** Returns the length of a segment file. */
@@ -193,21 +193,21 @@ public final class RowTable implements AutoCloseable {
     }
 
     /** Syncs all files. Writer thread only. */
-    public void force() {
+    public void sync() {
         for (Segment segment : segments) {
-            segment.force();
+            segment.sync();
         }
         for (PayloadExtent extent : extents) {
-            extent.force();
+            extent.sync();
         }
     }
 
     /** Returns the bytes in use in each payload file. Writer thread only. */
     public long[] extentUsed() {
-        PayloadExtent[] all = extents;
-        long[] used = new long[all.length];
-        for (int i = 0; i < all.length; i++) {
-            used[i] = all[i].used();
+        PayloadExtent[] current = extents;
+        long[] used = new long[current.length];
+        for (int i = 0; i < current.length; i++) {
+            used[i] = current[i].usedBytes();
         }
         return used;
     }
@@ -217,15 +217,15 @@ public final class RowTable implements AutoCloseable {
      * {@code payloadBytes}. Thread-safe.
      */
     public long newFileBytes(long points, long payloadBytes) {
-        Segment[] all = segments;
-        long freeRows = all.length == 0 ? 0 : layout.rowCapacity() - all[all.length - 1].rowsAcquire();
-        long moreSegments = ceilDiv(Math.max(0, points - freeRows), layout.rowCapacity());
+        Segment[] current = segments;
+        long freeRows = current.length == 0 ? 0 : layout.rowCapacity() - current[current.length - 1].rowsAcquire();
+        long newSegments = ceilDiv(Math.max(0, points - freeRows), layout.rowCapacity());
         PayloadExtent[] files = extents;
-        long freePayload = files.length == 0 ? 0 : extentBytes - files[files.length - 1].used();
+        long freePayload = files.length == 0 ? 0 : extentBytes - files[files.length - 1].usedBytes();
         // Allow for up to 7 bytes of padding per payload, and for unused space at the end of each file.
         long needed = payloadBytes == 0 ? 0 : payloadBytes + Long.BYTES * points;
-        long moreExtents = ceilDiv(Math.max(0, needed - freePayload), extentBytes / 2);
-        return moreSegments * layout.fileBytes() + moreExtents * extentBytes;
+        long newExtents = ceilDiv(Math.max(0, needed - freePayload), extentBytes / 2);
+        return newSegments * layout.fileBytes() + newExtents * extentBytes;
     }
 
     private static long ceilDiv(long amount, long unit) {
@@ -236,7 +236,7 @@ public final class RowTable implements AutoCloseable {
         Path path = segmentPath(index);
         budget.reserve(path, layout.fileBytes());
         try {
-            Segment segment = Segment.create(path, layout, index, helper);
+            Segment segment = Segment.create(path, layout, index, preallocationExecutor);
             addSegment(segment);
             return segment;
         } catch (RuntimeException e) {
@@ -261,24 +261,24 @@ public final class RowTable implements AutoCloseable {
     }
 
     private void addSegment(Segment segment) {
-        Segment[] more = Arrays.copyOf(segments, segments.length + 1);
-        more[more.length - 1] = segment;
-        segments = more;
+        Segment[] grown = Arrays.copyOf(segments, segments.length + 1);
+        grown[grown.length - 1] = segment;
+        segments = grown;
     }
 
     private void addExtent(PayloadExtent extent) {
-        PayloadExtent[] more = Arrays.copyOf(extents, extents.length + 1);
-        more[more.length - 1] = extent;
-        extents = more;
+        PayloadExtent[] grown = Arrays.copyOf(extents, extents.length + 1);
+        grown[grown.length - 1] = extent;
+        extents = grown;
     }
 
-    private void deleteAfter(int segmentCount, int extentCount) {
+    private void deleteFilesAfterCheckpoint(int segmentCount, int extentCount) {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "{segment,payload}-*")) {
             for (Path file : files) {
                 String name = file.getFileName().toString();
                 int index = Integer.parseInt(name.substring(name.indexOf('-') + 1));
-                int kept = name.startsWith("segment") ? segmentCount : extentCount;
-                if (index >= kept) {
+                int retainedCount = name.startsWith("segment") ? segmentCount : extentCount;
+                if (index >= retainedCount) {
                     Files.delete(file);
                 }
             }

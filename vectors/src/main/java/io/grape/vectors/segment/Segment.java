@@ -26,18 +26,18 @@ public final class Segment implements AutoCloseable {
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONG_HANDLE = LONG.varHandle();
     private static final VarHandle ROWS;
-    private static final ValueLayout.OfInt ANY = ValueLayout.JAVA_INT_UNALIGNED;
-    private static final int WRITE_AHEAD_BYTES = 1 << 20;
+    private static final ValueLayout.OfInt UNALIGNED_INT = ValueLayout.JAVA_INT_UNALIGNED;
+    private static final int PREALLOCATION_BYTES = 1 << 20;
     /**
      * Allocation step until the vector column reaches its first huge page boundary. It is small because a node may
      * have a thousand nearly empty stores.
      */
-    private static final int FIRST_AHEAD_BYTES = 1 << 17;
+    private static final int INITIAL_PREALLOCATION_BYTES = 1 << 17;
 
     /** Allocation step for vectors written in small batches. */
     static final int SMALL_PAGE_BYTES = 1 << 19;
 
-    private static final int LINE_BYTES = 64;
+    private static final int CACHE_LINE_BYTES = 64;
 
     static {
         try {
@@ -56,17 +56,17 @@ public final class Segment implements AutoCloseable {
     private final long createdAtOffset;
     private final long deletedAtOffset;
     private final long vectorOffset;
-    private final NextPage nextPage;
+    private final PagePreallocator preallocator;
 
-    private int preparedRows;
+    private int allocatedRows;
     /** Offset up to which disk blocks for vectors are allocated. */
-    private long preparedVectors;
+    private long allocatedVectorEnd;
 
     @SuppressWarnings("unused") // accessed through ROWS
     private int rows;
 
-    private Segment(MappedFile file, SegmentLayout layout, int index, Executor helper) {
-        this.nextPage = new NextPage(file, helper);
+    private Segment(MappedFile file, SegmentLayout layout, int index, Executor preallocationExecutor) {
+        this.preallocator = new PagePreallocator(file, preallocationExecutor);
         this.file = file;
         this.memory = file.memory();
         this.address = file.address();
@@ -76,20 +76,20 @@ public final class Segment implements AutoCloseable {
         this.createdAtOffset = layout.createdAtOffset();
         this.deletedAtOffset = layout.deletedAtOffset();
         this.vectorOffset = layout.vectorOffset();
-        this.preparedVectors = vectorOffset;
+        this.allocatedVectorEnd = vectorOffset;
     }
 
     /**
      * Creates an empty segment. The caller must have reserved its size from the disk budget.
      *
-     * @param helper preallocates pages in the background; it may delay or drop tasks
+     * @param preallocationExecutor preallocates pages in the background; it may delay or drop tasks
      */
-    public static Segment create(Path path, SegmentLayout layout, int index, Executor helper) {
+    public static Segment create(Path path, SegmentLayout layout, int index, Executor preallocationExecutor) {
         MappedFile file = MappedFile.create(path, layout.fileBytes());
         try {
             file.zeroFill(0, FileHeader.BYTES);
             FileHeader.write(file.memory(), FileHeader.SEGMENT_MAGIC, layout, index);
-            return new Segment(file, layout, index, helper);
+            return new Segment(file, layout, index, preallocationExecutor);
         } catch (RuntimeException e) {
             file.close();
             throw e;
@@ -101,11 +101,11 @@ public final class Segment implements AutoCloseable {
      * deletions after {@code checkpointSequence}.
      */
     public static Segment open(
-            Path path, SegmentLayout layout, int index, int checkpointRows, long checkpointSequence, Executor helper) {
+            Path path, SegmentLayout layout, int index, int checkpointRows, long checkpointSequence, Executor preallocationExecutor) {
         MappedFile file = MappedFile.open(path, layout.fileBytes());
         try {
-            FileHeader.check(path, file.memory(), FileHeader.SEGMENT_MAGIC, layout, index);
-            Segment segment = new Segment(file, layout, index, helper);
+            FileHeader.validate(path, file.memory(), FileHeader.SEGMENT_MAGIC, layout, index);
+            Segment segment = new Segment(file, layout, index, preallocationExecutor);
             file.requireReadable(
                     layout.deletedAtOffset(), layout.deletedAtOffset() + (long) Long.BYTES * checkpointRows);
             for (int row = 0; row < checkpointRows; row++) {
@@ -113,8 +113,8 @@ public final class Segment implements AutoCloseable {
                     segment.deletedAtRelease(row, 0);
                 }
             }
-            segment.preparedRows = checkpointRows;
-            segment.preparedVectors = segment.vectorOffset(checkpointRows);
+            segment.allocatedRows = checkpointRows;
+            segment.allocatedVectorEnd = segment.vectorOffset(checkpointRows);
             segment.rowsRelease(checkpointRows);
             return segment;
         } catch (RuntimeException e) {
@@ -178,20 +178,20 @@ public final class Segment implements AutoCloseable {
      * @throws io.grape.vectors.model.VectorsException with {@code DISK_FULL}, with no visible change
      */
     @HotPath
-    public void prepareRow(int row) {
-        if (row >= preparedRows) {
-            prepareColumns((long) row + Math.max(SegmentLayout.ROW_MULTIPLE, WRITE_AHEAD_BYTES / layout.strideBytes()));
+    public void allocateRow(int row) {
+        if (row >= allocatedRows) {
+            allocateColumns((long) row + Math.max(SegmentLayout.ROW_MULTIPLE, PREALLOCATION_BYTES / layout.strideBytes()));
         }
-        prepareVectors(row + 1, MappedFile.HUGE_PAGE_BYTES);
+        allocateVectors(row + 1, MappedFile.HUGE_PAGE_BYTES);
     }
 
     /**
      * Allocates small pages for a small, latency-sensitive batch. With huge pages, all replicas would stall on
-     * clearing a page at the same time. Writer thread only; fails like {@link #prepareRow}.
+     * clearing a page at the same time. Writer thread only; fails like {@link #allocateRow}.
      */
     @HotPath
-    void prepareFewVectors(int count) {
-        prepareVectors(rowsAcquire() + count, SMALL_PAGE_BYTES);
+    void allocateSmallBatch(int count) {
+        allocateVectors(rowsAcquire() + count, SMALL_PAGE_BYTES);
     }
 
     /**
@@ -199,27 +199,27 @@ public final class Segment implements AutoCloseable {
      * writeback.
      */
     @HotPath
-    private void prepareVectors(int endRow, int pageBytes) {
+    private void allocateVectors(int endRow, int pageBytes) {
         // Kernels read a few rows past the end, and a range that is read before it is written is mapped with 4 KiB
         // pages.
         long to = vectorOffset(Math.min(layout.rowCapacity(), endRow + SegmentLayout.ROW_MULTIPLE));
-        if (to > preparedVectors) {
-            preparePages(to, pageBytes);
+        if (to > allocatedVectorEnd) {
+            allocatePages(to, pageBytes);
         }
     }
 
-    private void preparePages(long to, int pageBytes) {
-        preparedVectors = Math.max(preparedVectors, nextPage.take());
-        if (to > preparedVectors) {
-            long end = file.endOfPage(to - 1, isInFirstPage(to - 1) ? FIRST_AHEAD_BYTES : pageBytes);
-            file.zeroFill(preparedVectors, end);
-            preparedVectors = end;
+    private void allocatePages(long to, int pageBytes) {
+        allocatedVectorEnd = Math.max(allocatedVectorEnd, preallocator.awaitOrCancel());
+        if (to > allocatedVectorEnd) {
+            long end = file.endOfPage(to - 1, isInFirstPage(to - 1) ? INITIAL_PREALLOCATION_BYTES : pageBytes);
+            file.zeroFill(allocatedVectorEnd, end);
+            allocatedVectorEnd = end;
         }
-        if (!isInFirstPage(preparedVectors)) {
+        if (!isInFirstPage(allocatedVectorEnd)) {
             // Allocate the other columns now, so that the writer does not contend with the preallocator for the inode
             // lock.
-            prepareColumns((preparedVectors - vectorOffset) / layout.strideBytes());
-            nextPage.want(preparedVectors, file.endOfPage(preparedVectors, pageBytes));
+            allocateColumns((allocatedVectorEnd - vectorOffset) / layout.strideBytes());
+            preallocator.request(allocatedVectorEnd, file.endOfPage(allocatedVectorEnd, pageBytes));
         }
     }
 
@@ -227,8 +227,8 @@ public final class Segment implements AutoCloseable {
         return offset / MappedFile.HUGE_PAGE_BYTES == vectorOffset / MappedFile.HUGE_PAGE_BYTES;
     }
 
-    private void prepareColumns(long endRow) {
-        int row = preparedRows;
+    private void allocateColumns(long endRow) {
+        int row = allocatedRows;
         int end = Math.clamp(endRow, row, layout.rowCapacity());
         zeroColumn(layout.idOffset(), SegmentLayout.ID_BYTES, row, end);
         zeroColumn(versionOffset, Long.BYTES, row, end);
@@ -237,7 +237,7 @@ public final class Segment implements AutoCloseable {
         zeroColumn(layout.payloadRefOffset(), Long.BYTES, row, end);
         zeroColumn(layout.payloadBytesOffset(), Integer.BYTES, row, end);
         zeroColumn(layout.inverseNormOffset(), Float.BYTES, row, end);
-        preparedRows = end;
+        allocatedRows = end;
     }
 
     private void zeroColumn(long offset, int width, int from, int to) {
@@ -245,30 +245,30 @@ public final class Segment implements AutoCloseable {
     }
 
     /**
-     * Writes the vectors of unpublished rows in bulk. Does not require {@link #prepareRow}. Writer thread only.
+     * Writes the vectors of unpublished rows in bulk. Does not require {@link #allocateRow}. Writer thread only.
      *
      * @param rows contiguous padded vectors
      * @throws io.grape.vectors.model.VectorsException with {@code DISK_FULL} if the write fails
      */
     @HotPath
     void writeVectors(int row, ByteBuffer rows) {
-        prepareVectors(row + rows.remaining() / layout.strideBytes(), MappedFile.HUGE_PAGE_BYTES);
-        if (nextPage.isPending()) {
-            file.store(rows, vectorOffset(row));
+        allocateVectors(row + rows.remaining() / layout.strideBytes(), MappedFile.HUGE_PAGE_BYTES);
+        if (preallocator.isPending()) {
+            file.writeMapped(rows, vectorOffset(row));
         } else {
             file.write(rows, vectorOffset(row));
         }
     }
 
     /**
-     * Writes the id, version and sequence numbers of an unpublished row. Call {@link #prepareRow} first. Writer
+     * Writes the id, version and sequence numbers of an unpublished row. Call {@link #allocateRow} first. Writer
      * thread only.
      */
     @HotPath
-    public void writePoint(int row, long idMost, long idLeast, long version, long createdAt) {
-        long idAt = FileHeader.BYTES + (long) SegmentLayout.ID_BYTES * row;
-        memory.set(LONG, idAt, idMost);
-        memory.set(LONG, idAt + Long.BYTES, idLeast);
+    public void writePoint(int row, long idHigh, long idLow, long version, long createdAt) {
+        long idOffset = FileHeader.BYTES + (long) SegmentLayout.ID_BYTES * row;
+        memory.set(LONG, idOffset, idHigh);
+        memory.set(LONG, idOffset + Long.BYTES, idLow);
         memory.set(LONG, versionOffset + (long) Long.BYTES * row, version);
         memory.set(LONG, createdAtOffset + (long) Long.BYTES * row, createdAt);
         memory.set(LONG, deletedAtOffset + (long) Long.BYTES * row, 0L);
@@ -301,9 +301,9 @@ public final class Segment implements AutoCloseable {
 
     @HotPath
     private void copyFromHeap(int row, DirectBuffer vector, int offset, int bytes) {
-        long at = vectorOffset(row);
+        long position = vectorOffset(row);
         for (int i = 0; i < bytes; i += Float.BYTES) {
-            memory.set(INT, at + i, vector.getInt(offset + i, ByteOrder.LITTLE_ENDIAN));
+            memory.set(INT, position + i, vector.getInt(offset + i, ByteOrder.LITTLE_ENDIAN));
         }
     }
 
@@ -325,30 +325,30 @@ public final class Segment implements AutoCloseable {
      * @return a value that the caller must store, so that the JIT cannot eliminate the loads
      */
     @HotPath
-    public long touch(int row) {
+    public long prefetch(int row) {
         long vector = vectorAddress(row);
-        long ahead = 0;
-        for (int at = 0; at < layout.strideBytes(); at += LINE_BYTES) {
-            ahead += AddressSpace.ALL.get(ANY, vector + at);
+        long sink = 0;
+        for (int position = 0; position < layout.strideBytes(); position += CACHE_LINE_BYTES) {
+            sink += AddressSpace.ALL.get(UNALIGNED_INT, vector + position);
         }
         long columns = address + (long) Long.BYTES * row;
-        return ahead
-                + AddressSpace.ALL.get(ANY, columns + createdAtOffset)
-                + AddressSpace.ALL.get(ANY, columns + deletedAtOffset)
-                + AddressSpace.ALL.get(ANY, columns + versionOffset)
-                + AddressSpace.ALL.get(ANY, address + FileHeader.BYTES + (long) SegmentLayout.ID_BYTES * row)
-                + AddressSpace.ALL.get(ANY, address + layout.inverseNormOffset() + (long) Float.BYTES * row);
+        return sink
+                + AddressSpace.ALL.get(UNALIGNED_INT, columns + createdAtOffset)
+                + AddressSpace.ALL.get(UNALIGNED_INT, columns + deletedAtOffset)
+                + AddressSpace.ALL.get(UNALIGNED_INT, columns + versionOffset)
+                + AddressSpace.ALL.get(UNALIGNED_INT, address + FileHeader.BYTES + (long) SegmentLayout.ID_BYTES * row)
+                + AddressSpace.ALL.get(UNALIGNED_INT, address + layout.inverseNormOffset() + (long) Float.BYTES * row);
     }
 
     /** Returns the most significant 64 bits of the id. */
     @HotPath
-    public long idMost(int row) {
+    public long idHigh(int row) {
         return memory.get(LONG, FileHeader.BYTES + (long) SegmentLayout.ID_BYTES * row);
     }
 
     /** Returns the least significant 64 bits of the id. */
     @HotPath
-    public long idLeast(int row) {
+    public long idLow(int row) {
         return memory.get(LONG, FileHeader.BYTES + (long) SegmentLayout.ID_BYTES * row + Long.BYTES);
     }
 
@@ -402,8 +402,8 @@ public final class Segment implements AutoCloseable {
     }
 
     /** Syncs the file. Writer thread only. */
-    public void force() {
-        file.force();
+    public void sync() {
+        file.sync();
     }
 
     /** Returns the file length. */
@@ -413,7 +413,7 @@ public final class Segment implements AutoCloseable {
 
     @Override
     public void close() {
-        nextPage.take();
+        preallocator.awaitOrCancel();
         file.close();
     }
 }

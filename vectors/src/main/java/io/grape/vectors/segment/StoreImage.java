@@ -2,7 +2,7 @@ package io.grape.vectors.segment;
 
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -40,17 +40,17 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
     private static final ValueLayout.OfLong UNALIGNED_LONG =
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-    private static final int PIECE_BYTES = 1 << 19;
+    private static final int SYNC_CHUNK_BYTES = 1 << 19;
 
-    /** Returned by {@link #fileAt} for a file that the earlier image does not have. */
+    /** Returned by {@link #previousFileIndex} for a file that the earlier image does not have. */
     public static final int NEW_FILE = -1;
 
     /** Creates an image, deriving the segment layout from the vector parameters. */
-    public static StoreImage of(Path directory, VectorShape shape, StoreManifest manifest) {
+    public static StoreImage of(Path directory, VectorParams params, StoreManifest manifest) {
         SegmentLayout layout = new SegmentLayout(
-                shape.metric().code(),
-                shape.dimension(),
-                DistanceKernel.strideBytes(shape.dimension()),
+                params.metric().code(),
+                params.dimension(),
+                DistanceKernel.strideBytes(params.dimension()),
                 manifest.sizes().segmentRows());
         return new StoreImage(directory, layout, manifest);
     }
@@ -76,72 +76,72 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
     }
 
     /**
-     * Syncs the data appended since an earlier image in small chunks. Call before {@link #force}, because one large
+     * Syncs the data appended since an earlier image in small chunks. Call before {@link #sync}, because one large
      * sync stalls other syncs on the device.
      *
-     * @param before manifest of the earlier image, or null if there is none
-     * @param pause called after each chunk with the number of this image's bytes that it contained
+     * @param previous manifest of the earlier image, or null if there is none
+     * @param throttle called after each chunk with the number of this image's bytes that it contained
      * @throws VectorsException with {@code IO_FAILED}, which is fatal
      */
-    public void writeAhead(@Nullable StoreManifest before, IntConsumer pause) {
+    public void syncIncrementally(@Nullable StoreManifest previous, IntConsumer throttle) {
         int segments = manifest.sizes().segments();
         long stride = layout.strideBytes();
-        long[] usedBefore = before == null ? new long[0] : before.extentUsed();
+        long[] usedBefore = previous == null ? new long[0] : previous.extentUsed();
         for (int file = 0; file < segments; file++) {
-            long first = before == null ? 0 : rowsOf(before, file);
-            long end = rowsOf(manifest, file);
-            force(
+            long first = previous == null ? 0 : rowsInSegment(previous, file);
+            long end = rowsInSegment(manifest, file);
+            sync(
                     file,
                     layout.vectorOffset() + stride * first,
                     layout.vectorOffset() + stride * end,
-                    PIECE_BYTES,
-                    pause);
+                    SYNC_CHUNK_BYTES,
+                    throttle);
         }
         for (int extent = 0; extent < manifest.extentUsed().length; extent++) {
             long from = extent < usedBefore.length ? usedBefore[extent] : 0;
-            force(segments + extent, from, manifest.extentUsed()[extent], PIECE_BYTES, pause);
+            sync(segments + extent, from, manifest.extentUsed()[extent], SYNC_CHUNK_BYTES, throttle);
         }
-        if (stride * (manifest.rows() - (before == null ? 0 : before.rows())) >= MappedFile.HUGE_PAGE_BYTES) {
+        if (stride * (manifest.rows() - (previous == null ? 0 : previous.rows())) >= MappedFile.HUGE_PAGE_BYTES) {
             // More rows may have been appended meanwhile. The final sync would include them, so flush them in chunks
             // too.
-            long end = layout.vectorOffset() + stride * rowsOf(manifest, segments - 1);
-            force(segments - 1, end, layout.fileBytes(), MappedFile.HUGE_PAGE_BYTES, _ -> pause.accept(0));
+            long end = layout.vectorOffset() + stride * rowsInSegment(manifest, segments - 1);
+            sync(segments - 1, end, layout.fileBytes(), MappedFile.HUGE_PAGE_BYTES, _ -> throttle.accept(0));
         }
     }
 
     /** Returns the number of rows in a segment according to a manifest. */
-    private long rowsOf(StoreManifest moment, int segment) {
+    private long rowsInSegment(StoreManifest snapshot, int segment) {
         int capacity = layout.rowCapacity();
-        return Math.clamp(moment.rows() - (long) segment * capacity, 0, capacity);
+        return Math.clamp(snapshot.rows() - (long) segment * capacity, 0, capacity);
     }
 
     /** Returns the index that a file had in an earlier image of the same store, or {@link #NEW_FILE}. */
-    public int fileAt(StoreManifest before, int file) {
-        int segmentsBefore = before.sizes().segments();
+    public int previousFileIndex(StoreManifest previous, int file) {
+        int segmentsBefore = previous.sizes().segments();
         if (isSegment(file)) {
             return file < segmentsBefore ? file : NEW_FILE;
         }
         int extent = file - manifest.sizes().segments();
-        return extent < before.extentUsed().length ? segmentsBefore + extent : NEW_FILE;
+        return extent < previous.extentUsed().length ? segmentsBefore + extent : NEW_FILE;
     }
 
     /**
      * Returns whether a byte range is certainly unchanged since an earlier image, judging from the manifests alone.
      *
-     * @param before manifest of an earlier image of the same store that contains the file
+     * @param previous manifest of an earlier image of the same store that contains the file
      * @return false if the range may have changed
      */
-    public boolean isAsBefore(StoreManifest before, int file, long offset, int length) {
+    public boolean isUnchangedSince(StoreManifest previous, int file, long offset, int length) {
         long end = offset + length;
         if (!isSegment(file)) {
             int extent = file - manifest.sizes().segments();
-            return end <= before.extentUsed()[extent] || offset >= manifest.extentUsed()[extent];
+            return end <= previous.extentUsed()[extent] || offset >= manifest.extentUsed()[extent];
         }
         long[] starts = columnStarts();
         for (int column = 0; column + 1 < starts.length; column++) {
             long width = (starts[column + 1] - starts[column]) / layout.rowCapacity();
-            long kept = starts[column] == layout.deletedAtOffset() ? 0 : rowsOf(before, file);
-            if (offset < starts[column] + width * rowsOf(manifest, file) && end > starts[column] + width * kept) {
+            long unchangedRows = starts[column] == layout.deletedAtOffset() ? 0 : rowsInSegment(previous, file);
+            if (offset < starts[column] + width * rowsInSegment(manifest, file) && end > starts[column] + width * unchangedRows) {
                 return false;
             }
         }
@@ -164,12 +164,12 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
      * Returns the ranges occupied by the header and by the payloads or columns, extending each column by the given
      * number of rows.
      */
-    private List<Range> usedRanges(int file, int moreRows) {
+    private List<Range> usedRanges(int file, int extraRows) {
         if (!isSegment(file)) {
             return List.of(
                     new Range(0, manifest.extentUsed()[file - manifest.sizes().segments()]));
         }
-        long rows = rowsOf(manifest, file) + moreRows;
+        long rows = rowsInSegment(manifest, file) + extraRows;
         long[] starts = columnStarts();
         List<Range> used = new ArrayList<>(List.of(new Range(0, starts[0])));
         for (int column = 0; column + 1 < starts.length; column++) {
@@ -193,7 +193,7 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
         };
     }
 
-    private void force(int file, long from, long to, int pieceBytes, IntConsumer pause) {
+    private void sync(int file, long from, long to, int chunkBytes, IntConsumer throttle) {
         if (from >= to) {
             return;
         }
@@ -201,10 +201,10 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
                 Arena arena = Arena.ofConfined()) {
             MemorySegment memory = channel.map(FileChannel.MapMode.READ_WRITE, from, to - from, arena);
-            for (long at = 0; at < memory.byteSize(); at += pieceBytes) {
-                int bytes = (int) Math.min(pieceBytes, memory.byteSize() - at);
-                memory.asSlice(at, bytes).force();
-                pause.accept(bytes);
+            for (long position = 0; position < memory.byteSize(); position += chunkBytes) {
+                int bytes = (int) Math.min(chunkBytes, memory.byteSize() - position);
+                memory.asSlice(position, bytes).force();
+                throttle.accept(bytes);
             }
         } catch (IOException | RuntimeException e) {
             throw new VectorsException(Reason.IO_FAILED, "cannot sync " + path, e);
@@ -216,7 +216,7 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
      *
      * @throws VectorsException with {@code IO_FAILED}, which is fatal because the state on disk is then unknown
      */
-    public void force() {
+    public void sync() {
         for (int file = 0; file < fileCount(); file++) {
             Path path = directory.resolve(fileName(file));
             try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -264,7 +264,7 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
                 throw e;
             }
         } catch (IOException e) {
-            throw DiskReads.notOpened(path, e);
+            throw DiskReads.openFailure(path, e);
         }
     }
 
@@ -297,7 +297,7 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
                 long to = Math.min(used.to(), offset + length);
                 if (from < to) {
                     // Read through the channel, which unlike the mapping reports a device error as an exception.
-                    DiskReads.fill(
+                    DiskReads.readFully(
                             channel,
                             directory.resolve(fileName(file)),
                             from,
@@ -305,7 +305,7 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
                 }
             }
             if (isSegment(file)) {
-                undoDeletions(layout.deletedAtOffset(), rowsOf(manifest, file), offset, length, target);
+                undoDeletions(layout.deletedAtOffset(), rowsInSegment(manifest, file), offset, length, target);
             }
         }
 
@@ -316,9 +316,9 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
         private void undoDeletions(long column, long rows, long offset, int length, MemorySegment target) {
             long from = Math.max(column, offset);
             long to = Math.min(column + Long.BYTES * rows, offset + length);
-            for (long at = from; at < to; at += Long.BYTES) {
-                long deletedAt = (long) LONG_HANDLE.getAcquire(memory, at);
-                target.set(UNALIGNED_LONG, at - offset, deletedAt > manifest.sequence() ? 0 : deletedAt);
+            for (long position = from; position < to; position += Long.BYTES) {
+                long deletedAt = (long) LONG_HANDLE.getAcquire(memory, position);
+                target.set(UNALIGNED_LONG, position - offset, deletedAt > manifest.sequence() ? 0 : deletedAt);
             }
         }
 

@@ -36,22 +36,22 @@ import java.util.zip.CRC32C;
  *
  * @param position the caller's log position
  * @param sequence sequence number of the last applied operation
- * @param live number of live points
+ * @param liveCount number of live points
  * @param stateHash order-independent hash of the live points
  * @param rows total number of rows
  * @param sizes segment count and configured file sizes
- * @param oldest oldest readable snapshot sequence number; rows deleted by then have been compacted away
+ * @param oldestSequence oldest readable snapshot sequence number; rows deleted by then have been compacted away
  * @param extentUsed bytes in use in each payload file
  */
 @SuppressWarnings("ArrayRecordComponent") // read once, never shared
 public record StoreManifest(
         long position,
         long sequence,
-        long live,
+        long liveCount,
         long stateHash,
         long rows,
         Sizes sizes,
-        long oldest,
+        long oldestSequence,
         long[] extentUsed) {
     /**
      * The segment count and the sizes that the files were created with.
@@ -65,11 +65,11 @@ public record StoreManifest(
     static final int FORMAT_VERSION = 2;
     static final int FIXED_BYTES = 80;
     private static final long MAGIC = 0x4E414D4550415247L; // "GRAPEMAN"
-    private static final String NAME = "manifest";
+    private static final String FILE_NAME = "manifest";
 
     /** Returns whether the directory contains a manifest. */
     public static boolean exists(Path directory) {
-        return Files.exists(directory.resolve(NAME));
+        return Files.exists(directory.resolve(FILE_NAME));
     }
 
     /**
@@ -92,8 +92,8 @@ public record StoreManifest(
     }
 
     /** Returns the manifest of an empty store with the given oldest readable sequence number. */
-    public static StoreManifest empty(Sizes sizes, long oldest) {
-        return new StoreManifest(0, 0, 0, 0, 0, sizes, oldest, new long[0]);
+    public static StoreManifest empty(Sizes sizes, long oldestSequence) {
+        return new StoreManifest(0, 0, 0, 0, 0, sizes, oldestSequence, new long[0]);
     }
 
     /** Returns the manifest's bytes, checksum included. */
@@ -104,9 +104,9 @@ public record StoreManifest(
         bytes.putInt(sizes.segmentRows())
                 .putLong(position)
                 .putLong(sequence)
-                .putLong(live)
+                .putLong(liveCount)
                 .putLong(stateHash);
-        bytes.putLong(rows).putLong(sizes.extentBytes()).putLong(oldest);
+        bytes.putLong(rows).putLong(sizes.extentBytes()).putLong(oldestSequence);
         for (long used : extentUsed) {
             bytes.putLong(used);
         }
@@ -122,9 +122,9 @@ public record StoreManifest(
     public void write(Path directory) {
         ByteBuffer bytes = ByteBuffer.wrap(encode());
         try {
-            DurableFile.replace(directory, NAME, bytes);
+            DurableFile.replace(directory, FILE_NAME, bytes);
         } catch (IOException e) {
-            throw new VectorsException(Reason.IO_FAILED, "cannot write " + directory.resolve(NAME), e);
+            throw new VectorsException(Reason.IO_FAILED, "cannot write " + directory.resolve(FILE_NAME), e);
         }
     }
 
@@ -134,8 +134,8 @@ public record StoreManifest(
      * @throws VectorsException with {@code CORRUPT_FILE} or {@code UNSUPPORTED_VERSION}
      */
     public static StoreManifest read(Path directory) {
-        Path path = directory.resolve(NAME);
-        return decode(DiskReads.all(path), path);
+        Path path = directory.resolve(FILE_NAME);
+        return decode(DiskReads.readAllBytes(path), path);
     }
 
     /**
@@ -176,28 +176,28 @@ public record StoreManifest(
                 new Sizes(bytes.getInt(12), bytes.getInt(20), bytes.getLong(64)),
                 bytes.getLong(72),
                 used);
-        if (!manifest.isPossible()) {
+        if (!manifest.isValid()) {
             throw new VectorsException(
                     Reason.CORRUPT_FILE, "file " + path + " has a valid checksum but inconsistent values: " + manifest.sizes);
         }
         return manifest;
     }
 
-    private boolean isPossible() {
-        boolean possible = sizes.segments() >= 0
+    private boolean isValid() {
+        boolean valid = sizes.segments() >= 0
                 && sizes.segmentRows() > 0
                 && sizes.segmentRows() % SegmentLayout.ROW_MULTIPLE == 0
                 && sizes.extentBytes() > 0
-                && oldest >= 0
-                && sequence >= oldest
+                && oldestSequence >= 0
+                && sequence >= oldestSequence
                 && rows >= 0
                 && rows <= (long) sizes.segments() * sizes.segmentRows()
-                && live >= 0
-                && live <= rows;
+                && liveCount >= 0
+                && liveCount <= rows;
         for (long used : extentUsed) {
-            possible &= used >= 0 && used <= sizes.extentBytes();
+            valid &= used >= 0 && used <= sizes.extentBytes();
         }
-        return possible;
+        return valid;
     }
 
     private static int crc(byte[] bytes, int length) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -15,27 +15,27 @@ class IndexBuilderTest {
     private static final int DIMENSION = 16;
 
     /** Too few to trigger C2, whose escape analysis would hide allocations. */
-    private static final int TURNS = 200;
+    private static final int CYCLES = 200;
 
     @Test
-    void idleTurnsMakeNoGarbageBeforeTheyAreCompiled(@TempDir Path directory) {
+    void idleCyclesDoNotAllocateBeforeJitCompilation(@TempDir Path directory) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (VectorCollection points = VectorCollection.open(
-                PointStoreConfig.of(directory, new VectorShape(DIMENSION, Metric.EUCLIDEAN), 1L << 30),
+                PointStoreConfig.of(directory, new VectorParams(DIMENSION, Metric.EUCLIDEAN), 1L << 30),
                 IndexConfig.of(DIMENSION))) {
             IndexBuilder builder = new IndexBuilder();
-            IndexHelper helper = builder.newHelper(2);
+            IndexWorker worker = builder.newWorker(2);
             builder.add(points);
-            long least = Long.MAX_VALUE;
+            long minAllocatedBytes = Long.MAX_VALUE;
             for (int round = 0; round < 3; round++) {
                 long before = threads.getCurrentThreadAllocatedBytes();
-                for (int turn = 0; turn < TURNS; turn++) {
+                for (int cycle = 0; cycle < CYCLES; cycle++) {
                     builder.doWork();
-                    helper.doWork();
+                    worker.doWork();
                 }
-                least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+                minAllocatedBytes = Math.min(minAllocatedBytes, threads.getCurrentThreadAllocatedBytes() - before);
             }
-            assertThat(least).isZero();
+            assertThat(minAllocatedBytes).isZero();
         }
     }
 }

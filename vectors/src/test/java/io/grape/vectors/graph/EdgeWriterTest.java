@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests neighbor list updates with collinear points, where only the nearest node in each direction is diverse. */
 class EdgeWriterTest {
     private static final int NODES = 64;
-    private static final int DEGREE = NodeLayout.DEGREE;
+    private static final int MAX_DEGREE = NodeLayout.MAX_DEGREE;
 
     @TempDir
     Path directory;
@@ -23,24 +23,24 @@ class EdgeWriterTest {
     private final Arena arena = Arena.ofConfined();
     private NodeFiles nodes;
     private EdgeWriter writer;
-    private EdgeSelection edges;
+    private NeighborSelector selector;
 
     @BeforeEach
-    void linkTheFirstNode() {
-        RowsOnALine rows = new RowsOnALine(arena, NODES);
+    void insertFirstNode() {
+        CollinearRows rows = new CollinearRows(arena, NODES);
         nodes = new NodeFiles(directory, new NodeLayout(1, NODES), 1, new DiskBudget(1L << 30, path -> Long.MAX_VALUE));
         for (int node = 0; node < NODES; node++) {
-            nodes.prepare(node, 0);
+            nodes.allocate(node, 0);
         }
         writer = new EdgeWriter(nodes, new NodeLocks(), rows);
-        edges = new EdgeSelection(rows);
-        edges.begin(0);
+        selector = new NeighborSelector(rows);
+        selector.reset(0);
         for (int node = 40; node > 0; node--) {
-            edges.add(node);
+            selector.add(node);
         }
-        edges.select();
-        edges.fill();
-        writer.writeNew(0, edges);
+        selector.select();
+        selector.fillWithPruned();
+        writer.writeNew(0, selector);
     }
 
     @AfterEach
@@ -50,47 +50,47 @@ class EdgeWriterTest {
     }
 
     @Test
-    void theNearestFillTheListBehindThoseThatAreDiverse() {
-        assertThat(edges.diverseCount()).isEqualTo(1);
-        assertThat(list()).isEqualTo(IntStream.rangeClosed(1, DEGREE).boxed().toList());
+    void prunedCandidatesFillListAfterDiverseNeighbors() {
+        assertThat(selector.diverseCount()).isEqualTo(1);
+        assertThat(neighborsOfFirstNode()).isEqualTo(IntStream.rangeClosed(1, MAX_DEGREE).boxed().toList());
     }
 
     @Test
-    void aNewEdgeTakesThePlaceOfTheFarthestSpareOne() {
-        ledToFromElsewhere();
+    void newEdgeReplacesFarthestEvictableEdge() {
+        addSecondIncomingEdges();
         assertThat(writer.add(0, 50, false)).isTrue();
-        assertThat(writer.addIfRoom(0, 51)).isTrue();
-        assertThat(list()).contains(50, 51).doesNotContain(DEGREE, DEGREE - 1).hasSize(DEGREE);
-        assertThat(nodes.inDegree(DEGREE)).isEqualTo(1);
+        assertThat(writer.addWithoutPruning(0, 51)).isTrue();
+        assertThat(neighborsOfFirstNode()).contains(50, 51).doesNotContain(MAX_DEGREE, MAX_DEGREE - 1).hasSize(MAX_DEGREE);
+        assertThat(nodes.inDegree(MAX_DEGREE)).isEqualTo(1);
         assertThat(nodes.inDegree(50)).isEqualTo(1);
     }
 
     @Test
-    void aListWithoutSpareEdgesIsChosenAnewAndStaysFull() {
-        ledToFromElsewhere();
-        for (int node = DEGREE + 1; node < 2 * DEGREE; node++) {
-            assertThat(writer.addIfRoom(0, node)).isTrue();
+    void listWithoutEvictableEdgesIsPrunedAndStaysFull() {
+        addSecondIncomingEdges();
+        for (int node = MAX_DEGREE + 1; node < 2 * MAX_DEGREE; node++) {
+            assertThat(writer.addWithoutPruning(0, node)).isTrue();
         }
-        List<Integer> before = list();
-        assertThat(writer.addIfRoom(0, 10)).isFalse();
+        List<Integer> before = neighborsOfFirstNode();
+        assertThat(writer.addWithoutPruning(0, 10)).isFalse();
         // The edge is rejected as not diverse, but triggers pruning, which marks other edges evictable.
         assertThat(writer.add(0, 10, false)).isFalse();
-        assertThat(list()).isEqualTo(before);
-        ledToFromElsewhere();
-        assertThat(writer.addIfRoom(0, 10)).isTrue();
-        assertThat(list()).contains(1, 10).hasSize(DEGREE);
+        assertThat(neighborsOfFirstNode()).isEqualTo(before);
+        addSecondIncomingEdges();
+        assertThat(writer.addWithoutPruning(0, 10)).isTrue();
+        assertThat(neighborsOfFirstNode()).contains(1, 10).hasSize(MAX_DEGREE);
     }
 
     @Test
-    void theLastEdgeToANodeIsNotGivenUpThoughItIsSpare() {
-        List<Integer> before = list();
-        assertThat(writer.addIfRoom(0, 50)).isFalse();
+    void lastIncomingEdgeIsNeverEvicted() {
+        List<Integer> before = neighborsOfFirstNode();
+        assertThat(writer.addWithoutPruning(0, 50)).isFalse();
         assertThat(writer.add(0, 50, true)).isFalse();
-        assertThat(list()).isEqualTo(before);
+        assertThat(neighborsOfFirstNode()).isEqualTo(before);
         assertThat(nodes.inDegree(50)).isZero();
     }
 
-    private void ledToFromElsewhere() {
+    private void addSecondIncomingEdges() {
         for (int node = 1; node < NODES; node++) {
             if (nodes.inDegree(node) == 1) {
                 nodes.addInEdge(node);
@@ -98,9 +98,9 @@ class EdgeWriterTest {
         }
     }
 
-    private List<Integer> list() {
-        int[] slots = new int[DEGREE];
-        NodeFiles.neighbours(nodes.memoriesAcquire()[0], nodes.linksOffset(0), slots);
+    private List<Integer> neighborsOfFirstNode() {
+        int[] slots = new int[MAX_DEGREE];
+        NodeFiles.readNeighbors(nodes.mappingsAcquire()[0], nodes.linksOffset(0), slots);
         return IntStream.of(slots)
                 .filter(slot -> slot > 0)
                 .map(slot -> slot - 1)

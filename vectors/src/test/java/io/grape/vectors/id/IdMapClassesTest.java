@@ -17,7 +17,7 @@ class IdMapClassesTest {
     private Path directory;
 
     @Test
-    void theStepIsDoneAgainOnlyForOtherLibraries() throws IOException {
+    void regeneratesWhenLibrariesChange() throws IOException {
         IdMapClasses.main(directory.toString());
         Path stamp = files().stream()
                 .filter(file -> file.startsWith(directory.resolve("META-INF")))
@@ -31,14 +31,14 @@ class IdMapClassesTest {
     }
 
     @Test
-    void theBuildHasDoneIt() {
+    void buildPutsStampFileOnClasspath() {
         assertThat(ChronicleMap.class.getClassLoader().getResource("META-INF/grape-id-map-classes"))
                 .isNotNull();
     }
 
     private List<Path> files() throws IOException {
-        try (Stream<Path> found = Files.walk(directory)) {
-            return found.filter(Files::isRegularFile).toList();
+        try (Stream<Path> paths = Files.walk(directory)) {
+            return paths.filter(Files::isRegularFile).toList();
         }
     }
 }

@@ -13,38 +13,38 @@ class FastScanProperty {
     private static final int BLOCKS = 3;
 
     @SeededTest(cases = 60)
-    void simdAndScalarSumsOfBitsAreEqualAndNearTheTruth(
+    void simdMatchesScalarAndApproximatesExactSums(
             @Range(min = 1, max = 2048) int dimension, long seed) {
         Random random = new Random(seed);
         float[] query = new float[dimension];
         for (int i = 0; i < dimension; i++) {
             query[i] = (float) random.nextGaussian();
         }
-        double[] truth = new double[BLOCKS * FastScan.ROWS];
-        int groups = FastScan.groups(dimension);
+        double[] exactSums = new double[BLOCKS * FastScan.BLOCK_ROWS];
+        int groups = FastScan.groupCount(dimension);
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment table = arena.allocate((long) groups * FastScan.GROUP_BYTES, 64);
             MemorySegment blocks = arena.allocate((long) BLOCKS * FastScan.blockBytes(dimension), 64);
-            for (int row = 0; row < truth.length; row++) {
+            for (int row = 0; row < exactSums.length; row++) {
                 for (int i = 0; i < dimension; i++) {
                     if (random.nextBoolean()) {
-                        long block = (long) (row / FastScan.ROWS) * FastScan.blockBytes(dimension);
-                        FastScan.setBit(blocks, block, row % FastScan.ROWS, i);
-                        truth[row] += query[i];
+                        long block = (long) (row / FastScan.BLOCK_ROWS) * FastScan.blockBytes(dimension);
+                        FastScan.setBit(blocks, block, row % FastScan.BLOCK_ROWS, i);
+                        exactSums[row] += query[i];
                     }
                 }
             }
             float[] scale = new float[2];
             FastScan.writeTable(query, table, scale);
-            short[] expected = new short[truth.length];
-            short[] actual = new short[truth.length];
+            short[] expected = new short[exactSums.length];
+            short[] actual = new short[exactSums.length];
             new ScalarFastScan().scan(table, blocks, 0, groups, BLOCKS, expected);
             new PanamaFastScan().scan(table, blocks, 0, groups, BLOCKS, actual);
             assertThat(actual).isEqualTo(expected);
-            for (int row = 0; row < truth.length; row++) {
+            for (int row = 0; row < exactSums.length; row++) {
                 double sum = scale[0] * (actual[row] & 0xFFFF) + scale[1];
                 // Each group contributes a rounding error of at most half a step.
-                assertThat(Math.abs(sum - truth[row])).isLessThanOrEqualTo(scale[0] * groups / 2.0 + 1e-2);
+                assertThat(Math.abs(sum - exactSums[row])).isLessThanOrEqualTo(scale[0] * groups / 2.0 + 1e-2);
             }
         }
     }

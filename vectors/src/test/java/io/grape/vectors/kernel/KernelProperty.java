@@ -37,19 +37,19 @@ class KernelProperty {
     }
 
     @Test
-    void everySmallDimensionIsCovered() {
+    void simdAndScalarAgreeOnAllSmallDimensions() {
         for (int dimension = 1; dimension <= 80; dimension++) {
             compare(dimension, dimension, 1f);
         }
     }
 
     @Test
-    void thisProcessUsesSimdBecauseTheModuleIsLoaded() {
-        assertThat(Kernels.chosen()).isInstanceOf(PanamaKernel.class);
+    void selectsSimdKernelWithVectorModule() {
+        assertThat(Kernels.distanceKernel()).isInstanceOf(PanamaKernel.class);
     }
 
     @Test
-    void withoutTheVectorModuleTheScalarKernelIsChosen() {
+    void selectsScalarKernelWithoutVectorModule() {
         assertThat(Kernels.choose(false)).isInstanceOf(ScalarKernel.class);
     }
 
@@ -80,8 +80,8 @@ class KernelProperty {
                     simd.squaredDistance(query, rows, 64, stride, ROWS, actual);
                 }
                 for (int row = 0; row < ROWS; row++) {
-                    long at = 64 + (long) row * stride;
-                    assertThat(dot ? simd.dot(query, rows, at, stride) : simd.squaredDistance(query, rows, at, stride))
+                    long rowOffset = 64 + (long) row * stride;
+                    assertThat(dot ? simd.dot(query, rows, rowOffset, stride) : simd.squaredDistance(query, rows, rowOffset, stride))
                             .isEqualTo(actual[row]);
                     double[] exact = exact(query, rows, 64 + (long) row * stride, dimension, dot);
                     // The error of a float32 sum of n terms is about n * 2^-24 * (sum of magnitudes), plus one denormal

@@ -16,11 +16,11 @@ class DiskBudgetTest {
 
     /** The second reservation is made during the free space check of the first. */
     @Test
-    void aFileThatTheDiskHasNoRoomForDoesNotTakeThatOfAnother() {
+    void reservationRejectedForDiskSpaceDoesNotBlockConcurrentReservation() {
         DiskBudget[] budget = new DiskBudget[1];
-        AtomicBoolean asked = new AtomicBoolean();
+        AtomicBoolean spaceQueried = new AtomicBoolean();
         budget[0] = new DiskBudget(LIMIT, directory -> {
-            if (asked.compareAndSet(false, true)) {
+            if (spaceQueried.compareAndSet(false, true)) {
                 budget[0].reserve(SMALL, 100);
             }
             return 500;
@@ -33,11 +33,11 @@ class DiskBudgetTest {
 
     /** Models a graph that keeps retrying an oversized reservation while points are written. */
     @Test
-    void aFileThatIsBeyondTheBudgetIsNeverCounted() throws InterruptedException {
+    void reservationOverBudgetIsNeverCounted() throws InterruptedException {
         DiskBudget budget = new DiskBudget(LIMIT, directory -> Long.MAX_VALUE);
-        AtomicBoolean ended = new AtomicBoolean();
-        Thread other = Thread.ofPlatform().start(() -> {
-            while (!ended.get()) {
+        AtomicBoolean stopped = new AtomicBoolean();
+        Thread contender = Thread.ofPlatform().start(() -> {
+            while (!stopped.get()) {
                 assertThatThrownBy(() -> budget.reserve(LARGE, LIMIT + 1)).isInstanceOf(VectorsException.class);
             }
         });
@@ -48,8 +48,8 @@ class DiskBudgetTest {
                 budget.release(100);
             }
         } finally {
-            ended.set(true);
-            other.join();
+            stopped.set(true);
+            contender.join();
         }
         assertThat(budget.reservedBytes()).isZero();
     }

@@ -35,32 +35,32 @@ class DiskReadsTest {
     }
 
     @Test
-    void aFileIsReadWhateverItsLength() throws IOException {
+    void readsFilesOfAnyLength() throws IOException {
         for (int length : new int[] {0, 1, 4096, 100_000}) {
             byte[] bytes = new byte[length];
             new Random(length).nextBytes(bytes);
             Path file = Files.write(directory.resolve("file"), bytes);
-            assertThat(DiskReads.all(file)).isEqualTo(bytes);
+            assertThat(DiskReads.readAllBytes(file)).isEqualTo(bytes);
         }
     }
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aBlockThatTheDiskDoesNotGiveIsDamageAtItsOffset() throws IOException {
-        String place = BAD_BLOCK + " cannot be read at offset 0";
-        assertFails(Reason.CORRUPT_FILE, place, () -> DiskReads.all(BAD_BLOCK));
+    void badBlockIsReportedAsCorruptionWithOffset() throws IOException {
+        String expectedMessage = BAD_BLOCK + " cannot be read at offset 0";
+        assertFails(Reason.CORRUPT_FILE, expectedMessage, () -> DiskReads.readAllBytes(BAD_BLOCK));
         try (FileChannel channel = FileChannel.open(BAD_BLOCK, StandardOpenOption.READ)) {
             ByteBuffer target = ByteBuffer.allocateDirect(4096);
-            assertFails(Reason.CORRUPT_FILE, place, () -> DiskReads.fill(channel, BAD_BLOCK, 0, target));
+            assertFails(Reason.CORRUPT_FILE, expectedMessage, () -> DiskReads.readFully(channel, BAD_BLOCK, 0, target));
             assertFails(
                     Reason.CORRUPT_FILE,
-                    place,
-                    () -> DiskReads.require(channel, BAD_BLOCK, 0, 1 << 20, target.clear()));
+                    expectedMessage,
+                    () -> DiskReads.requireReadable(channel, BAD_BLOCK, 0, 1 << 20, target.clear()));
         }
     }
 
     @Test
-    void aFileThatIsShorterThanItWasIsDamageAtItsEnd() throws IOException {
+    void truncationIsReportedAsCorruptionWithOffset() throws IOException {
         Path file = Files.write(directory.resolve("file"), new byte[10_000]);
         try (MappedFile mapped = MappedFile.open(file, 10_000);
                 FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -72,11 +72,11 @@ class DiskReadsTest {
     }
 
     @Test
-    void aFileThatCannotBeOpenedIsNotTakenForDamaged() throws IOException {
-        assertFails(Reason.IO_FAILED, "missing", () -> DiskReads.all(directory.resolve("missing")));
+    void openFailureAndClosedChannelAreNotCorruption() throws IOException {
+        assertFails(Reason.IO_FAILED, "missing", () -> DiskReads.readAllBytes(directory.resolve("missing")));
         Path file = Files.write(directory.resolve("file"), new byte[10]);
         FileChannel closed = FileChannel.open(file, StandardOpenOption.READ);
         closed.close();
-        assertFails(Reason.IO_FAILED, "channel closed", () -> DiskReads.fill(closed, file, 0, ByteBuffer.allocate(1)));
+        assertFails(Reason.IO_FAILED, "channel closed", () -> DiskReads.readFully(closed, file, 0, ByteBuffer.allocate(1)));
     }
 }

@@ -8,21 +8,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MappedFileTest {
-    private static final long HUGE = MappedFile.HUGE_PAGE_BYTES;
+    private static final long HUGE_PAGE = MappedFile.HUGE_PAGE_BYTES;
 
     @TempDir
     private Path directory;
 
-    private MappedFile fullOfOnes() {
-        MappedFile file = MappedFile.create(directory.resolve("file"), 4 * HUGE);
+    private MappedFile createFilledWithOnes() {
+        MappedFile file = MappedFile.create(directory.resolve("file"), 4 * HUGE_PAGE);
         file.memory().fill((byte) 1);
         return file;
     }
 
     private static void assertZeros(MappedFile file, long from, long to) {
-        for (long at = from; at < to; at++) {
-            if (file.memory().get(ValueLayout.JAVA_BYTE, at) != 0) {
-                throw new AssertionError("expected zero at offset " + at);
+        for (long offset = from; offset < to; offset++) {
+            if (file.memory().get(ValueLayout.JAVA_BYTE, offset) != 0) {
+                throw new AssertionError("expected zero at offset " + offset);
             }
         }
         assertThat(file.memory().get(ValueLayout.JAVA_BYTE, from - 1)).isEqualTo((byte) 1);
@@ -30,17 +30,17 @@ class MappedFileTest {
     }
 
     @Test
-    void zerosReachFromTheFirstByteToBeforeTheLastAndNoFarther() {
-        try (MappedFile file = fullOfOnes()) {
-            file.zeroFill(100, 3 * HUGE + 5);
+    void zeroFillCoversExactRange() {
+        try (MappedFile file = createFilledWithOnes()) {
+            file.zeroFill(100, 3 * HUGE_PAGE + 5);
 
-            assertZeros(file, 100, 3 * HUGE + 5);
+            assertZeros(file, 100, 3 * HUGE_PAGE + 5);
         }
     }
 
     @Test
-    void zerosInPagesReachAsFar() {
-        try (MappedFile file = fullOfOnes()) {
+    void zeroFillInPagesCoversExactRange() {
+        try (MappedFile file = createFilledWithOnes()) {
             file.zeroFillInPages(4095, 12_290);
 
             assertZeros(file, 4095, 12_290);
@@ -48,12 +48,12 @@ class MappedFileTest {
     }
 
     @Test
-    void whatIsFilledAheadEndsWithAHugePageOrAtTheLimit() {
-        try (MappedFile file = fullOfOnes()) {
-            assertThat(file.zeroFillAhead(100, 200, 3 * HUGE)).isEqualTo(HUGE);
-            assertThat(file.zeroFillAhead(HUGE, HUGE + 1, HUGE + 7)).isEqualTo(HUGE + 7);
+    void zeroFillExtendsToHugePageBoundaryOrLimit() {
+        try (MappedFile file = createFilledWithOnes()) {
+            assertThat(file.zeroFillToHugePageEnd(100, 200, 3 * HUGE_PAGE)).isEqualTo(HUGE_PAGE);
+            assertThat(file.zeroFillToHugePageEnd(HUGE_PAGE, HUGE_PAGE + 1, HUGE_PAGE + 7)).isEqualTo(HUGE_PAGE + 7);
 
-            assertZeros(file, 100, HUGE + 7);
+            assertZeros(file, 100, HUGE_PAGE + 7);
         }
     }
 }

@@ -21,30 +21,30 @@ class PayloadExtentTest {
 
     @ParameterizedTest
     @CsvSource({"1, false", "1, true", "13, true", "65536, false", "65536, true"})
-    void aPayloadComesBackAsItWasGivenFromTheHeapOrFromOutside(int length, boolean isDirect) {
+    void payloadRoundTripsFromHeapAndDirectBuffers(int length, boolean isDirect) {
         byte[] message = new byte[3 + length];
         new SplittableRandom(length).nextBytes(message);
         UnsafeBuffer source = new UnsafeBuffer(
                 isDirect ? ByteBuffer.allocateDirect(message.length).put(message) : ByteBuffer.wrap(message));
-        ExpandableArrayBuffer read = new ExpandableArrayBuffer();
+        ExpandableArrayBuffer target = new ExpandableArrayBuffer();
 
         try (PayloadExtent extent = PayloadExtent.create(directory.resolve("payloads"), FILE_BYTES, 0)) {
-            extent.prepare(length);
-            extent.read(extent.append(source, 3, length), length, read);
+            extent.allocate(length);
+            extent.read(extent.append(source, 3, length), length, target);
         }
 
-        assertThat(Arrays.copyOf(read.byteArray(), length)).isEqualTo(Arrays.copyOfRange(message, 3, message.length));
+        assertThat(Arrays.copyOf(target.byteArray(), length)).isEqualTo(Arrays.copyOfRange(message, 3, message.length));
     }
 
     @ParameterizedTest
     @CsvSource({"-1, 8", "131068, 8", "64, 100000000"})
-    void whatADamagedRowNamesOutsideTheFileIsNotReadAndTakesNoMemory(int offset, int length) {
-        ExpandableArrayBuffer read = new ExpandableArrayBuffer(1);
+    void outOfBoundsReferenceIsRejectedWithoutGrowingBuffer(int offset, int length) {
+        ExpandableArrayBuffer target = new ExpandableArrayBuffer(1);
 
         try (PayloadExtent extent = PayloadExtent.create(directory.resolve("payloads"), FILE_BYTES, 0)) {
-            assertThatThrownBy(() -> extent.read(offset, length, read)).isInstanceOf(IndexOutOfBoundsException.class);
+            assertThatThrownBy(() -> extent.read(offset, length, target)).isInstanceOf(IndexOutOfBoundsException.class);
         }
 
-        assertThat(read.capacity()).isOne();
+        assertThat(target.capacity()).isOne();
     }
 }

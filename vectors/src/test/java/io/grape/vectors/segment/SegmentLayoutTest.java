@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** Checks the offsets documented in {@link SegmentLayout} and {@link FileHeader}. */
 class SegmentLayoutTest {
     @Test
-    void columnsFollowEachOtherWithoutGapsAndStartOnCacheLines() {
+    void columnsAreContiguousAndCacheAligned() {
         SegmentLayout layout = new SegmentLayout(1, 100, 448, 48);
         assertThat(layout.idOffset()).isEqualTo(64);
         assertThat(layout.versionOffset()).isEqualTo(64 + 48 * 16);
@@ -28,7 +28,7 @@ class SegmentLayoutTest {
     }
 
     @Test
-    void theHeaderIsOneCacheLineAndItsFieldsDoNotOverlap() {
+    void headerFillsOneCacheLineWithDisjointFields() {
         assertThat(FileHeader.BYTES).isEqualTo(64);
         assertThat(FileHeader.VERSION_OFFSET).isEqualTo(8);
         assertThat(FileHeader.METRIC_OFFSET).isEqualTo(12);
@@ -43,7 +43,7 @@ class SegmentLayoutTest {
     }
 
     @Test
-    void oddRowCountsAndStridesAreBugs() {
+    void rejectsInvalidCapacityAndStride() {
         assertThatThrownBy(() -> new SegmentLayout(1, 1, 64, 17)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new SegmentLayout(1, 1, 60, 16)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new SegmentLayout(1, 17, 64, 16)).isInstanceOf(IllegalArgumentException.class);

@@ -14,19 +14,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests preallocation by filling a segment with ones and observing which ranges are zeroed. */
 class SegmentTest {
-    private static final long HUGE = MappedFile.HUGE_PAGE_BYTES;
+    private static final long HUGE_PAGE = MappedFile.HUGE_PAGE_BYTES;
     private static final int STRIDE = 448;
     private static final SegmentLayout LAYOUT = new SegmentLayout(1, 100, STRIDE, 1 << 14);
 
-    private final List<Runnable> asked = new ArrayList<>();
+    private final List<Runnable> pendingTasks = new ArrayList<>();
 
     @TempDir
     private Path directory;
 
     @Test
-    void aSmallStoreTakesLittleOfTheDisk() {
-        try (Segment segment = fullOfOnes()) {
-            segment.prepareRow(0);
+    void smallStorePreallocatesLittleSpace() {
+        try (Segment segment = createFilledWithOnes()) {
+            segment.allocateRow(0);
 
             assertThat(segment.memory().get(JAVA_BYTE, segment.vectorOffset(1) - 1))
                     .isZero();
@@ -36,67 +36,67 @@ class SegmentTest {
     }
 
     @Test
-    void aHugePageIsWrittenAsAWholeBeforeAKernelCanReadIntoIt() {
-        try (Segment segment = fullOfOnes()) {
-            for (int row = 0; segment.vectorOffset(row + 3) < HUGE; row++) {
-                segment.prepareRow(row);
+    void hugePageIsAllocatedBeforeKernelCanReadIntoIt() {
+        try (Segment segment = createFilledWithOnes()) {
+            for (int row = 0; segment.vectorOffset(row + 3) < HUGE_PAGE; row++) {
+                segment.allocateRow(row);
             }
-            assertZerosEndAt(segment, 2 * HUGE);
+            assertZerosEndAt(segment, 2 * HUGE_PAGE);
         }
     }
 
     @Test
-    void shortWritesTakeASmallPageAtATimeAndABatchBehindThemHugeOnesAgain() {
-        try (Segment segment = fullOfOnes()) {
+    void smallWritesUseSmallPagesAndLargeBatchesUseHugePages() {
+        try (Segment segment = createFilledWithOnes()) {
             int rows = 0;
-            while (segment.vectorOffset(rows) < HUGE) {
-                segment.prepareFewVectors(1);
-                segment.prepareRow(rows);
+            while (segment.vectorOffset(rows) < HUGE_PAGE) {
+                segment.allocateSmallBatch(1);
+                segment.allocateRow(rows);
                 segment.rowsRelease(++rows);
             }
-            assertZerosEndAt(segment, HUGE + Segment.SMALL_PAGE_BYTES);
-            asked.removeLast().run();
-            assertZerosEndAt(segment, HUGE + 2 * Segment.SMALL_PAGE_BYTES);
+            assertZerosEndAt(segment, HUGE_PAGE + Segment.SMALL_PAGE_BYTES);
+            pendingTasks.removeLast().run();
+            assertZerosEndAt(segment, HUGE_PAGE + 2 * Segment.SMALL_PAGE_BYTES);
 
             segment.writeVectors(rows, ByteBuffer.allocate(3_000 * STRIDE));
 
-            assertZerosEndAt(segment, 2 * HUGE);
-            asked.removeLast().run();
-            assertZerosEndAt(segment, 3 * HUGE);
+            assertZerosEndAt(segment, 2 * HUGE_PAGE);
+            pendingTasks.removeLast().run();
+            assertZerosEndAt(segment, 3 * HUGE_PAGE);
         }
     }
 
     @Test
-    void aTableAsksForSmallPagesWhereItIsToldOfAShortWrite() {
+    void rowTableUsesSmallPagesForSmallBatches() {
         DiskBudget budget = new DiskBudget(Long.MAX_VALUE, _ -> Long.MAX_VALUE);
-        try (RowTable table = new RowTable(directory, LAYOUT, HUGE, budget, asked::add)) {
-            Segment segment = table.openSegment();
-            segment.memory().asSlice(HUGE).fill((byte) 1);
-            for (int row = 0; segment.vectorOffset(row) < HUGE; row++) {
-                table.writeAhead(1, new UnsafeBuffer(new byte[STRIDE]), 0);
-                table.openSegment().rowsRelease(row + 1);
+        try (RowTable table = new RowTable(directory, LAYOUT, HUGE_PAGE, budget, pendingTasks::add)) {
+            Segment segment = table.segmentForAppend();
+            segment.memory().asSlice(HUGE_PAGE).fill((byte) 1);
+            for (int row = 0; segment.vectorOffset(row) < HUGE_PAGE; row++) {
+                table.prewriteVectors(1, new UnsafeBuffer(new byte[STRIDE]), 0);
+                table.segmentForAppend().rowsRelease(row + 1);
             }
-            assertZerosEndAt(segment, HUGE + Segment.SMALL_PAGE_BYTES);
+            assertZerosEndAt(segment, HUGE_PAGE + Segment.SMALL_PAGE_BYTES);
         }
     }
 
     @Test
-    void noZeroFallsOnARowHoweverPagesOfBothSizesAndTheHelperTakeTurns() {
+    void preallocationNeverOverwritesRowsUnderRandomInterleaving() {
         Random random = new Random(96);
-        try (Segment segment = fullOfOnes()) {
+        try (Segment segment = createFilledWithOnes()) {
             for (int row = 0; row < LAYOUT.rowCapacity(); row++) {
                 if (random.nextInt(4) > 0) {
-                    segment.prepareFewVectors(1);
+                    segment.allocateSmallBatch(1);
                 }
-                segment.prepareRow(row);
+                segment.allocateRow(row);
                 long last = segment.vectorOffset(row + 1) - 1;
                 assertThat(segment.memory().get(JAVA_BYTE, last))
                         .as("row %d is allocated", row)
                         .isZero();
                 segment.memory().set(JAVA_BYTE, last, (byte) 7);
                 segment.rowsRelease(row + 1);
-                if (!asked.isEmpty() && random.nextInt(1_500) == 0) {
-                    asked.removeFirst().run();
+                if (!pendingTasks.isEmpty() && random.nextInt(1_500) == 0) {
+                    pendingTasks.removeFirst().run();
                 }
             }
             for (int row = 1; row <= LAYOUT.rowCapacity(); row++) {
@@ -107,19 +107,19 @@ class SegmentTest {
     }
 
     @Test
-    void vectorsOfABatchLieInHugePagesToo() {
-        try (Segment segment = fullOfOnes()) {
+    void bulkWriteAllocatesHugePages() {
+        try (Segment segment = createFilledWithOnes()) {
             segment.writeVectors(0, ByteBuffer.allocate(3_000 * STRIDE));
 
-            assertZerosEndAt(segment, 2 * HUGE);
+            assertZerosEndAt(segment, 2 * HUGE_PAGE);
         }
     }
 
     @Test
-    void zerosBeginBehindTheRowsOfACheckpoint() {
-        fullOfOnes().close();
-        try (Segment segment = Segment.open(directory.resolve("segment"), LAYOUT, 0, 7, 7, asked::add)) {
-            segment.prepareRow(7);
+    void preallocationStartsAfterCheckpointedRows() {
+        createFilledWithOnes().close();
+        try (Segment segment = Segment.open(directory.resolve("segment"), LAYOUT, 0, 7, 7, pendingTasks::add)) {
+            segment.allocateRow(7);
 
             assertThat(segment.memory().get(JAVA_BYTE, segment.vectorOffset(7) - 1))
                     .isOne();
@@ -128,31 +128,31 @@ class SegmentTest {
     }
 
     @Test
-    void theWriterFillsNoPageThatItsHelperHasFilled() {
-        try (Segment segment = fullOfOnes()) {
+    void writerSkipsPagesAlreadyPreallocated() {
+        try (Segment segment = createFilledWithOnes()) {
             segment.writeVectors(0, ByteBuffer.allocate(3_000 * STRIDE));
-            asked.removeFirst().run();
-            assertZerosEndAt(segment, 3 * HUGE);
-            segment.memory().set(JAVA_BYTE, 3 * HUGE - 1, (byte) 7);
+            pendingTasks.removeFirst().run();
+            assertZerosEndAt(segment, 3 * HUGE_PAGE);
+            segment.memory().set(JAVA_BYTE, 3 * HUGE_PAGE - 1, (byte) 7);
 
             segment.writeVectors(3_000, ByteBuffer.allocate(5_000 * STRIDE));
 
-            assertThat(segment.vectorOffset(8_000)).isBetween(2 * HUGE, 3 * HUGE);
-            assertThat(segment.memory().get(JAVA_BYTE, 3 * HUGE - 1)).isEqualTo((byte) 7);
-            assertThat(asked).as("preallocation tasks for the following page").hasSize(1);
+            assertThat(segment.vectorOffset(8_000)).isBetween(2 * HUGE_PAGE, 3 * HUGE_PAGE);
+            assertThat(segment.memory().get(JAVA_BYTE, 3 * HUGE_PAGE - 1)).isEqualTo((byte) 7);
+            assertThat(pendingTasks).as("preallocation tasks for the following page").hasSize(1);
         }
     }
 
     @Test
-    void aHelperThatComesLateLeavesRowsAlone() {
-        try (Segment segment = fullOfOnes()) {
+    void latePreallocationDoesNotOverwriteRows() {
+        try (Segment segment = createFilledWithOnes()) {
             for (int row = 0; row < LAYOUT.rowCapacity(); row++) {
-                segment.prepareRow(row);
+                segment.allocateRow(row);
                 segment.memory().set(JAVA_BYTE, segment.vectorOffset(row), (byte) 7);
             }
-            assertThat(asked).isNotEmpty();
+            assertThat(pendingTasks).isNotEmpty();
 
-            asked.forEach(Runnable::run);
+            pendingTasks.forEach(Runnable::run);
 
             for (int row = 0; row < LAYOUT.rowCapacity(); row++) {
                 assertThat(segment.memory().get(JAVA_BYTE, segment.vectorOffset(row)))
@@ -162,21 +162,21 @@ class SegmentTest {
     }
 
     @Test
-    void theColumnsOfAPageAreReadyBeforeItsHelperTakesTheFile() {
-        try (Segment segment = fullOfOnes()) {
-            int lastRow = (int) ((2 * HUGE - LAYOUT.vectorOffset()) / STRIDE) - 1;
+    void columnsAreAllocatedBeforeBackgroundPreallocationStarts() {
+        try (Segment segment = createFilledWithOnes()) {
+            int lastRow = (int) ((2 * HUGE_PAGE - LAYOUT.vectorOffset()) / STRIDE) - 1;
             segment.writePoint(lastRow, 1, 1, 1, 1);
 
             segment.writeVectors(0, ByteBuffer.allocate(3_000 * STRIDE));
 
-            assertThat(asked).hasSize(1);
+            assertThat(pendingTasks).hasSize(1);
             assertThat(segment.version(lastRow)).isZero();
         }
     }
 
     @Test
-    void vectorsNeedNoWriteToTheFileWhileItsHelperMayHoldIt() {
-        try (Segment segment = fullOfOnes()) {
+    void vectorsAreWrittenThroughMappingWhilePreallocationIsPending() {
+        try (Segment segment = createFilledWithOnes()) {
             segment.writeVectors(0, ByteBuffer.allocate(3_000 * STRIDE));
             byte[] rows = new byte[100 * STRIDE];
             new Random(103).nextBytes(rows);
@@ -186,7 +186,7 @@ class SegmentTest {
             try {
                 segment.writeVectors(
                         3_000, ByteBuffer.allocateDirect(rows.length).put(rows).flip());
-                segment.prepareRow(3_099);
+                segment.allocateRow(3_099);
             } finally {
                 assertThat(Thread.interrupted()).isTrue();
             }
@@ -198,8 +198,8 @@ class SegmentTest {
         }
     }
 
-    private Segment fullOfOnes() {
-        Segment segment = Segment.create(directory.resolve("segment"), LAYOUT, 0, asked::add);
+    private Segment createFilledWithOnes() {
+        Segment segment = Segment.create(directory.resolve("segment"), LAYOUT, 0, pendingTasks::add);
         segment.memory().asSlice(LAYOUT.vectorOffset()).fill((byte) 1);
         return segment;
     }

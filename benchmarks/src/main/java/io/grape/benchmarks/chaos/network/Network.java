@@ -1,6 +1,6 @@
 package io.grape.benchmarks.chaos.network;
 
-import io.grape.benchmarks.process.Program;
+import io.grape.benchmarks.process.Subprocess;
 import io.grape.cli.demo.cluster.Hosts;
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,33 +23,33 @@ import java.util.stream.Stream;
  */
 public final class Network implements Hosts, Closeable {
     /** Host id of this process, which runs the clients. Other hosts are identified by node id. */
-    public static final int CLIENTS = 0;
+    public static final int CLIENT_HOST = 0;
 
     /** Reserved for benchmarks by RFC 2544, appendix C.2.2. */
     private static final String SUBNET = "198.18.0.";
 
-    private static final int CLIENTS_IN_SUBNET = 254;
-    private static final String FILTER =
+    private static final int CLIENT_HOST_OCTET = 254;
+    private static final String CREATE_FILTER_CHAIN =
             "nft add table ip chaos ; add chain ip chaos in { type filter hook input priority 0 ; }";
 
     /** Prefix for the names of namespaces and their bridge ports. */
-    private static final String NODE = "node";
+    private static final String NAME_PREFIX = "node";
 
     /** Column index in {@code /proc/net/dev}; see {@code proc_net(5)}. */
-    private static final int TRANSMITTED_BYTES = 9;
+    private static final int TX_BYTES_FIELD = 9;
 
-    private final Deque<Command> healing = new ArrayDeque<>();
-    private final Deque<Command> removing = new ArrayDeque<>();
+    private final Deque<Command> healCommands = new ArrayDeque<>();
+    private final Deque<Command> teardownCommands = new ArrayDeque<>();
 
     private record Command(int host, String line) {}
 
     private Network() {}
 
     /** Returns whether this process runs in a namespace created by {@code bin/own-network}. */
-    public static boolean isOurs() throws IOException {
-        String named = System.getenv("GRAPE_OWN_NETWORK");
-        return named != null
-                && named.equals(
+    public static boolean hasPrivateNamespace() throws IOException {
+        String namespace = System.getenv("GRAPE_OWN_NETWORK");
+        return namespace != null
+                && namespace.equals(
                         Files.readSymbolicLink(Path.of("/proc/self/ns/net")).toString());
     }
 
@@ -59,37 +59,37 @@ public final class Network implements Hosts, Closeable {
      * @throws IOException if this process has no private network namespace, or a command fails
      */
     public static Network create() throws IOException {
-        if (!isOurs()) {
+        if (!hasPrivateNamespace()) {
             throw new IOException("not in a private network namespace; start the process with bin/own-network");
         }
         Network network = new Network();
         // Without a fixed MAC address, a bridge uses that of a port and may change it when nodes are added.
-        network.make("ip link add switch address 02:00:00:00:00:01 type bridge", "ip link delete switch");
-        network.run(CLIENTS, "ip address add " + network.address(CLIENTS) + "/24 dev switch");
-        network.run(CLIENTS, "ip link set switch up");
-        network.make(FILTER, "nft delete table ip chaos");
+        network.setUp("ip link add switch address 02:00:00:00:00:01 type bridge", "ip link delete switch");
+        network.run(CLIENT_HOST, "ip address add " + network.address(CLIENT_HOST) + "/24 dev switch");
+        network.run(CLIENT_HOST, "ip link set switch up");
+        network.setUp(CREATE_FILTER_CHAIN, "nft delete table ip chaos");
         return network;
     }
 
     /** Creates a namespace for a node and connects it to the bridge. */
-    public void add(int node) throws IOException {
+    public void addHost(int node) throws IOException {
         String name = name(node);
-        make("ip netns add " + name, "ip netns delete " + name);
-        make("ip link add " + name + " type veth peer name eth0 netns " + name, "ip link delete " + name);
-        run(CLIENTS, "ip link set " + name + " master switch up");
+        setUp("ip netns add " + name, "ip netns delete " + name);
+        setUp("ip link add " + name + " type veth peer name eth0 netns " + name, "ip link delete " + name);
+        run(CLIENT_HOST, "ip link set " + name + " master switch up");
         run(node, "ip address add " + address(node) + "/24 dev eth0");
         run(node, "ip link set eth0 up");
         run(node, "ip link set lo up");
-        run(node, FILTER);
+        run(node, CREATE_FILTER_CHAIN);
     }
 
     private static String name(int node) {
-        return NODE + node;
+        return NAME_PREFIX + node;
     }
 
     @Override
     public String address(int host) {
-        return SUBNET + (host == CLIENTS ? CLIENTS_IN_SUBNET : host);
+        return SUBNET + (host == CLIENT_HOST ? CLIENT_HOST_OCTET : host);
     }
 
     /**
@@ -98,32 +98,32 @@ public final class Network implements Hosts, Closeable {
      */
     @Override
     public List<String> command(int host, List<String> program) {
-        return host == CLIENTS
+        return host == CLIENT_HOST
                 ? program
                 : Stream.concat(Stream.of("nsenter", "--net=/run/netns/" + name(host)), program.stream())
                         .toList();
     }
 
     /** Applies a rule to datagrams between the given hosts until {@link #heal}. */
-    public void filter(Collection<Integer> from, Collection<Integer> to, Fate fate) throws IOException {
+    public void filter(Collection<Integer> from, Collection<Integer> to, FilterRule rule) throws IOException {
         String senders = from.stream().map(this::address).collect(Collectors.joining(","));
         for (int host : to) {
-            hurt(
+            injectFault(
                     host,
-                    "nft add rule ip chaos in ip protocol udp ip saddr { " + senders + " } " + fate.rule(),
+                    "nft add rule ip chaos in ip protocol udp ip saddr { " + senders + " } " + rule.statement(),
                     "nft flush chain ip chaos in");
         }
     }
 
     /** Disables a node's interface until {@link #heal}, so all of its send calls fail. */
-    public void takeDown(int node) throws IOException {
-        hurt(node, "ip link set eth0 down", "ip link set eth0 up");
+    public void disableInterface(int node) throws IOException {
+        injectFault(node, "ip link set eth0 down", "ip link set eth0 up");
     }
 
     /** Removes the route from the given hosts to a node until {@link #heal}, so their sends to that node fail. */
     public void withdrawRoute(Collection<Integer> from, int node) throws IOException {
         for (int host : from) {
-            hurt(host, "ip route add unreachable " + address(node), "ip route delete unreachable " + address(node));
+            injectFault(host, "ip route add unreachable " + address(node), "ip route delete unreachable " + address(node));
         }
     }
 
@@ -131,41 +131,41 @@ public final class Network implements Hosts, Closeable {
      * Limits a node's bandwidth in both directions until {@link #heal}. Datagrams that would be queued for more than
      * 200 ms are dropped.
      */
-    public void narrow(int node, int megabits) throws IOException {
-        String bucket = " root tbf rate " + megabits + "mbit burst 16kb latency 200ms";
-        hurt(node, "tc qdisc add dev eth0" + bucket, "tc qdisc delete dev eth0 root");
-        hurt(CLIENTS, "tc qdisc add dev " + name(node) + bucket, "tc qdisc delete dev " + name(node) + " root");
+    public void throttle(int node, int rateMbps) throws IOException {
+        String tokenBucket = " root tbf rate " + rateMbps + "mbit burst 16kb latency 200ms";
+        injectFault(node, "tc qdisc add dev eth0" + tokenBucket, "tc qdisc delete dev eth0 root");
+        injectFault(CLIENT_HOST, "tc qdisc add dev " + name(node) + tokenBucket, "tc qdisc delete dev " + name(node) + " root");
     }
 
     /** Returns the total number of bytes sent to all nodes. */
-    public long carriedBytes() throws IOException {
+    public long bytesSentToNodes() throws IOException {
         return Files.readAllLines(Path.of("/proc/self/net/dev")).stream()
                 .map(line -> line.strip().split("[:\\s]+"))
-                .filter(fields -> fields[0].startsWith(NODE))
-                .mapToLong(fields -> Long.parseLong(fields[TRANSMITTED_BYTES]))
+                .filter(fields -> fields[0].startsWith(NAME_PREFIX))
+                .mapToLong(fields -> Long.parseLong(fields[TX_BYTES_FIELD]))
                 .sum();
     }
 
     /** Removes all injected faults. */
     public void heal() throws IOException {
-        runAll(healing);
+        runAll(healCommands);
     }
 
     /** Removes the bridge and all hosts. */
     @Override
     public void close() throws IOException {
         heal();
-        runAll(removing);
+        runAll(teardownCommands);
     }
 
-    private void make(String line, String undo) throws IOException {
-        run(CLIENTS, line);
-        removing.push(new Command(CLIENTS, undo));
+    private void setUp(String line, String undo) throws IOException {
+        run(CLIENT_HOST, line);
+        teardownCommands.push(new Command(CLIENT_HOST, undo));
     }
 
-    private void hurt(int host, String line, String undo) throws IOException {
+    private void injectFault(int host, String line, String undo) throws IOException {
         run(host, line);
-        healing.push(new Command(host, undo));
+        healCommands.push(new Command(host, undo));
     }
 
     private void runAll(Deque<Command> commands) throws IOException {
@@ -176,6 +176,6 @@ public final class Network implements Hosts, Closeable {
     }
 
     private void run(int host, String line) throws IOException {
-        Program.run(command(host, List.of(line.split(" "))).toArray(String[]::new));
+        Subprocess.run(command(host, List.of(line.split(" "))).toArray(String[]::new));
     }
 }

@@ -2,9 +2,9 @@ package io.grape.benchmarks.chaos.nodes;
 
 import io.grape.benchmarks.chaos.network.Network;
 import io.grape.benchmarks.cluster.Directories;
-import io.grape.benchmarks.cluster.NodeProgram;
+import io.grape.benchmarks.cluster.NodeLaunchCommand;
 import io.grape.benchmarks.cluster.NodeYaml;
-import io.grape.benchmarks.process.Program;
+import io.grape.benchmarks.process.Subprocess;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.Hosts;
 import io.grape.cli.demo.cluster.LocalCluster;
@@ -28,18 +28,18 @@ import org.jspecify.annotations.Nullable;
 /** A local cluster of node processes that supports fault injection. Not thread-safe. */
 public final class ChaosCluster implements AutoCloseable {
     /** JVM options for frequently restarted processes: a small heap and C1 compilation only. */
-    public static final List<String> SHORT_LIVED =
+    public static final List<String> FAST_START_JVM_OPTIONS =
             List.of("-Xms32m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
-    private static final long LOOK_NS = 10_000_000;
+    private static final long POLL_INTERVAL_NS = 10_000_000;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final LocalCluster cluster;
-    private final int founders;
+    private final int initialMemberCount;
     private final Path directory;
     private final List<NodeFaults> faults = new ArrayList<>();
     private final @Nullable Network network;
-    private final Disks kind;
+    private final DiskMode diskMode;
     private final List<Disk> disks = new ArrayList<>();
     private final Set<Integer> paused = new HashSet<>();
 
@@ -53,35 +53,35 @@ public final class ChaosCluster implements AutoCloseable {
      * @param hasNetwork whether to use a {@link Network} instead of loopback
      * @param defect mutant to apply, or null
      */
-    public record Build(
+    public record Options(
             List<String> jvmOptions,
             int groups,
             IntFunction<String> configuration,
-            Disks disks,
+            DiskMode disks,
             boolean hasNetwork,
-            @Nullable BrokenBuild defect) {
+            @Nullable Mutant defect) {
         /** Returns the production defaults, with limits adjusted for the number of groups. */
-        public static Build shipped(List<String> jvmOptions, int groups) {
-            return new Build(jvmOptions, groups, _ -> NodeYaml.limitsFor(groups), Disks.SHARED, false, null);
+        public static Options defaults(List<String> jvmOptions, int groups) {
+            return new Options(jvmOptions, groups, _ -> NodeYaml.limitsFor(groups), DiskMode.SHARED, false, null);
         }
 
         /** Mutants bypass the launcher, whose AOT cache would load classes before they could be transformed. */
-        private List<String> program() {
+        private List<String> launchCommand() {
             if (defect == null) {
-                return NodeProgram.of(ChaosNode.class, jvmOptions);
+                return NodeLaunchCommand.of(ChaosNode.class, jvmOptions);
             }
             List<String> options = new ArrayList<>(jvmOptions);
-            options.add("-D" + ChaosNode.DEFECT + "=" + defect.commandName());
+            options.add("-D" + ChaosNode.DEFECT_PROPERTY + "=" + defect.commandName());
             return JavaCommand.of(ChaosNode.class.getName(), options);
         }
     }
 
-    private ChaosCluster(LocalCluster cluster, Path directory, Disks kind, @Nullable Network network) {
+    private ChaosCluster(LocalCluster cluster, Path directory, DiskMode diskMode, @Nullable Network network) {
         this.network = network;
         this.cluster = cluster;
-        this.founders = cluster.size();
+        this.initialMemberCount = cluster.size();
         this.directory = directory;
-        this.kind = kind;
+        this.diskMode = diskMode;
     }
 
     /**
@@ -89,33 +89,33 @@ public final class ChaosCluster implements AutoCloseable {
      *
      * @throws IOException if a node cannot be started
      */
-    public static ChaosCluster start(Path directory, int nodes, Build build) throws IOException {
-        Network network = build.hasNetwork() ? Network.create() : null;
+    public static ChaosCluster start(Path directory, int nodes, Options options) throws IOException {
+        Network network = options.hasNetwork() ? Network.create() : null;
         LocalCluster cluster = LocalCluster.create(
-                new ClusterSpec(nodes, directory, build.program(), "force"),
+                new ClusterSpec(nodes, directory, options.launchCommand(), "force"),
                 network == null ? Hosts.LOOPBACK : network,
                 false);
-        ChaosCluster chaos = new ChaosCluster(cluster, directory, build.disks(), network);
+        ChaosCluster chaos = new ChaosCluster(cluster, directory, options.disks(), network);
         try {
             for (int node = 1; node <= nodes; node++) {
-                Path file = chaos.home(node).resolve("node.yaml");
-                NodeYaml.setOfCluster(file, "groups", build.groups());
-                Files.writeString(file, build.configuration().apply(node), StandardOpenOption.APPEND);
-                chaos.equip(node);
+                Path file = chaos.nodeDirectory(node).resolve("node.yaml");
+                NodeYaml.setClusterKey(file, "groups", options.groups());
+                Files.writeString(file, options.configuration().apply(node), StandardOpenOption.APPEND);
+                chaos.provision(node);
             }
             cluster.startAll();
             return chaos;
-        } catch (IOException failed) {
+        } catch (IOException e) {
             chaos.close();
-            throw failed;
+            throw e;
         }
     }
 
-    private void equip(int node) throws IOException {
-        faults.add(NodeFaults.open(home(node)));
-        disks.add(kind.at(cluster.dataDirectory(node), faults(node)));
+    private void provision(int node) throws IOException {
+        faults.add(NodeFaults.open(nodeDirectory(node)));
+        disks.add(diskMode.createDisk(cluster.dataDirectory(node), faults(node)));
         if (network != null) {
-            network.add(node);
+            network.addHost(node);
         }
     }
 
@@ -123,7 +123,7 @@ public final class ChaosCluster implements AutoCloseable {
         return disks.get(node - 1);
     }
 
-    private Path home(int node) {
+    private Path nodeDirectory(int node) {
         return directory.resolve("node-" + node);
     }
 
@@ -132,9 +132,9 @@ public final class ChaosCluster implements AutoCloseable {
      *
      * @throws IOException if the node's directory cannot be written
      */
-    public int addGuest() throws IOException {
-        int node = cluster.addJoining();
-        equip(node);
+    public int addJoiningNode() throws IOException {
+        int node = cluster.addJoiningNode();
+        provision(node);
         return node;
     }
 
@@ -145,7 +145,7 @@ public final class ChaosCluster implements AutoCloseable {
 
     /** Returns the number of initial members, which have the lowest ids. Excludes nodes added later. */
     public int size() {
-        return founders;
+        return initialMemberCount;
     }
 
     /** Returns whether each node has its own network namespace. */
@@ -166,15 +166,15 @@ public final class ChaosCluster implements AutoCloseable {
     /**
      * Simulates a power cut by killing a node and discarding its unsynced writes.
      *
-     * @param keepsSome whether to lose a random subset of the unsynced sectors instead of all of them
+     * @param partialLoss whether to lose a random subset of the unsynced sectors instead of all of them
      * @return the number of journal sectors lost
      * @throws IOException if the node's files cannot be written
      */
-    public int cutPower(int node, boolean keepsSome, RandomGenerator random) throws IOException {
+    public int cutPower(int node, boolean partialLoss, RandomGenerator random) throws IOException {
         cluster.kill(node);
-        int lost = UnforcedWrites.cutPower(home(node).resolve(ChaosNode.UNFORCED), keepsSome, random);
+        int lostSectors = UnsyncedWrites.cutPower(nodeDirectory(node).resolve(ChaosNode.UNSYNCED_DIRECTORY), partialLoss, random);
         disk(node).cutPower();
-        return lost;
+        return lostSectors;
     }
 
     /** Exhausts the free space on a node's disk. */
@@ -183,25 +183,25 @@ public final class ChaosCluster implements AutoCloseable {
     }
 
     /** Waits until a node has unsynced writes for a power cut to lose, or until the timeout expires. */
-    public void awaitUnforced(int node, Duration timeout) throws IOException {
+    public void awaitUnsyncedWrites(int node, Duration timeout) throws IOException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
-        while (!UnforcedWrites.hasAny(home(node).resolve(ChaosNode.UNFORCED)) && System.nanoTime() < deadlineNs) {
-            LockSupport.parkNanos(LOOK_NS);
+        while (!UnsyncedWrites.hasAny(nodeDirectory(node).resolve(ChaosNode.UNSYNCED_DIRECTORY)) && System.nanoTime() < deadlineNs) {
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
         }
     }
 
     /** Kills a node and restarts it on an empty disk. {@link #heal} restores the original disk. */
     public void swapDisk(int node) throws IOException {
         cluster.kill(node);
-        disk(node).takeOut();
-        Directories.remove(home(node).resolve(ChaosNode.UNFORCED));
+        disk(node).eject();
+        Directories.deleteRecursively(nodeDirectory(node).resolve(ChaosNode.UNSYNCED_DIRECTORY));
         cluster.start(node);
     }
 
     private void healDisk(int node) throws IOException {
-        if (disk(node).isOut()) {
+        if (disk(node).isEjected()) {
             cluster.kill(node);
-            Directories.remove(home(node).resolve(ChaosNode.UNFORCED));
+            Directories.deleteRecursively(nodeDirectory(node).resolve(ChaosNode.UNSYNCED_DIRECTORY));
         }
         disk(node).heal();
     }
@@ -228,32 +228,32 @@ public final class ChaosCluster implements AutoCloseable {
 
     private void signal(int node, String name) throws IOException {
         try {
-            Program.run("kill", "-" + name, Long.toString(cluster.pid(node)));
-        } catch (IOException refused) {
+            Subprocess.run("kill", "-" + name, Long.toString(cluster.pid(node)));
+        } catch (IOException e) {
             // The node may have exited already. The log check reports unexpected exits.
             if (cluster.isRunning(node)) {
-                throw refused;
+                throw e;
             }
         }
     }
 
     /** Blocks messages between a node and all its peers, in one or both directions. */
-    public void cutFrom(int node, boolean outgoing, boolean incoming) {
+    public void isolate(int node, boolean outgoing, boolean incoming) {
         for (int peer : cluster.nodeIds()) {
             if (peer != node) {
                 if (outgoing) {
-                    cut(node, peer, true);
+                    setLinkBlocked(node, peer, true);
                 }
                 if (incoming) {
-                    cut(peer, node, true);
+                    setLinkBlocked(peer, node, true);
                 }
             }
         }
     }
 
     /** Blocks or unblocks messages from one node to another. */
-    public void cut(int from, int to, boolean isCut) {
-        faults(from).cut(to, isCut);
+    public void setLinkBlocked(int from, int to, boolean blocked) {
+        faults(from).setBlocked(to, blocked);
     }
 
     /** Removes all faults and restarts any stopped nodes. */
@@ -277,7 +277,7 @@ public final class ChaosCluster implements AutoCloseable {
         for (int node : Set.copyOf(paused)) {
             try {
                 resume(node);
-            } catch (IOException gone) {
+            } catch (IOException e) {
                 cluster.kill(node);
             }
         }

@@ -10,43 +10,43 @@ final class FaultyClock implements NanoClock {
     private static final int PER_MILLE = 1000;
 
     private final NodeFaults faults;
-    private final LongSupplier real;
-    private final AtomicReference<Stretch> stretch;
+    private final LongSupplier realClock;
+    private final AtomicReference<Baseline> baseline;
 
     /**
      * The clock's state at the latest rate change or jump.
      *
      * @param realNs real time of the change
-     * @param shownNs this clock's time at the change
-     * @param pace clock rate; 1000 is real time
-     * @param jumpsMs sum of all jumps applied so far
+     * @param reportedNs this clock's time at the change
+     * @param ratePerMille clock rate; 1000 is real time
+     * @param totalJumpMs sum of all jumps applied so far
      */
-    private record Stretch(long realNs, long shownNs, int pace, int jumpsMs) {
-        long at(long nowNs) {
-            return shownNs + (nowNs - realNs) * pace / PER_MILLE;
+    private record Baseline(long realNs, long reportedNs, int ratePerMille, int totalJumpMs) {
+        long timeAt(long nowNs) {
+            return reportedNs + (nowNs - realNs) * ratePerMille / PER_MILLE;
         }
     }
 
-    FaultyClock(NodeFaults faults, LongSupplier real) {
+    FaultyClock(NodeFaults faults, LongSupplier realClock) {
         this.faults = faults;
-        this.real = real;
-        long nowNs = real.getAsLong();
-        this.stretch = new AtomicReference<>(new Stretch(nowNs, nowNs, PER_MILLE, faults.clockJumpsMs()));
+        this.realClock = realClock;
+        long nowNs = realClock.getAsLong();
+        this.baseline = new AtomicReference<>(new Baseline(nowNs, nowNs, PER_MILLE, faults.totalClockJumpMs()));
     }
 
     @Override
     @SuppressWarnings("ReferenceEquality") // the baseline is replaced by compare-and-set
     public long nanoTime() {
         while (true) {
-            Stretch now = stretch.get();
-            int pace = faults.clockPerMille();
-            int jumpsMs = faults.clockJumpsMs();
-            if (pace == now.pace() && jumpsMs == now.jumpsMs()) {
-                return now.at(real.getAsLong());
+            Baseline current = baseline.get();
+            int ratePerMille = faults.clockRatePerMille();
+            int totalJumpMs = faults.totalClockJumpMs();
+            if (ratePerMille == current.ratePerMille() && totalJumpMs == current.totalJumpMs()) {
+                return current.timeAt(realClock.getAsLong());
             }
-            long realNs = real.getAsLong();
-            long shownNs = now.at(realNs) + TimeUnit.MILLISECONDS.toNanos((long) jumpsMs - now.jumpsMs());
-            stretch.compareAndSet(now, new Stretch(realNs, shownNs, pace, jumpsMs));
+            long realNs = realClock.getAsLong();
+            long reportedNs = current.timeAt(realNs) + TimeUnit.MILLISECONDS.toNanos((long) totalJumpMs - current.totalJumpMs());
+            baseline.compareAndSet(current, new Baseline(realNs, reportedNs, ratePerMille, totalJumpMs));
         }
     }
 }

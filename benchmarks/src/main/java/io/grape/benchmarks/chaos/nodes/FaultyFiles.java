@@ -15,69 +15,69 @@ import java.util.concurrent.locks.LockSupport;
  * discarded after the node is killed to simulate a power cut.
  */
 final class FaultyFiles implements FileOps {
-    private final FileOps real = new PlatformFiles();
+    private final FileOps delegate = new PlatformFiles();
     private final NodeFaults faults;
-    private final Path unforced;
+    private final Path unsyncedDirectory;
 
     /**
      * @param faults this node's fault controls
-     * @param unforced directory for the {@link UnforcedWrites} tracking files
+     * @param unsyncedDirectory directory for the {@link UnsyncedWrites} tracking files
      */
-    FaultyFiles(NodeFaults faults, Path unforced) {
+    FaultyFiles(NodeFaults faults, Path unsyncedDirectory) {
         this.faults = faults;
-        this.unforced = unforced;
+        this.unsyncedDirectory = unsyncedDirectory;
     }
 
     @Override
     public void createDirectories(Path directory) throws IOException {
-        real.createDirectories(directory);
+        delegate.createDirectories(directory);
     }
 
     @Override
     public List<Path> list(Path directory, String suffix) throws IOException {
-        return real.list(directory, suffix);
+        return delegate.list(directory, suffix);
     }
 
     @Override
     public JournalFile create(Path path) throws IOException {
-        refuseIfFull();
-        return new Watched(real.create(path), UnforcedWrites.open(unforced, path));
+        throwIfDiskFull();
+        return new TrackedFile(delegate.create(path), UnsyncedWrites.open(unsyncedDirectory, path));
     }
 
     @Override
     public JournalFile open(Path path, boolean readOnly) throws IOException {
-        JournalFile file = real.open(path, readOnly);
-        return readOnly ? file : new Watched(file, UnforcedWrites.open(unforced, path));
+        JournalFile file = delegate.open(path, readOnly);
+        return readOnly ? file : new TrackedFile(file, UnsyncedWrites.open(unsyncedDirectory, path));
     }
 
     @Override
     public void delete(Path path) throws IOException {
-        real.delete(path);
-        UnforcedWrites.forget(unforced, path);
+        delegate.delete(path);
+        UnsyncedWrites.delete(unsyncedDirectory, path);
     }
 
     @Override
-    public void forceDirectory(Path directory) throws IOException {
-        real.forceDirectory(directory);
+    public void syncDirectory(Path directory) throws IOException {
+        delegate.syncDirectory(directory);
     }
 
     @Override
     public long usableBytes(Path directory) throws IOException {
-        return faults.isDiskFull() ? 0 : real.usableBytes(directory);
+        return faults.isDiskFull() ? 0 : delegate.usableBytes(directory);
     }
 
-    private void refuseIfFull() throws IOException {
+    private void throwIfDiskFull() throws IOException {
         if (faults.isDiskFull()) {
             throw new IOException("No space left on device");
         }
     }
 
     /** A file whose unsynced ranges are tracked. Used by both the journal writer thread and the sync thread. */
-    private final class Watched implements JournalFile {
+    private final class TrackedFile implements JournalFile {
         private final JournalFile file;
-        private final UnforcedWrites writes;
+        private final UnsyncedWrites writes;
 
-        Watched(JournalFile file, UnforcedWrites writes) {
+        TrackedFile(JournalFile file, UnsyncedWrites writes) {
             this.file = file;
             this.writes = writes;
         }
@@ -94,15 +94,15 @@ final class FaultyFiles implements FileOps {
         }
 
         @Override
-        public void force() throws IOException {
-            long before = writes.added();
-            long endNs = System.nanoTime() + TimeUnit.MICROSECONDS.toNanos(faults.forceDelayUs());
+        public void sync() throws IOException {
+            long writeCount = writes.writeCount();
+            long deadlineNs = System.nanoTime() + TimeUnit.MICROSECONDS.toNanos(faults.syncDelayUs());
             // Park in a loop, because the pipeline unparks this thread whenever it has new work.
-            while (endNs - System.nanoTime() > 0) {
-                LockSupport.parkNanos(endNs - System.nanoTime());
+            while (deadlineNs - System.nanoTime() > 0) {
+                LockSupport.parkNanos(deadlineNs - System.nanoTime());
             }
-            file.force();
-            writes.forced(before);
+            file.sync();
+            writes.markSynced(writeCount);
         }
 
         @Override
@@ -116,8 +116,8 @@ final class FaultyFiles implements FileOps {
         }
 
         @Override
-        public void forceMapped(ByteBuffer mapping, int offset, int lengthBytes) throws IOException {
-            file.forceMapped(mapping, offset, lengthBytes);
+        public void syncMapped(ByteBuffer mapping, int offset, int lengthBytes) throws IOException {
+            file.syncMapped(mapping, offset, lengthBytes);
         }
 
         @Override

@@ -24,24 +24,24 @@ final class FaultyLinks implements LinkFaults {
 
     @Override
     public int copies(int peerNodeId) {
-        if (faults.isCut(peerNodeId)) {
+        if (faults.isBlocked(peerNodeId)) {
             return 0;
         }
-        int draw = random.nextInt(PER_MILLE);
-        if (draw < faults.lostPerMille()) {
+        int sample = random.nextInt(PER_MILLE);
+        if (sample < faults.dropPerMille()) {
             return 0;
         }
-        return draw < faults.lostPerMille() + faults.doubledPerMille() ? 2 : 1;
+        return sample < faults.dropPerMille() + faults.duplicatePerMille() ? 2 : 1;
     }
 
     @Override
     public int copies(int peerNodeId, DirectBuffer message, int offset, int length) {
-        boolean isLost = header.wrap(message, offset).templateId() == AppendEntriesDecoder.TEMPLATE_ID
-                && (faults.losesAppends() || (faults.losesOwnEntries() && holdsOwnEntry(message, offset)));
-        return isLost ? 0 : copies(peerNodeId);
+        boolean isDropped = header.wrap(message, offset).templateId() == AppendEntriesDecoder.TEMPLATE_ID
+                && (faults.isDroppingAppends() || (faults.isDroppingCurrentTermEntries() && hasCurrentTermEntry(message, offset)));
+        return isDropped ? 0 : copies(peerNodeId);
     }
 
-    private boolean holdsOwnEntry(DirectBuffer message, int offset) {
+    private boolean hasCurrentTermEntry(DirectBuffer message, int offset) {
         long term = append.wrapAndApplyHeader(message, offset, header).term();
         for (AppendEntriesDecoder.EntriesDecoder entry : append.entries()) {
             if (entry.term() == term) {
@@ -53,8 +53,8 @@ final class FaultyLinks implements LinkFaults {
 
     @Override
     public long delayNs(int peerNodeId) {
-        return random.nextInt(PER_MILLE) < faults.heldPerMille()
-                ? TimeUnit.MICROSECONDS.toNanos(random.nextInt(Math.max(1, faults.holdUs())) + 1L)
+        return random.nextInt(PER_MILLE) < faults.delayPerMille()
+                ? TimeUnit.MICROSECONDS.toNanos(random.nextInt(Math.max(1, faults.maxDelayUs())) + 1L)
                 : 0;
     }
 }

@@ -32,18 +32,18 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class NodeFaults implements AutoCloseable {
     static final String FILE_NAME = "faults";
     private static final int LENGTH = 4096;
-    private static final int FULL_PACE = 1000;
-    private static final int LOST = 0;
-    private static final int HELD = 4;
-    private static final int HOLD_US = 8;
-    private static final int DOUBLED = 12;
-    private static final int DISK_FULL = 16;
-    private static final int FORCE_DELAY_US = 20;
-    private static final int CLOCK_PACE = 24;
-    private static final int CLOCK_JUMPS = 28;
-    private static final int NO_APPENDS = 32;
-    private static final int NO_OWN_ENTRIES = 36;
-    private static final int CUTS = 64;
+    private static final int NORMAL_CLOCK_RATE = 1000;
+    private static final int DROP_RATE_OFFSET = 0;
+    private static final int DELAY_RATE_OFFSET = 4;
+    private static final int MAX_DELAY_OFFSET = 8;
+    private static final int DUPLICATE_RATE_OFFSET = 12;
+    private static final int DISK_FULL_OFFSET = 16;
+    private static final int SYNC_DELAY_OFFSET = 20;
+    private static final int CLOCK_RATE_OFFSET = 24;
+    private static final int CLOCK_JUMP_OFFSET = 28;
+    private static final int DROP_APPENDS_OFFSET = 32;
+    private static final int DROP_CURRENT_TERM_OFFSET = 36;
+    private static final int BLOCKED_PEERS_OFFSET = 64;
 
     private final MappedByteBuffer mapping;
     private final UnsafeBuffer buffer;
@@ -68,97 +68,97 @@ public final class NodeFaults implements AutoCloseable {
     /** Clears all faults except clock jumps, because the clock must remain monotonic. */
     void heal() {
         for (int offset = 0; offset < LENGTH; offset += Integer.BYTES) {
-            if (offset != CLOCK_JUMPS) {
+            if (offset != CLOCK_JUMP_OFFSET) {
                 buffer.putIntVolatile(offset, 0);
             }
         }
     }
 
-    void cut(int peer, boolean isCut) {
-        buffer.putIntVolatile(CUTS + peer * Integer.BYTES, isCut ? 1 : 0);
+    void setBlocked(int peer, boolean blocked) {
+        buffer.putIntVolatile(BLOCKED_PEERS_OFFSET + peer * Integer.BYTES, blocked ? 1 : 0);
     }
 
-    boolean isCut(int peer) {
-        return buffer.getIntVolatile(CUTS + peer * Integer.BYTES) != 0;
+    boolean isBlocked(int peer) {
+        return buffer.getIntVolatile(BLOCKED_PEERS_OFFSET + peer * Integer.BYTES) != 0;
     }
 
     /** Sets the probabilities of dropping, duplicating and delaying outgoing peer messages. */
-    public void network(int lostPerMille, int doubledPerMille, int heldPerMille, int holdUs) {
-        buffer.putIntVolatile(LOST, lostPerMille);
-        buffer.putIntVolatile(DOUBLED, doubledPerMille);
-        buffer.putIntVolatile(HOLD_US, holdUs);
-        buffer.putIntVolatile(HELD, heldPerMille);
+    public void setMessageFaults(int dropPerMille, int duplicatePerMille, int delayPerMille, int maxDelayUs) {
+        buffer.putIntVolatile(DROP_RATE_OFFSET, dropPerMille);
+        buffer.putIntVolatile(DUPLICATE_RATE_OFFSET, duplicatePerMille);
+        buffer.putIntVolatile(MAX_DELAY_OFFSET, maxDelayUs);
+        buffer.putIntVolatile(DELAY_RATE_OFFSET, delayPerMille);
     }
 
-    int lostPerMille() {
-        return buffer.getIntVolatile(LOST);
+    int dropPerMille() {
+        return buffer.getIntVolatile(DROP_RATE_OFFSET);
     }
 
-    int doubledPerMille() {
-        return buffer.getIntVolatile(DOUBLED);
+    int duplicatePerMille() {
+        return buffer.getIntVolatile(DUPLICATE_RATE_OFFSET);
     }
 
-    int heldPerMille() {
-        return buffer.getIntVolatile(HELD);
+    int delayPerMille() {
+        return buffer.getIntVolatile(DELAY_RATE_OFFSET);
     }
 
-    int holdUs() {
-        return buffer.getIntVolatile(HOLD_US);
+    int maxDelayUs() {
+        return buffer.getIntVolatile(MAX_DELAY_OFFSET);
     }
 
     /** Sets whether outgoing AppendEntries messages are dropped. Other messages are unaffected. */
-    public void noAppends(boolean areLost) {
-        buffer.putIntVolatile(NO_APPENDS, areLost ? 1 : 0);
+    public void dropAppends(boolean enabled) {
+        buffer.putIntVolatile(DROP_APPENDS_OFFSET, enabled ? 1 : 0);
     }
 
-    boolean losesAppends() {
-        return buffer.getIntVolatile(NO_APPENDS) != 0;
+    boolean isDroppingAppends() {
+        return buffer.getIntVolatile(DROP_APPENDS_OFFSET) != 0;
     }
 
     /** Drops outgoing appends that contain an entry from the sender's current term, until healed. */
-    public void noOwnEntries() {
-        buffer.putIntVolatile(NO_OWN_ENTRIES, 1);
+    public void dropCurrentTermEntries() {
+        buffer.putIntVolatile(DROP_CURRENT_TERM_OFFSET, 1);
     }
 
-    boolean losesOwnEntries() {
-        return buffer.getIntVolatile(NO_OWN_ENTRIES) != 0;
+    boolean isDroppingCurrentTermEntries() {
+        return buffer.getIntVolatile(DROP_CURRENT_TERM_OFFSET) != 0;
     }
 
     /** Sets whether the disk appears full. */
     void diskFull(boolean isFull) {
-        buffer.putIntVolatile(DISK_FULL, isFull ? 1 : 0);
+        buffer.putIntVolatile(DISK_FULL_OFFSET, isFull ? 1 : 0);
     }
 
     boolean isDiskFull() {
-        return buffer.getIntVolatile(DISK_FULL) != 0;
+        return buffer.getIntVolatile(DISK_FULL_OFFSET) != 0;
     }
 
     /** Sets the delay added to each sync. */
-    public void forceDelayUs(int delay) {
-        buffer.putIntVolatile(FORCE_DELAY_US, delay);
+    public void syncDelayUs(int delayUs) {
+        buffer.putIntVolatile(SYNC_DELAY_OFFSET, delayUs);
     }
 
     /** Sets the clock rate, from 1 to 1000 (normal speed). */
-    public void clockPerMille(int pace) {
-        buffer.putIntVolatile(CLOCK_PACE, pace);
+    public void clockRatePerMille(int rate) {
+        buffer.putIntVolatile(CLOCK_RATE_OFFSET, rate);
     }
 
-    int clockPerMille() {
-        int pace = buffer.getIntVolatile(CLOCK_PACE);
-        return pace == 0 ? FULL_PACE : pace;
+    int clockRatePerMille() {
+        int rate = buffer.getIntVolatile(CLOCK_RATE_OFFSET);
+        return rate == 0 ? NORMAL_CLOCK_RATE : rate;
     }
 
     /** Moves the clock forward. A restarted process ignores earlier jumps. */
-    public void clockJumpMs(int ahead) {
-        buffer.putIntVolatile(CLOCK_JUMPS, buffer.getIntVolatile(CLOCK_JUMPS) + ahead);
+    public void advanceClockMs(int deltaMs) {
+        buffer.putIntVolatile(CLOCK_JUMP_OFFSET, buffer.getIntVolatile(CLOCK_JUMP_OFFSET) + deltaMs);
     }
 
-    int clockJumpsMs() {
-        return buffer.getIntVolatile(CLOCK_JUMPS);
+    int totalClockJumpMs() {
+        return buffer.getIntVolatile(CLOCK_JUMP_OFFSET);
     }
 
-    int forceDelayUs() {
-        return buffer.getIntVolatile(FORCE_DELAY_US);
+    int syncDelayUs() {
+        return buffer.getIntVolatile(SYNC_DELAY_OFFSET);
     }
 
     @Override

@@ -21,25 +21,25 @@ record SharedDisk(Path directory, NodeFaults faults) implements Disk {
     }
 
     @Override
-    public void takeOut() throws IOException {
-        Files.move(directory, aside());
+    public void eject() throws IOException {
+        Files.move(directory, ejectedDirectory());
     }
 
     @Override
-    public boolean isOut() {
-        return Files.exists(aside());
+    public boolean isEjected() {
+        return Files.exists(ejectedDirectory());
     }
 
-    private Path aside() {
+    private Path ejectedDirectory() {
         return directory.resolveSibling("data-aside");
     }
 
     @Override
     public void heal() throws IOException {
         faults.diskFull(false);
-        if (isOut()) {
-            Directories.remove(directory);
-            Files.move(aside(), directory);
+        if (isEjected()) {
+            Directories.deleteRecursively(directory);
+            Files.move(ejectedDirectory(), directory);
         }
     }
 

@@ -13,10 +13,10 @@ public record Axis(String label, boolean logarithmic, List<Tick> ticks) {
     /**
      * A tick mark.
      *
-     * @param at data value at the tick
+     * @param value data value at the tick
      * @param text tick label
      */
-    public record Tick(double at, String text) {}
+    public record Tick(double value, String text) {}
 
     /** Makes a defensive copy of the ticks. */
     public Axis {

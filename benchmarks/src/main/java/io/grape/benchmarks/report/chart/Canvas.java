@@ -44,10 +44,10 @@ final class Canvas {
     Canvas(String title, int height) {
         svg.format(
                 "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" role=\"img\" aria-label=\"%s\">\n",
-                WIDTH, height, escaped(title));
+                WIDTH, height, escape(title));
         svg.format("%s", STYLE);
         svg.format("<rect class=\"paper\" width=\"%d\" height=\"%d\"/>\n", WIDTH, height);
-        svg.format("<text class=\"title\" x=\"%d\" y=\"24\">%s</text>\n", LEFT, escaped(title));
+        svg.format("<text class=\"title\" x=\"%d\" y=\"24\">%s</text>\n", LEFT, escape(title));
     }
 
     /**
@@ -63,7 +63,7 @@ final class Canvas {
             svg.format(
                     "<rect x=\"%d\" y=\"%d\" width=\"12\" height=\"12\" rx=\"2\" fill=\"%s\"/>\n",
                     x, y - 10, colour(i));
-            svg.format("<text x=\"%d\" y=\"%d\">%s</text>\n", x + 18, y, escaped(names.get(i)));
+            svg.format("<text x=\"%d\" y=\"%d\">%s</text>\n", x + 18, y, escape(names.get(i)));
         }
     }
 
@@ -73,7 +73,7 @@ final class Canvas {
 
     void horizontalAxis(Scale scale, String label) {
         for (Tick tick : scale.ticks()) {
-            double x = scale.at(tick.at());
+            double x = scale.toPixel(tick.value());
             line("grid", x, TOP, x, BOTTOM);
             text("middle", x, BOTTOM + 18, tick.text());
         }
@@ -83,18 +83,18 @@ final class Canvas {
 
     void verticalAxis(Scale scale, String label) {
         for (Tick tick : scale.ticks()) {
-            double y = scale.at(tick.at());
+            double y = scale.toPixel(tick.value());
             line("grid", LEFT, y, RIGHT, y);
             text("end", LEFT - 8, y + 4, tick.text());
         }
         line("axis", LEFT, TOP, LEFT, BOTTOM);
         svg.format(
                 "<text text-anchor=\"middle\" transform=\"translate(18 %d) rotate(-90)\">%s</text>\n",
-                (TOP + BOTTOM) / 2, escaped(label));
+                (TOP + BOTTOM) / 2, escape(label));
     }
 
-    void line(String kind, double x1, double y1, double x2, double y2) {
-        svg.format("<line class=\"%s\" x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\"/>\n", kind, x1, y1, x2, y2);
+    void line(String cssClass, double x1, double y1, double x2, double y2) {
+        svg.format("<line class=\"%s\" x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\"/>\n", cssClass, x1, y1, x2, y2);
     }
 
     /** Draws an error bar for the range across rounds. */
@@ -104,20 +104,20 @@ final class Canvas {
                 x, low, x, high, colour(series));
     }
 
-    void path(int series, String places) {
+    void path(int series, String points) {
         svg.format(
                 "<polyline fill=\"none\" stroke=\"%s\" stroke-width=\"2\" stroke-linejoin=\"round\" points=\"%s\"/>\n",
-                colour(series), places);
+                colour(series), points);
     }
 
-    void dot(int series, double x, double y, String hint) {
+    void dot(int series, double x, double y, String tooltip) {
         svg.format(
                 "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3\" fill=\"%s\"><title>%s</title></circle>\n",
-                x, y, colour(series), escaped(hint));
+                x, y, colour(series), escape(tooltip));
     }
 
     void text(String anchor, double x, double y, String text) {
-        svg.format("<text text-anchor=\"%s\" x=\"%.1f\" y=\"%.1f\">%s</text>\n", anchor, x, y, escaped(text));
+        svg.format("<text text-anchor=\"%s\" x=\"%.1f\" y=\"%.1f\">%s</text>\n", anchor, x, y, escape(text));
     }
 
     /** Ends the document and returns it. */
@@ -125,7 +125,7 @@ final class Canvas {
         return svg.format("</svg>\n").toString();
     }
 
-    private static String escaped(String text) {
+    private static String escape(String text) {
         return text.replace("&", "&amp;")
                 .replace("<", "&lt;")
                 .replace(">", "&gt;")

@@ -52,13 +52,13 @@ public record LineChart(String title, Axis x, Axis y, List<Series> series) {
     /** Returns the chart as an SVG document. */
     public String svg() {
         Canvas canvas = new Canvas(title, series.stream().map(Series::name).toList());
-        List<Point> all =
+        List<Point> allPoints =
                 series.stream().flatMap(line -> line.points().stream()).toList();
-        Scale horizontal = Scale.fit(x, all.stream().mapToDouble(Point::x).toArray(), Canvas.LEFT, Canvas.RIGHT);
-        double[] heights = all.stream()
+        Scale horizontal = Scale.fit(x, allPoints.stream().mapToDouble(Point::x).toArray(), Canvas.LEFT, Canvas.RIGHT);
+        double[] yValues = allPoints.stream()
                 .flatMapToDouble(point -> DoubleStream.of(point.y(), point.low(), point.high()))
                 .toArray();
-        Scale vertical = Scale.fit(y, heights, Canvas.BOTTOM, Canvas.TOP);
+        Scale vertical = Scale.fit(y, yValues, Canvas.BOTTOM, Canvas.TOP);
         canvas.horizontalAxis(horizontal, x.label());
         canvas.verticalAxis(vertical, y.label());
         for (int i = 0; i < series.size(); i++) {
@@ -69,23 +69,23 @@ public record LineChart(String title, Axis x, Axis y, List<Series> series) {
 
     private void draw(Canvas canvas, int index, Scale horizontal, Scale vertical) {
         Series line = series.get(index);
-        List<Point> drawn = line.points().stream()
-                .filter(point -> horizontal.holds(point.x()) && vertical.holds(point.y()))
+        List<Point> visible = line.points().stream()
+                .filter(point -> horizontal.canPlot(point.x()) && vertical.canPlot(point.y()))
                 .toList();
-        StringBuilder places = new StringBuilder();
-        for (Point point : drawn) {
-            places.append(String.format(Locale.ROOT, "%.1f,%.1f ", horizontal.at(point.x()), vertical.at(point.y())));
+        StringBuilder coordinates = new StringBuilder();
+        for (Point point : visible) {
+            coordinates.append(String.format(Locale.ROOT, "%.1f,%.1f ", horizontal.toPixel(point.x()), vertical.toPixel(point.y())));
         }
-        canvas.path(index, places.toString().strip());
-        for (Point point : drawn) {
-            if (vertical.holds(point.low()) && vertical.holds(point.high())) {
-                canvas.whisker(index, horizontal.at(point.x()), vertical.at(point.low()), vertical.at(point.high()));
+        canvas.path(index, coordinates.toString().strip());
+        for (Point point : visible) {
+            if (vertical.canPlot(point.low()) && vertical.canPlot(point.high())) {
+                canvas.whisker(index, horizontal.toPixel(point.x()), vertical.toPixel(point.low()), vertical.toPixel(point.high()));
             }
             canvas.dot(
                     index,
-                    horizontal.at(point.x()),
-                    vertical.at(point.y()),
-                    line.name() + ": " + Scale.text(point.x()) + ", " + Scale.text(point.y()));
+                    horizontal.toPixel(point.x()),
+                    vertical.toPixel(point.y()),
+                    line.name() + ": " + Scale.format(point.x()) + ", " + Scale.format(point.y()));
         }
     }
 

@@ -8,56 +8,56 @@ import java.util.stream.DoubleStream;
 
 /** Maps the values of one axis to pixel coordinates and chooses its ticks. Immutable. */
 final class Scale {
-    private static final int MARKS = 6;
-    private static final int DECADES_WITH_STEPS = 2;
+    private static final int TARGET_TICK_COUNT = 6;
+    private static final int MAX_DECADES_WITH_MINOR_TICKS = 2;
 
     private final Axis axis;
     private final double low;
     private final double high;
-    private final double from;
-    private final double to;
+    private final double startPixel;
+    private final double endPixel;
 
-    private Scale(Axis axis, double low, double high, double from, double to) {
+    private Scale(Axis axis, double low, double high, double startPixel, double endPixel) {
         this.axis = axis;
         this.low = low;
         this.high = high;
-        this.from = from;
-        this.to = to;
+        this.startPixel = startPixel;
+        this.endPixel = endPixel;
     }
 
     /**
      * Creates a scale that covers the given values.
      *
-     * @param figures values to plot; NaN is ignored
-     * @param from pixel coordinate of the lower bound
-     * @param to pixel coordinate of the upper bound
+     * @param values values to plot; NaN is ignored
+     * @param startPixel pixel coordinate of the lower bound
+     * @param endPixel pixel coordinate of the upper bound
      */
-    static Scale fit(Axis axis, double[] figures, double from, double to) {
-        double[] drawn = DoubleStream.concat(
-                        DoubleStream.of(figures), axis.ticks().stream().mapToDouble(Tick::at))
-                .filter(figure -> Double.isFinite(figure) && (!axis.logarithmic() || figure > 0))
+    static Scale fit(Axis axis, double[] values, double startPixel, double endPixel) {
+        double[] plottable = DoubleStream.concat(
+                        DoubleStream.of(values), axis.ticks().stream().mapToDouble(Tick::value))
+                .filter(value -> Double.isFinite(value) && (!axis.logarithmic() || value > 0))
                 .toArray();
-        double least = DoubleStream.of(drawn).min().orElse(axis.logarithmic() ? 1 : 0);
-        double greatest = DoubleStream.of(drawn).max().orElse(1);
+        double min = DoubleStream.of(plottable).min().orElse(axis.logarithmic() ? 1 : 0);
+        double max = DoubleStream.of(plottable).max().orElse(1);
         if (axis.logarithmic()) {
-            return new Scale(axis, least, greatest > least ? greatest : least * 10, from, to);
+            return new Scale(axis, min, max > min ? max : min * 10, startPixel, endPixel);
         }
-        double step = step(Math.max(greatest - least, Math.abs(greatest) * 1e-3));
-        double low = Math.floor(least / step) * step;
-        double high = Math.ceil(greatest / step) * step;
-        return new Scale(axis, low, high > low ? high : low + step, from, to);
+        double step = step(Math.max(max - min, Math.abs(max) * 1e-3));
+        double low = Math.floor(min / step) * step;
+        double high = Math.ceil(max / step) * step;
+        return new Scale(axis, low, high > low ? high : low + step, startPixel, endPixel);
     }
 
     /** Returns whether the value can be plotted on this scale. */
-    boolean holds(double figure) {
-        return Double.isFinite(figure) && (!axis.logarithmic() || figure > 0);
+    boolean canPlot(double value) {
+        return Double.isFinite(value) && (!axis.logarithmic() || value > 0);
     }
 
     /** Returns the pixel coordinate of a value. */
-    double at(double figure) {
-        double share =
-                axis.logarithmic() ? Math.log(figure / low) / Math.log(high / low) : (figure - low) / (high - low);
-        return from + share * (to - from);
+    double toPixel(double value) {
+        double fraction =
+                axis.logarithmic() ? Math.log(value / low) / Math.log(high / low) : (value - low) / (high - low);
+        return startPixel + fraction * (endPixel - startPixel);
     }
 
     /** Returns the ticks in ascending order. */
@@ -72,19 +72,19 @@ final class Scale {
         double step = step(high - low);
         List<Tick> ticks = new ArrayList<>();
         for (long i = Math.round(low / step); i * step <= high + step * 1e-6; i++) {
-            ticks.add(new Tick(i * step, text(i * step)));
+            ticks.add(new Tick(i * step, format(i * step)));
         }
         return ticks;
     }
 
     private List<Tick> logarithmicTicks() {
-        boolean steps = Math.log10(high / low) <= DECADES_WITH_STEPS;
+        boolean minorTicks = Math.log10(high / low) <= MAX_DECADES_WITH_MINOR_TICKS;
         List<Tick> ticks = new ArrayList<>();
         for (int decade = (int) Math.floor(Math.log10(low)); Math.pow(10, decade) <= high; decade++) {
-            for (int digit : steps ? new int[] {1, 2, 5} : new int[] {1}) {
-                double at = digit * Math.pow(10, decade);
-                if (at >= low * (1 - 1e-9) && at <= high * (1 + 1e-9)) {
-                    ticks.add(new Tick(at, text(at)));
+            for (int digit : minorTicks ? new int[] {1, 2, 5} : new int[] {1}) {
+                double value = digit * Math.pow(10, decade);
+                if (value >= low * (1 - 1e-9) && value <= high * (1 + 1e-9)) {
+                    ticks.add(new Tick(value, format(value)));
                 }
             }
         }
@@ -93,26 +93,26 @@ final class Scale {
 
     /** Returns a tick interval of 1, 2 or 5 times a power of ten that gives about six ticks over the range. */
     private static double step(double range) {
-        double rough = range / MARKS;
+        double rough = range / TARGET_TICK_COUNT;
         double power = Math.pow(10, Math.floor(Math.log10(rough)));
         double digit = rough / power;
         return power * (digit <= 1 ? 1 : digit <= 2 ? 2 : digit <= 5 ? 5 : 10);
     }
 
     /** Formats a value compactly, for example {@code 0.95}, {@code 12}, {@code 34.5k} or {@code 2M}. */
-    static String text(double figure) {
-        double size = Math.abs(figure);
-        if (size >= 1e6) {
-            return trimmed(figure / 1e6, 2) + "M";
+    static String format(double value) {
+        double magnitude = Math.abs(value);
+        if (magnitude >= 1e6) {
+            return formatTrimmed(value / 1e6, 2) + "M";
         }
-        if (size >= 1e4) {
-            return trimmed(figure / 1e3, 2) + "k";
+        if (magnitude >= 1e4) {
+            return formatTrimmed(value / 1e3, 2) + "k";
         }
-        return trimmed(figure, size >= 100 ? 0 : size >= 1 ? 2 : 4);
+        return formatTrimmed(value, magnitude >= 100 ? 0 : magnitude >= 1 ? 2 : 4);
     }
 
-    private static String trimmed(double figure, int decimals) {
-        String text = String.format(Locale.ROOT, "%." + decimals + "f", figure);
+    private static String formatTrimmed(double value, int decimals) {
+        String text = String.format(Locale.ROOT, "%." + decimals + "f", value);
         if (text.indexOf('.') < 0) {
             return text;
         }

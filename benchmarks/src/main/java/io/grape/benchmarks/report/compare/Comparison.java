@@ -1,7 +1,7 @@
 package io.grape.benchmarks.report.compare;
 
-import io.grape.benchmarks.report.Report.Better;
-import io.grape.benchmarks.report.compare.ResultFile.Figure;
+import io.grape.benchmarks.report.Report.Direction;
+import io.grape.benchmarks.report.compare.ResultFile.Measurement;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -26,28 +26,28 @@ public final class Comparison {
      * @param name row and column name
      * @param before median of the old run
      * @param after median of the new run
-     * @param least minimum ratio of a new round to an old round, or NaN if either run has only one round
-     * @param most maximum such ratio, or NaN if either run has only one round
+     * @param minRatio minimum ratio of a new round to an old round, or NaN if either run has only one round
+     * @param maxRatio maximum such ratio, or NaN if either run has only one round
      * @param better direction of improvement
      */
-    record Line(String name, double before, double after, double least, double most, Better better) {
+    record Line(String name, double before, double after, double minRatio, double maxRatio, Direction better) {
         double ratio() {
-            return ofOne(after, before);
+            return safeRatio(after, before);
         }
 
         boolean isNoiseKnown() {
-            return !Double.isNaN(least);
+            return !Double.isNaN(minRatio);
         }
 
-        boolean isClear() {
-            return least > 1 || most < 1;
+        boolean isSignificant() {
+            return minRatio > 1 || maxRatio < 1;
         }
 
         /**
          * Returns the factor by which the new run is worse: below 1 for an improvement, and 1 for an informational
          * column.
          */
-        double worse() {
+        double regressionFactor() {
             return switch (better) {
                 case LOWER -> ratio();
                 case HIGHER -> 1 / ratio();
@@ -59,13 +59,13 @@ public final class Comparison {
             if (!isNoiseKnown()) {
                 return "single round: noise unknown";
             }
-            if (!isClear()) {
+            if (!isSignificant()) {
                 return "within the noise";
             }
-            if (better == Better.NEITHER) {
+            if (better == Direction.NEITHER) {
                 return "differs";
             }
-            return worse() > 1 ? "WORSE" : "better";
+            return regressionFactor() > 1 ? "WORSE" : "better";
         }
     }
 
@@ -80,37 +80,37 @@ public final class Comparison {
      * @throws IOException if a file is unreadable or malformed, or the files share no measurements
      */
     public static Comparison of(Path before, Path after) throws IOException {
-        ResultFile old = ResultFile.read(before);
-        ResultFile now = ResultFile.read(after);
+        ResultFile baseline = ResultFile.read(before);
+        ResultFile current = ResultFile.read(after);
         List<Line> lines = new ArrayList<>();
-        now.figures().forEach((row, columns) -> {
-            Map<String, Figure> then = old.figures().getOrDefault(row, Map.of());
-            columns.forEach((column, figure) -> {
-                Figure earlier = then.get(column);
-                if (earlier != null && (earlier.median() != 0 || figure.median() != 0)) {
-                    lines.add(line(row + ", " + column, earlier, figure));
+        current.measurements().forEach((row, columns) -> {
+            Map<String, Measurement> baselineColumns = baseline.measurements().getOrDefault(row, Map.of());
+            columns.forEach((column, value) -> {
+                Measurement baselineValue = baselineColumns.get(column);
+                if (baselineValue != null && (baselineValue.median() != 0 || value.median() != 0)) {
+                    lines.add(line(row + ", " + column, baselineValue, value));
                 }
             });
         });
         if (lines.isEmpty()) {
             throw new IOException(before + " and " + after + " have no measurements in common");
         }
-        return new Comparison(now.title(), lines);
+        return new Comparison(current.title(), lines);
     }
 
-    private static Line line(String name, Figure before, Figure after) {
+    private static Line line(String name, Measurement before, Measurement after) {
         boolean noiseKnown = before.rounds() > 1 && after.rounds() > 1;
         return new Line(
                 name,
                 before.median(),
                 after.median(),
-                noiseKnown ? ofOne(after.low(), before.high()) : Double.NaN,
-                noiseKnown ? ofOne(after.high(), before.low()) : Double.NaN,
+                noiseKnown ? safeRatio(after.min(), before.max()) : Double.NaN,
+                noiseKnown ? safeRatio(after.max(), before.min()) : Double.NaN,
                 after.better());
     }
 
     /** Divides, treating 0/0 as 1. Any increase from zero, such as newly failing requests, gives infinity. */
-    private static double ofOne(double after, double before) {
+    private static double safeRatio(double after, double before) {
         return after == before ? 1 : after / before;
     }
 
@@ -128,7 +128,7 @@ public final class Comparison {
                     line.before(),
                     line.after(),
                     line.ratio(),
-                    line.isNoiseKnown() ? String.format(Locale.ROOT, "%.2f-%.2f", line.least(), line.most()) : "-",
+                    line.isNoiseKnown() ? String.format(Locale.ROOT, "%.2f-%.2f", line.minRatio(), line.maxRatio()) : "-",
                     line.verdict());
         }
         out.println();
@@ -141,9 +141,9 @@ public final class Comparison {
      *
      * @param factor threshold greater than 1, such as 1.2
      */
-    public int regressions(double factor) {
+    public int countRegressions(double factor) {
         return (int) lines.stream()
-                .filter(line -> (line.isClear() || !line.isNoiseKnown()) && line.worse() > factor)
+                .filter(line -> (line.isSignificant() || !line.isNoiseKnown()) && line.regressionFactor() > factor)
                 .count();
     }
 }

@@ -1,6 +1,6 @@
 package io.grape.benchmarks.report.compare;
 
-import io.grape.benchmarks.report.Report.Better;
+import io.grape.benchmarks.report.Report.Direction;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,19 +20,19 @@ import tools.jackson.core.json.JsonFactory;
  * The measurements parsed from one result file.
  *
  * @param title benchmark title
- * @param figures measurements keyed by row and then by column, in file order
+ * @param measurements measurements keyed by row and then by column, in file order
  */
-record ResultFile(String title, Map<String, Map<String, Figure>> figures) {
+record ResultFile(String title, Map<String, Map<String, Measurement>> measurements) {
     /**
      * One value summarised over rounds.
      *
      * @param median median across rounds
-     * @param low minimum across rounds
-     * @param high maximum across rounds
+     * @param min minimum across rounds
+     * @param max maximum across rounds
      * @param rounds number of rounds; at least two are needed to estimate noise
      * @param better direction of improvement
      */
-    record Figure(double median, double low, double high, int rounds, Better better) {}
+    record Measurement(double median, double min, double max, int rounds, Direction better) {}
 
     /**
      * Reads a JSON file written by {@code Report} or by JMH.
@@ -43,110 +43,110 @@ record ResultFile(String title, Map<String, Map<String, Figure>> figures) {
         try (JsonParser parser =
                 new JsonFactory().createParser(ObjectReadContext.empty(), Files.newInputStream(file))) {
             parser.nextToken();
-            Object content = value(parser);
+            Object content = readValue(parser);
             if (content instanceof List<?> benchmarks) {
-                return new ResultFile(String.valueOf(file.getFileName()), jmh(benchmarks));
+                return new ResultFile(String.valueOf(file.getFileName()), parseJmh(benchmarks));
             }
-            Map<?, ?> report = object(content);
-            return new ResultFile(String.valueOf(report.get("title")), report(report));
-        } catch (JacksonException | ClassCastException malformed) {
-            throw new IOException(file + " is not a benchmark result file: " + malformed.getMessage(), malformed);
-        } catch (UncheckedIOException unreadable) {
-            throw unreadable.getCause();
+            Map<?, ?> report = asObject(content);
+            return new ResultFile(String.valueOf(report.get("title")), parseReport(report));
+        } catch (JacksonException | ClassCastException ex) {
+            throw new IOException(file + " is not a benchmark result file: " + ex.getMessage(), ex);
+        } catch (UncheckedIOException ex) {
+            throw ex.getCause();
         }
     }
 
-    private static Map<String, Map<String, Figure>> report(Map<?, ?> report) {
-        Map<String, Better> better = new LinkedHashMap<>();
-        for (Object column : list(report.get("columns"))) {
-            Map<?, ?> named = object(column);
+    private static Map<String, Map<String, Measurement>> parseReport(Map<?, ?> report) {
+        Map<String, Direction> better = new LinkedHashMap<>();
+        for (Object column : asList(report.get("columns"))) {
+            Map<?, ?> definition = asObject(column);
             better.put(
-                    (String) named.get("name"),
-                    Better.valueOf(((String) named.get("better")).toUpperCase(Locale.ROOT)));
+                    (String) definition.get("name"),
+                    Direction.valueOf(((String) definition.get("better")).toUpperCase(Locale.ROOT)));
         }
-        Map<String, Map<String, Figure>> figures = new LinkedHashMap<>();
-        for (Object each : list(report.get("rows"))) {
-            Map<?, ?> row = object(each);
-            Map<?, ?> rounds = row.containsKey("rounds") ? object(row.get("rounds")) : Map.of();
-            Map<String, Figure> columns = new LinkedHashMap<>();
-            better.forEach((column, way) -> {
+        Map<String, Map<String, Measurement>> measurements = new LinkedHashMap<>();
+        for (Object element : asList(report.get("rows"))) {
+            Map<?, ?> row = asObject(element);
+            Map<?, ?> rounds = row.containsKey("rounds") ? asObject(row.get("rounds")) : Map.of();
+            Map<String, Measurement> columns = new LinkedHashMap<>();
+            better.forEach((column, direction) -> {
                 if (row.get(column) instanceof Double median) {
-                    columns.put(column, figure(median, list(rounds.get(column)), way));
+                    columns.put(column, measurement(median, asList(rounds.get(column)), direction));
                 }
             });
-            figures.put((String) row.get("name"), columns);
+            measurements.put((String) row.get("name"), columns);
         }
-        return figures;
+        return measurements;
     }
 
-    private static Map<String, Map<String, Figure>> jmh(List<?> benchmarks) {
-        Map<String, Map<String, Figure>> figures = new LinkedHashMap<>();
-        for (Object each : benchmarks) {
-            Map<?, ?> benchmark = object(each);
+    private static Map<String, Map<String, Measurement>> parseJmh(List<?> benchmarks) {
+        Map<String, Map<String, Measurement>> measurements = new LinkedHashMap<>();
+        for (Object element : benchmarks) {
+            Map<?, ?> benchmark = asObject(element);
             StringBuilder name = new StringBuilder((String) benchmark.get("benchmark"));
             if (benchmark.containsKey("params")) {
-                object(benchmark.get("params"))
+                asObject(benchmark.get("params"))
                         .forEach((key, value) ->
                                 name.append(' ').append(key).append('=').append(value));
             }
-            Map<String, Figure> columns = new LinkedHashMap<>();
-            Map<?, ?> primary = object(benchmark.get("primaryMetric"));
+            Map<String, Measurement> columns = new LinkedHashMap<>();
+            Map<?, ?> primary = asObject(benchmark.get("primaryMetric"));
             String unit = (String) primary.get("scoreUnit");
-            columns.put(unit, metric(primary, unit.startsWith("ops/") ? Better.HIGHER : Better.LOWER));
-            object(benchmark.get("secondaryMetrics")).forEach((key, value) -> {
+            columns.put(unit, parseMetric(primary, unit.startsWith("ops/") ? Direction.HIGHER : Direction.LOWER));
+            asObject(benchmark.get("secondaryMetrics")).forEach((key, value) -> {
                 if (((String) key).endsWith("gc.alloc.rate.norm")) {
-                    columns.put("B/op", metric(object(value), Better.LOWER));
+                    columns.put("B/op", parseMetric(asObject(value), Direction.LOWER));
                 }
             });
-            figures.put(name.toString(), columns);
+            measurements.put(name.toString(), columns);
         }
-        return figures;
+        return measurements;
     }
 
-    private static Figure metric(Map<?, ?> metric, Better better) {
+    private static Measurement parseMetric(Map<?, ?> metric, Direction better) {
         List<Object> rounds = new ArrayList<>();
-        for (Object fork : list(metric.get("rawData"))) {
-            rounds.addAll(list(fork));
+        for (Object fork : asList(metric.get("rawData"))) {
+            rounds.addAll(asList(fork));
         }
-        return figure((Double) metric.get("score"), rounds, better);
+        return measurement((Double) metric.get("score"), rounds, better);
     }
 
-    private static Figure figure(double median, List<?> rounds, Better better) {
-        double low = median;
-        double high = median;
+    private static Measurement measurement(double median, List<?> rounds, Direction better) {
+        double min = median;
+        double max = median;
         for (Object round : rounds) {
-            low = Math.min(low, (Double) round);
-            high = Math.max(high, (Double) round);
+            min = Math.min(min, (Double) round);
+            max = Math.max(max, (Double) round);
         }
-        return new Figure(median, low, high, rounds.size(), better);
+        return new Measurement(median, min, max, rounds.size(), better);
     }
 
     /** Reads the value at the current token as a Map, List or Double. All other scalars are returned as strings. */
-    private static Object value(JsonParser parser) {
+    private static Object readValue(JsonParser parser) {
         JsonToken token = parser.currentToken();
         if (token == JsonToken.START_OBJECT) {
             Map<String, Object> object = new LinkedHashMap<>();
             for (String name = parser.nextName(); name != null; name = parser.nextName()) {
                 parser.nextToken();
-                object.put(name, value(parser));
+                object.put(name, readValue(parser));
             }
             return object;
         }
         if (token == JsonToken.START_ARRAY) {
             List<Object> array = new ArrayList<>();
             while (parser.nextToken() != JsonToken.END_ARRAY) {
-                array.add(value(parser));
+                array.add(readValue(parser));
             }
             return array;
         }
         return token.isNumeric() ? (Object) parser.getDoubleValue() : parser.getString();
     }
 
-    private static Map<?, ?> object(Object value) {
+    private static Map<?, ?> asObject(Object value) {
         return (Map<?, ?>) value;
     }
 
-    private static List<?> list(Object value) {
+    private static List<?> asList(Object value) {
         return value == null ? List.of() : (List<?>) value;
     }
 }

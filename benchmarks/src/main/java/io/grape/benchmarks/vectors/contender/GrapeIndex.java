@@ -6,7 +6,7 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.Searcher;
 import io.grape.vectors.graph.GraphConfig;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ final class GrapeIndex implements Index {
     private static final long BUDGET_BYTES = 32L << 30;
 
     private final Job job;
-    private final VectorShape shape;
+    private final VectorParams params;
     private final UnsafeBuffer vector;
     private final PointStore store;
     private @Nullable GraphIndexer indexer;
@@ -28,54 +28,54 @@ final class GrapeIndex implements Index {
 
     GrapeIndex(Job job) {
         this.job = job;
-        this.shape = new VectorShape(job.dimension(), job.metric());
-        this.vector = new UnsafeBuffer(new byte[shape.vectorBytes()]);
-        this.store = PointStore.open(PointStoreConfig.of(job.directory(), shape, BUDGET_BYTES));
+        this.params = new VectorParams(job.dimension(), job.metric());
+        this.vector = new UnsafeBuffer(new byte[params.vectorBytes()]);
+        this.store = PointStore.open(PointStoreConfig.of(job.directory(), params, BUDGET_BYTES));
     }
 
     @Override
     public void build(int threads) throws IOException {
-        GraphIndexer first = indexer();
-        FloatRows rows = FloatRows.map(job.base(), job.dimension());
-        List<Thread> helpers = new ArrayList<>();
+        GraphIndexer primary = createIndexer();
+        FloatRows rows = FloatRows.map(job.baseFile(), job.dimension());
+        List<Thread> workers = new ArrayList<>();
         if (threads == 1) {
-            store(rows);
+            upsertRows(rows);
         }
         for (int i = 1; i < threads; i++) {
-            GraphIndexer helper = first.newHelper();
-            boolean stores = i == 1;
-            helpers.add(Thread.ofPlatform().start(() -> {
+            GraphIndexer worker = primary.newWorker();
+            boolean writesRows = i == 1;
+            workers.add(Thread.ofPlatform().start(() -> {
                 // Index concurrently with writes, as a node does.
-                if (stores) {
-                    store(rows);
+                if (writesRows) {
+                    upsertRows(rows);
                 }
                 // Loop on the backlog: a worker may briefly find no work while the primary indexer handles deleted
                 // rows.
-                while (first.backlog() > 0) {
-                    helper.buildWork(BATCH);
+                while (primary.backlog() > 0) {
+                    worker.buildWork(BATCH);
                 }
-                helper.close();
+                worker.close();
             }));
         }
-        while (helpers.stream().anyMatch(Thread::isAlive)) {
-            first.buildWork(BATCH);
+        while (workers.stream().anyMatch(Thread::isAlive)) {
+            primary.buildWork(BATCH);
         }
         if (store.size() != job.rows()) {
             throw new IOException("only " + store.size() + " of " + job.rows() + " rows were stored");
         }
-        drain(first);
-        if (first.backlog() > 0) {
+        drain(primary);
+        if (primary.backlog() > 0) {
             throw new IOException(
-                    "indexing stalled: " + first.backlog() + " of " + job.rows() + " rows are not indexed");
+                    "indexing stalled: " + primary.backlog() + " of " + job.rows() + " rows are not indexed");
         }
         store.checkpoint(1);
     }
 
-    private void store(FloatRows rows) {
+    private void upsertRows(FloatRows rows) {
         float[] row = new float[job.dimension()];
         for (int i = 0; i < job.rows(); i++) {
             rows.read(i, row);
-            put(row);
+            encodeVector(row);
             store.upsert(0, i, 1, vector, 0, vector, 0, 0);
         }
     }
@@ -86,34 +86,34 @@ final class GrapeIndex implements Index {
         }
     }
 
-    private GraphIndexer indexer() {
-        GraphIndexer made = store.newIndexer(GraphConfig.of(job.dimension()));
-        indexer = made;
-        return made;
+    private GraphIndexer createIndexer() {
+        GraphIndexer created = store.newIndexer(GraphConfig.of(job.dimension()));
+        indexer = created;
+        return created;
     }
 
     @Override
     public void open() {
-        drain(indexer());
+        drain(createIndexer());
         searcher = store.newSearcher();
     }
 
-    private void put(float[] row) {
+    private void encodeVector(float[] row) {
         for (int i = 0; i < row.length; i++) {
             vector.putFloat(i << 2, row[i], ByteOrder.LITTLE_ENDIAN);
         }
     }
 
     @Override
-    public int search(float[] query, int beam, int[] found) {
-        Searcher open = searcher;
-        if (open == null) {
+    public int search(float[] query, int ef, int[] resultIds) {
+        Searcher current = searcher;
+        if (current == null) {
             throw new IllegalStateException("index is not open");
         }
-        put(query);
-        int count = open.search(vector, 0, ContenderMain.K, beam);
+        encodeVector(query);
+        int count = current.search(vector, 0, DriverMain.K, ef);
         for (int i = 0; i < count; i++) {
-            found[i] = (int) open.idLeast(i);
+            resultIds[i] = (int) current.idLow(i);
         }
         return count;
     }

@@ -13,11 +13,11 @@ interface Index extends AutoCloseable {
     /**
      * Searches for the nearest neighbours of a query.
      *
-     * @param beam candidate list size
-     * @param found receives the row numbers, nearest first
+     * @param ef candidate list size
+     * @param resultIds receives the row numbers, nearest first
      * @return the number of results
      */
-    int search(float[] query, int beam, int[] found) throws IOException;
+    int search(float[] query, int ef, int[] resultIds) throws IOException;
 
     @Override
     void close() throws IOException;

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * recommends.
  */
 final class JVectorIndex implements Index {
-    private static final int DEGREE = 32;
-    private static final int BUILD_BEAM = 200;
+    private static final int MAX_DEGREE = 32;
+    private static final int EF_CONSTRUCTION = 200;
     private static final float OVERFLOW = 1.2f;
     private static final float ALPHA = 1.2f;
     private static final int CLUSTERS = 256;
@@ -78,23 +78,23 @@ final class JVectorIndex implements Index {
         BuildScoreProvider scores = BuildScoreProvider.randomAccessScoreProvider(vectors, similarity);
         try (ForkJoinPool pool = new ForkJoinPool(threads);
                 GraphIndexBuilder builder = new GraphIndexBuilder(
-                        scores, job.dimension(), DEGREE, BUILD_BEAM, OVERFLOW, ALPHA, true, true, pool, pool)) {
-            ImmutableGraphIndex built = builder.build(vectors);
+                        scores, job.dimension(), MAX_DEGREE, EF_CONSTRUCTION, OVERFLOW, ALPHA, true, true, pool, pool)) {
+            ImmutableGraphIndex builtGraph = builder.build(vectors);
             ProductQuantization pq = ProductQuantization.compute(
                     vectors, subspaces, CLUSTERS, job.metric() == Metric.EUCLIDEAN, -1, pool, pool);
             PQVectors codes = pq.encodeAll(vectors, pool);
-            write(built, vectors, pq, codes);
+            write(builtGraph, vectors, pq, codes);
         }
     }
 
     private void write(
-            ImmutableGraphIndex built, RandomAccessVectorValues vectors, ProductQuantization pq, PQVectors codes)
+            ImmutableGraphIndex builtGraph, RandomAccessVectorValues vectors, ProductQuantization pq, PQVectors codes)
             throws IOException {
-        try (OnDiskGraphIndexWriter writer = new OnDiskGraphIndexWriter.Builder(built, file())
+        try (OnDiskGraphIndexWriter writer = new OnDiskGraphIndexWriter.Builder(builtGraph, file())
                         .with(new InlineVectors(job.dimension()))
-                        .with(new FusedPQ(DEGREE, pq))
+                        .with(new FusedPQ(MAX_DEGREE, pq))
                         .build();
-                ImmutableGraphIndex.View view = built.getView()) {
+                ImmutableGraphIndex.View view = builtGraph.getView()) {
             Map<FeatureId, IntFunction<Feature.State>> states = new EnumMap<>(FeatureId.class);
             states.put(FeatureId.INLINE_VECTORS, node -> new InlineVectors.State(vectors.getVector(node)));
             states.put(FeatureId.FUSED_PQ, node -> new FusedPQ.State(view, codes, node));
@@ -103,7 +103,7 @@ final class JVectorIndex implements Index {
     }
 
     private RandomAccessVectorValues vectors() throws IOException {
-        FloatRows rows = FloatRows.map(job.base(), job.dimension());
+        FloatRows rows = FloatRows.map(job.baseFile(), job.dimension());
         List<VectorFloat<?>> vectors = new ArrayList<>(job.rows());
         for (int i = 0; i < job.rows(); i++) {
             float[] vector = new float[job.dimension()];
@@ -115,29 +115,29 @@ final class JVectorIndex implements Index {
 
     @Override
     public void open() throws IOException {
-        ReaderSupplier opened = ReaderSupplierFactory.open(file());
-        OnDiskGraphIndex loaded = OnDiskGraphIndex.load(opened);
-        reader = opened;
+        ReaderSupplier supplier = ReaderSupplierFactory.open(file());
+        OnDiskGraphIndex loaded = OnDiskGraphIndex.load(supplier);
+        reader = supplier;
         graph = loaded;
         searcher = new GraphSearcher(loaded);
     }
 
     @Override
-    public int search(float[] query, int beam, int[] found) {
-        GraphSearcher open = searcher;
-        if (open == null) {
+    public int search(float[] query, int ef, int[] resultIds) {
+        GraphSearcher current = searcher;
+        if (current == null) {
             throw new IllegalStateException("index is not open");
         }
         VectorFloat<?> vector = TYPES.createFloatVector(query);
-        ScoringView view = (ScoringView) open.getView();
+        ScoringView view = (ScoringView) current.getView();
         DefaultSearchScoreProvider scores = new DefaultSearchScoreProvider(
                 view.approximateScoreFunctionFor(vector, similarity), view.rerankerFor(vector, similarity));
-        SearchResult result = open.search(scores, found.length, Math.max(beam, found.length), 0, 0, Bits.ALL);
-        SearchResult.NodeScore[] near = result.getNodes();
-        for (int i = 0; i < near.length; i++) {
-            found[i] = near[i].node;
+        SearchResult result = current.search(scores, resultIds.length, Math.max(ef, resultIds.length), 0, 0, Bits.ALL);
+        SearchResult.NodeScore[] nearest = result.getNodes();
+        for (int i = 0; i < nearest.length; i++) {
+            resultIds[i] = nearest[i].node;
         }
-        return near.length;
+        return nearest.length;
     }
 
     @Override

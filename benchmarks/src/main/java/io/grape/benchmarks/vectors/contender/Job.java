@@ -8,7 +8,7 @@ import java.util.Locale;
 /** The parsed command-line arguments of a driver. */
 record Job(
         String mode,
-        Path base,
+        Path baseFile,
         Path queryFile,
         int rows,
         int queries,

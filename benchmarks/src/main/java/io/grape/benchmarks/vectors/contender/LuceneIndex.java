@@ -27,16 +27,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class LuceneIndex implements Index {
     private static final int M = 16;
-    private static final int BUILD_BEAM = 200;
+    private static final int EF_CONSTRUCTION = 200;
     private static final int BUFFER_MB = 1_900;
     private static final String FIELD = "v";
 
     private final Job job;
     private final VectorSimilarityFunction similarity;
-    private final Directory files;
+    private final Directory directory;
     private @Nullable DirectoryReader reader;
     private @Nullable LeafReader leaf;
-    private @Nullable AcceptDocs all;
+    private @Nullable AcceptDocs acceptDocs;
 
     LuceneIndex(Job job) throws IOException {
         this.job = job;
@@ -45,7 +45,7 @@ final class LuceneIndex implements Index {
             case DOT -> VectorSimilarityFunction.MAXIMUM_INNER_PRODUCT;
             case EUCLIDEAN -> VectorSimilarityFunction.EUCLIDEAN;
         };
-        this.files = MMapDirectory.open(job.directory());
+        this.directory = MMapDirectory.open(job.directory());
     }
 
     @Override
@@ -54,14 +54,14 @@ final class LuceneIndex implements Index {
                 .setCodec(new Lucene104Codec() {
                     @Override
                     public KnnVectorsFormat getKnnVectorsFormatForField(String field) {
-                        return new Lucene99HnswVectorsFormat(M, BUILD_BEAM);
+                        return new Lucene99HnswVectorsFormat(M, EF_CONSTRUCTION);
                     }
                 })
                 .setRAMBufferSizeMB(BUFFER_MB)
                 .setMergePolicy(NoMergePolicy.INSTANCE)
                 .setUseCompoundFile(false);
-        FloatRows rows = FloatRows.map(job.base(), job.dimension());
-        try (IndexWriter writer = new IndexWriter(files, config)) {
+        FloatRows rows = FloatRows.map(job.baseFile(), job.dimension());
+        try (IndexWriter writer = new IndexWriter(directory, config)) {
             for (int i = 0; i < job.rows(); i++) {
                 float[] vector = new float[job.dimension()];
                 rows.read(i, vector);
@@ -75,29 +75,29 @@ final class LuceneIndex implements Index {
 
     @Override
     public void open() throws IOException {
-        DirectoryReader opened = DirectoryReader.open(files);
-        reader = opened;
-        if (opened.leaves().size() != 1) {
-            throw new IOException("expected one segment, found " + opened.leaves().size());
+        DirectoryReader newReader = DirectoryReader.open(directory);
+        reader = newReader;
+        if (newReader.leaves().size() != 1) {
+            throw new IOException("expected one segment, found " + newReader.leaves().size());
         }
-        LeafReader only = opened.leaves().getFirst().reader();
-        leaf = only;
-        all = AcceptDocs.fromLiveDocs(only.getLiveDocs(), only.maxDoc());
+        LeafReader segmentReader = newReader.leaves().getFirst().reader();
+        leaf = segmentReader;
+        acceptDocs = AcceptDocs.fromLiveDocs(segmentReader.getLiveDocs(), segmentReader.maxDoc());
     }
 
     @Override
-    public int search(float[] query, int beam, int[] found) throws IOException {
-        LeafReader open = leaf;
-        AcceptDocs accept = all;
-        if (open == null || accept == null) {
+    public int search(float[] query, int ef, int[] resultIds) throws IOException {
+        LeafReader current = leaf;
+        AcceptDocs accept = acceptDocs;
+        if (current == null || accept == null) {
             throw new IllegalStateException("index is not open");
         }
-        TopKnnCollector collector = new TopKnnCollector(Math.max(beam, found.length), Integer.MAX_VALUE);
-        open.searchNearestVectors(FIELD, query, collector, accept);
-        ScoreDoc[] near = collector.topDocs().scoreDocs;
-        int count = Math.min(found.length, near.length);
+        TopKnnCollector collector = new TopKnnCollector(Math.max(ef, resultIds.length), Integer.MAX_VALUE);
+        current.searchNearestVectors(FIELD, query, collector, accept);
+        ScoreDoc[] nearest = collector.topDocs().scoreDocs;
+        int count = Math.min(resultIds.length, nearest.length);
         for (int i = 0; i < count; i++) {
-            found[i] = near[i].doc;
+            resultIds[i] = nearest[i].doc;
         }
         return count;
     }
@@ -107,6 +107,6 @@ final class LuceneIndex implements Index {
         if (reader != null) {
             reader.close();
         }
-        files.close();
+        directory.close();
     }
 }

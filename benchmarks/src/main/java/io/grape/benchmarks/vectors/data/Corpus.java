@@ -11,13 +11,13 @@ public final class Corpus {
     private final VectorSet set;
     private final FloatRows rows;
     private final float[][] queries;
-    private final IntBuffer truth;
+    private final IntBuffer groundTruth;
 
-    private Corpus(VectorSet set, FloatRows rows, float[][] queries, IntBuffer truth) {
+    private Corpus(VectorSet set, FloatRows rows, float[][] queries, IntBuffer groundTruth) {
         this.set = set;
         this.rows = rows;
         this.queries = queries;
-        this.truth = truth;
+        this.groundTruth = groundTruth;
     }
 
     /**
@@ -31,10 +31,10 @@ public final class Corpus {
         for (int i = 0; i < queries.length; i++) {
             queryRows.read(i, queries[i]);
         }
-        IntBuffer truth = ByteBuffer.wrap(Files.readAllBytes(set.truthFile()))
+        IntBuffer groundTruth = ByteBuffer.wrap(Files.readAllBytes(set.groundTruthFile()))
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .asIntBuffer();
-        return new Corpus(set, FloatRows.map(set.baseFile(), set.dimension()), queries, truth);
+        return new Corpus(set, FloatRows.map(set.baseFile(), set.dimension()), queries, groundTruth);
     }
 
     /** Returns the dataset descriptor. */
@@ -43,13 +43,13 @@ public final class Corpus {
     }
 
     /** Returns the number of rows. */
-    public int count() {
+    public int rowCount() {
         return set.rows();
     }
 
     /** Copies a row. */
-    public void read(int row, float[] into) {
-        rows.read(row, into);
+    public void read(int row, float[] target) {
+        rows.read(row, target);
     }
 
     /** Returns the query with the given sequence number, wrapping around after the last. */
@@ -66,11 +66,11 @@ public final class Corpus {
      * Returns how many of the first {@code count} results are among the query's {@code count} true nearest
      * neighbours.
      */
-    public int hits(int query, int[] found, int count) {
+    public int countHits(int query, int[] resultIds, int count) {
         int hits = 0;
         for (int i = 0; i < count; i++) {
             for (int j = 0; j < count; j++) {
-                hits += truth.get(query * VectorSet.TRUTH + j) == found[i] ? 1 : 0;
+                hits += groundTruth.get(query * VectorSet.GROUND_TRUTH_K + j) == resultIds[i] ? 1 : 0;
             }
         }
         return hits;

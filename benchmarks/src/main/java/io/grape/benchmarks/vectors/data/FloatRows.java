@@ -39,13 +39,13 @@ public final class FloatRows {
     }
 
     /** Copies a row. */
-    public void read(int row, float[] into) {
-        MemorySegment.copy(memory, FLOAT, (long) row * dimension * Float.BYTES, into, 0, dimension);
+    public void read(int row, float[] target) {
+        MemorySegment.copy(memory, FLOAT, (long) row * dimension * Float.BYTES, target, 0, dimension);
     }
 
     /** Copies a row to off-heap memory. */
-    public void read(int row, MemorySegment into, long at) {
+    public void read(int row, MemorySegment target, long offset) {
         long bytes = (long) dimension * Float.BYTES;
-        MemorySegment.copy(memory, row * bytes, into, at, bytes);
+        MemorySegment.copy(memory, row * bytes, target, offset, bytes);
     }
 }

@@ -17,7 +17,7 @@ import java.util.Arrays;
  */
 final class GroundTruth {
     private static final int BLOCK_ROWS = 1024;
-    private static final int CHECK_EVERY = 50;
+    private static final int VERIFY_INTERVAL = 50;
     private static final double TOLERANCE = 1e-5;
 
     private final VectorSet set;
@@ -35,30 +35,30 @@ final class GroundTruth {
     /** Computes and writes the ground-truth file. */
     static void write(VectorSet set) throws IOException {
         GroundTruth truth = new GroundTruth(set);
-        float[][] keys = new float[set.queries()][VectorSet.TRUTH];
-        int[][] nearest = new int[set.queries()][VectorSet.TRUTH];
-        truth.scan(keys, nearest);
-        ByteBuffer bytes = ByteBuffer.allocate(set.queries() * VectorSet.TRUTH * Integer.BYTES)
+        float[][] topDistances = new float[set.queries()][VectorSet.GROUND_TRUTH_K];
+        int[][] nearest = new int[set.queries()][VectorSet.GROUND_TRUTH_K];
+        truth.scan(topDistances, nearest);
+        ByteBuffer bytes = ByteBuffer.allocate(set.queries() * VectorSet.GROUND_TRUTH_K * Integer.BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN);
         for (int query = 0; query < set.queries(); query++) {
-            if (query % CHECK_EVERY == 0) {
-                truth.check(query, nearest[query]);
+            if (query % VERIFY_INTERVAL == 0) {
+                truth.verify(query, nearest[query]);
             }
             for (int row : nearest[query]) {
                 bytes.putInt(row);
             }
         }
-        Files.write(set.truthFile(), bytes.array());
+        Files.write(set.groundTruthFile(), bytes.array());
     }
 
-    private void scan(float[][] keys, int[][] nearest) {
-        DistanceKernel kernel = Kernels.chosen();
+    private void scan(float[][] topDistances, int[][] nearest) {
+        DistanceKernel kernel = Kernels.distanceKernel();
         float[] scores = new float[BLOCK_ROWS];
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment block = arena.allocate((long) BLOCK_ROWS * stride, DistanceKernel.ROW_ALIGNMENT_BYTES);
             MemorySegment query = arena.allocate((long) set.queries() * stride, DistanceKernel.ROW_ALIGNMENT_BYTES);
             for (int i = 0; i < set.queries(); i++) {
-                Arrays.fill(keys[i], Float.POSITIVE_INFINITY);
+                Arrays.fill(topDistances[i], Float.POSITIVE_INFINITY);
                 queries.read(i, query, (long) i * stride);
             }
             for (int first = 0; first < set.rows(); first += BLOCK_ROWS) {
@@ -68,7 +68,7 @@ final class GroundTruth {
                 }
                 for (int i = 0; i < set.queries(); i++) {
                     score(kernel, query.asSlice((long) i * stride, stride), block, scores);
-                    offerAll(scores, first, count, keys[i], nearest[i]);
+                    offerAll(scores, first, count, topDistances[i], nearest[i]);
                 }
             }
         }
@@ -85,42 +85,42 @@ final class GroundTruth {
         }
     }
 
-    private static void offerAll(float[] scores, int first, int count, float[] keys, int[] nearest) {
-        int last = VectorSet.TRUTH - 1;
+    private static void offerAll(float[] scores, int first, int count, float[] topDistances, int[] nearest) {
+        int last = VectorSet.GROUND_TRUTH_K - 1;
         for (int i = 0; i < count; i++) {
-            if (scores[i] < keys[last]) {
-                int place = last;
-                while (place > 0 && scores[i] < keys[place - 1]) {
-                    keys[place] = keys[place - 1];
-                    nearest[place] = nearest[place - 1];
-                    place--;
+            if (scores[i] < topDistances[last]) {
+                int slot = last;
+                while (slot > 0 && scores[i] < topDistances[slot - 1]) {
+                    topDistances[slot] = topDistances[slot - 1];
+                    nearest[slot] = nearest[slot - 1];
+                    slot--;
                 }
-                keys[place] = scores[i];
-                nearest[place] = first + i;
+                topDistances[slot] = scores[i];
+                nearest[slot] = first + i;
             }
         }
     }
 
-    private void check(int query, int[] nearest) {
-        float[] q = new float[set.dimension()];
+    private void verify(int query, int[] nearest) {
+        float[] queryVector = new float[set.dimension()];
         float[] row = new float[set.dimension()];
-        queries.read(query, q);
+        queries.read(query, queryVector);
         double[] distances = new double[set.rows()];
         for (int i = 0; i < set.rows(); i++) {
             base.read(i, row);
             double sum = 0;
-            for (int j = 0; j < q.length; j++) {
-                double difference = (double) q[j] - row[j];
-                sum += set.metric() == Metric.DOT ? -(double) q[j] * row[j] : difference * difference;
+            for (int j = 0; j < queryVector.length; j++) {
+                double difference = (double) queryVector[j] - row[j];
+                sum += set.metric() == Metric.DOT ? -(double) queryVector[j] * row[j] : difference * difference;
             }
             distances[i] = sum;
         }
         double[] sorted = distances.clone();
         Arrays.sort(sorted);
-        for (int i = 0; i < VectorSet.TRUTH; i++) {
-            double found = distances[nearest[i]];
-            if (Math.abs(found - sorted[i]) > TOLERANCE * Math.max(1, Math.abs(sorted[i]))) {
-                throw new IllegalStateException("ground truth mismatch for query " + query + ": neighbour " + i + " has distance " + found + ", but the float64 scan found " + sorted[i]);
+        for (int i = 0; i < VectorSet.GROUND_TRUTH_K; i++) {
+            double actual = distances[nearest[i]];
+            if (Math.abs(actual - sorted[i]) > TOLERANCE * Math.max(1, Math.abs(sorted[i]))) {
+                throw new IllegalStateException("ground truth mismatch for query " + query + ": neighbour " + i + " has distance " + actual + ", but the float64 scan found " + sorted[i]);
             }
         }
     }

@@ -17,9 +17,9 @@ public final class Processes {
     public static void run(List<String> command) throws IOException {
         Process process = new ProcessBuilder(command).inheritIO().start();
         try {
-            int code = process.waitFor();
-            if (code != 0) {
-                throw new IOException(command.getFirst() + " exited with code " + code);
+            int exitCode = process.waitFor();
+            if (exitCode != 0) {
+                throw new IOException(command.getFirst() + " exited with code " + exitCode);
             }
         } catch (InterruptedException e) {
             process.destroy();

@@ -18,14 +18,14 @@ import java.nio.file.Path;
  */
 public record VectorSet(String name, int dimension, Metric metric, int rows, int queries, Path directory) {
     /** Number of ground-truth neighbours stored per query. */
-    public static final int TRUTH = 10;
+    public static final int GROUND_TRUTH_K = 10;
 
     /**
      * Returns true for cosine distance and false for Euclidean distance.
      *
      * @throws GrapeException with {@code INVALID_CONFIGURATION} for a dot-product dataset
      */
-    public boolean angular() {
+    public boolean isAngular() {
         if (metric == Metric.DOT) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "dataset " + name + " uses the dot metric, which only bench vectors supports");
         }
@@ -42,8 +42,8 @@ public record VectorSet(String name, int dimension, Metric metric, int rows, int
         return directory.resolve("queries.f32");
     }
 
-    /** Returns the ground-truth file, which holds {@link #TRUTH} row numbers per query, nearest first. */
-    public Path truthFile() {
+    /** Returns the ground-truth file, which holds {@link #GROUND_TRUTH_K} row numbers per query, nearest first. */
+    public Path groundTruthFile() {
         return directory.resolve("truth.i32");
     }
 

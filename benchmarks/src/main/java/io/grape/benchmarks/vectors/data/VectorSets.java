@@ -22,14 +22,14 @@ public final class VectorSets {
     public static final List<String> NAMES = List.of("glove-100", "glove-100-dot", "minilm-384", "mnist-784");
 
     /** File of gloss embeddings, relative to the work directory. */
-    public static final String GLOSSES = "glosses.f32";
+    public static final String GLOSSES_FILE = "glosses.f32";
 
-    private static final String RANDOM = "random-";
-    private static final int RANDOM_CENTRES = 1_000;
+    private static final String RANDOM_PREFIX = "random-";
+    private static final int RANDOM_CENTROIDS = 1_000;
     private static final int QUERIES = 1_000;
 
     /** No graph is built for fewer rows than this. */
-    private static final int LEAST_ROWS = GraphConfig.of(1).firstRows();
+    private static final int MIN_ROWS = GraphConfig.of(1).trainingRows();
 
     private static final int GLOVE_HELD_OUT = 10_000;
     private static final int GLOVE_DIMENSION = 100;
@@ -40,114 +40,114 @@ public final class VectorSets {
     private VectorSets() {}
 
     private interface Source {
-        void read(int row, float[] into);
+        void read(int row, float[] target);
     }
 
     /**
      * Returns a dataset, preparing it from its source files if necessary.
      *
-     * @param data download directory of {@code bin/fetch-data}
-     * @param work directory for prepared datasets and indexes
-     * @param maximum maximum number of rows, taken from the start of a fixed random order
+     * @param dataDir download directory of {@code bin/fetch-data}
+     * @param workDir directory for prepared datasets and indexes
+     * @param maxRows maximum number of rows, taken from the start of a fixed random order
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the name is unknown or there are too few rows
      * @throws NoSuchFileException if a source file is missing; the message names the command that creates it
      * @throws IOException if files cannot be read or written
      */
-    public static VectorSet prepare(String name, Path data, Path work, int maximum) throws IOException {
+    public static VectorSet prepare(String name, Path dataDir, Path workDir, int maxRows) throws IOException {
         return switch (name) {
             case "glove-100", "glove-100-dot" ->
-                glove(name, require(data.resolve("glove.gvec"), "bin/fetch-data"), work, maximum);
-            case "minilm-384" -> glosses(name, require(work.resolve(GLOSSES), "grape bench embed"), work, maximum);
+                glove(name, require(dataDir.resolve("glove.gvec"), "bin/fetch-data"), workDir, maxRows);
+            case "minilm-384" -> glosses(name, require(workDir.resolve(GLOSSES_FILE), "grape bench embed"), workDir, maxRows);
             case "mnist-784" ->
                 images(
                         name,
-                        require(data.resolve("mnist-train.gvec"), "bin/fetch-data"),
-                        require(data.resolve("mnist-test.gvec"), "bin/fetch-data"),
-                        work,
-                        maximum);
+                        require(dataDir.resolve("mnist-train.gvec"), "bin/fetch-data"),
+                        require(dataDir.resolve("mnist-test.gvec"), "bin/fetch-data"),
+                        workDir,
+                        maxRows);
             default -> {
-                if (!name.matches(RANDOM + "[1-9][0-9]{0,3}")) {
+                if (!name.matches(RANDOM_PREFIX + "[1-9][0-9]{0,3}")) {
                     throw new GrapeException(
                             ErrorCode.INVALID_CONFIGURATION,
-                            "unknown dataset " + name + "; expected one of " + NAMES + " or " + RANDOM + "DIMENSION");
+                            "unknown dataset " + name + "; expected one of " + NAMES + " or " + RANDOM_PREFIX + "DIMENSION");
                 }
-                yield random(name, Integer.parseInt(name.substring(RANDOM.length())), work, maximum);
+                yield random(name, Integer.parseInt(name.substring(RANDOM_PREFIX.length())), workDir, maxRows);
             }
         };
     }
 
     /** Generates seeded Gaussian clusters around 1,000 centroids, for machines without the real datasets. */
-    private static VectorSet random(String name, int dimension, Path work, int rows) throws IOException {
+    private static VectorSet random(String name, int dimension, Path workDir, int rows) throws IOException {
         SplittableRandom seeds = new SplittableRandom(SEED);
-        float[][] centres = new float[RANDOM_CENTRES][dimension];
-        for (float[] centre : centres) {
+        float[][] centroids = new float[RANDOM_CENTROIDS][dimension];
+        for (float[] centroid : centroids) {
             for (int i = 0; i < dimension; i++) {
-                centre[i] = (float) seeds.nextGaussian();
+                centroid[i] = (float) seeds.nextGaussian();
             }
         }
-        Source source = (row, into) -> {
-            SplittableRandom own = new SplittableRandom(SEED + row);
-            float[] centre = centres[own.nextInt(RANDOM_CENTRES)];
+        Source source = (row, target) -> {
+            SplittableRandom rowRandom = new SplittableRandom(SEED + row);
+            float[] centroid = centroids[rowRandom.nextInt(RANDOM_CENTROIDS)];
             for (int i = 0; i < dimension; i++) {
-                into[i] = centre[i] + (float) own.nextGaussian() / 2;
+                target[i] = centroid[i] + (float) rowRandom.nextGaussian() / 2;
             }
         };
         return write(
-                set(name, dimension, Metric.COSINE, rows, work),
+                describe(name, dimension, Metric.COSINE, rows, workDir),
                 source,
-                (row, into) -> source.read(Integer.MAX_VALUE - row, into));
+                (row, target) -> source.read(Integer.MAX_VALUE - row, target));
     }
 
-    private static Path require(Path file, String maker) throws NoSuchFileException {
+    private static Path require(Path file, String command) throws NoSuchFileException {
         if (!Files.exists(file)) {
-            throw new NoSuchFileException(file.toString(), null, "run " + maker + " first");
+            throw new NoSuchFileException(file.toString(), null, "run " + command + " first");
         }
         return file;
     }
 
-    private static VectorSet glove(String name, Path file, Path work, int maximum) throws IOException {
+    private static VectorSet glove(String name, Path file, Path workDir, int maxRows) throws IOException {
         try (VectorFile words = VectorFile.open(file)) {
             int[] order = shuffled(words.count());
-            int rows = Math.min(maximum, words.count() - GLOVE_HELD_OUT);
+            int rows = Math.min(maxRows, words.count() - GLOVE_HELD_OUT);
             // The norms of raw GloVe vectors vary severalfold, so dot product and cosine rank them differently.
             Metric metric = name.endsWith("-dot") ? Metric.DOT : Metric.COSINE;
-            VectorSet set = set(name, GLOVE_DIMENSION, metric, rows, work);
-            Source queries = (row, into) -> words.vector(order[row], into);
-            Source base = (row, into) -> words.vector(order[GLOVE_HELD_OUT + row], into);
+            VectorSet set = describe(name, GLOVE_DIMENSION, metric, rows, workDir);
+            Source queries = (row, target) -> words.vector(order[row], target);
+            Source base = (row, target) -> words.vector(order[GLOVE_HELD_OUT + row], target);
             return write(set, base, queries);
         }
     }
 
-    private static VectorSet glosses(String name, Path file, Path work, int maximum) throws IOException {
+    private static VectorSet glosses(String name, Path file, Path workDir, int maxRows) throws IOException {
         FloatRows glosses = FloatRows.map(file, GLOSS_DIMENSION);
-        int rows = Math.min(maximum, glosses.count() - QUERIES);
+        int rows = Math.min(maxRows, glosses.count() - QUERIES);
         return write(
-                set(name, GLOSS_DIMENSION, Metric.COSINE, rows, work),
-                (row, into) -> glosses.read(QUERIES + row, into),
+                describe(name, GLOSS_DIMENSION, Metric.COSINE, rows, workDir),
+                (row, target) -> glosses.read(QUERIES + row, target),
                 glosses::read);
     }
 
-    private static VectorSet images(String name, Path train, Path test, Path work, int maximum) throws IOException {
+    private static VectorSet images(String name, Path train, Path test, Path workDir, int maxRows) throws IOException {
         try (VectorFile images = VectorFile.open(train);
-                VectorFile others = VectorFile.open(test)) {
+                VectorFile testImages = VectorFile.open(test)) {
             int[] order = shuffled(images.count());
-            VectorSet set = set(name, IMAGE_DIMENSION, Metric.EUCLIDEAN, Math.min(maximum, images.count()), work);
-            return write(set, (row, into) -> images.vector(order[row], into), others::vector);
+            VectorSet set = describe(name, IMAGE_DIMENSION, Metric.EUCLIDEAN, Math.min(maxRows, images.count()), workDir);
+            return write(set, (row, target) -> images.vector(order[row], target), testImages::vector);
         }
     }
 
-    private static VectorSet set(String name, int dimension, Metric metric, int rows, Path work) {
-        if (rows < LEAST_ROWS) {
+    private static VectorSet describe(String name, int dimension, Metric metric, int rows, Path workDir) {
+        if (rows < MIN_ROWS) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    name + " has " + rows + " rows; at least " + LEAST_ROWS + " are needed");
+                    name + " has " + rows + " rows; at least " + MIN_ROWS + " are needed");
         }
-        return new VectorSet(name, dimension, metric, rows, Math.min(rows, QUERIES), work.resolve(name + "-" + rows));
+        return new VectorSet(name, dimension, metric, rows, Math.min(rows, QUERIES), workDir.resolve(name + "-" + rows));
     }
 
     private static VectorSet write(VectorSet set, Source base, Source queries) throws IOException {
         // The ground truth is written last, so its presence implies that the other files are complete.
-        if (!Files.exists(set.truthFile())) {
+        if (!Files.exists(set.groundTruthFile())) {
             Files.createDirectories(set.directory());
             writeRows(set, set.baseFile(), base, set.rows());
             writeRows(set, set.queryFile(), queries, set.queries());

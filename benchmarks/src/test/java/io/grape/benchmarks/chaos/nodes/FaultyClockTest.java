@@ -15,39 +15,39 @@ class FaultyClockTest {
     @TempDir
     private Path directory;
 
-    private final AtomicLong real = new AtomicLong(5 * SECOND_NS);
+    private final AtomicLong realTimeNs = new AtomicLong(5 * SECOND_NS);
 
     @Test
-    void itGoesAsTheRealOneUntilItsPaceIsChangedAndNeverBack() throws IOException {
+    void staysMonotonicAcrossRateChanges() throws IOException {
         NodeFaults faults = NodeFaults.open(directory);
-        FaultyClock clock = new FaultyClock(faults, real::get);
+        FaultyClock clock = new FaultyClock(faults, realTimeNs::get);
         assertThat(clock.nanoTime()).isEqualTo(5 * SECOND_NS);
 
-        real.addAndGet(SECOND_NS);
+        realTimeNs.addAndGet(SECOND_NS);
         assertThat(clock.nanoTime()).isEqualTo(6 * SECOND_NS);
 
-        faults.clockPerMille(100);
+        faults.clockRatePerMille(100);
         assertThat(clock.nanoTime()).isEqualTo(6 * SECOND_NS);
-        real.addAndGet(SECOND_NS);
+        realTimeNs.addAndGet(SECOND_NS);
         assertThat(clock.nanoTime()).isEqualTo(6 * SECOND_NS + SECOND_NS / 10);
 
         faults.heal();
-        long healed = clock.nanoTime();
-        real.addAndGet(SECOND_NS);
-        assertThat(clock.nanoTime()).isEqualTo(healed + SECOND_NS);
+        long healedNs = clock.nanoTime();
+        realTimeNs.addAndGet(SECOND_NS);
+        assertThat(clock.nanoTime()).isEqualTo(healedNs + SECOND_NS);
     }
 
     @Test
-    void aJumpIsMadeOnceAndHealingDoesNotTakeItBack() throws IOException {
+    void jumpAppliesOnceAndSurvivesHealing() throws IOException {
         NodeFaults faults = NodeFaults.open(directory);
-        FaultyClock clock = new FaultyClock(faults, real::get);
+        FaultyClock clock = new FaultyClock(faults, realTimeNs::get);
 
-        faults.clockJumpMs(2_000);
-        faults.clockJumpMs(1_000);
+        faults.advanceClockMs(2_000);
+        faults.advanceClockMs(1_000);
         assertThat(clock.nanoTime()).isEqualTo(8 * SECOND_NS);
         faults.heal();
         assertThat(clock.nanoTime()).isEqualTo(8 * SECOND_NS);
 
-        assertThat(new FaultyClock(faults, real::get).nanoTime()).isEqualTo(5 * SECOND_NS);
+        assertThat(new FaultyClock(faults, realTimeNs::get).nanoTime()).isEqualTo(5 * SECOND_NS);
     }
 }

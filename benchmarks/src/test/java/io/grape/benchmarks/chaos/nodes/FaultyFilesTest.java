@@ -24,18 +24,18 @@ class FaultyFilesTest {
 
     private final RandomGenerator random =
             RandomGeneratorFactory.of("L64X128MixRandom").create(7);
-    private NodeFaults conductor;
-    private NodeFaults node;
+    private NodeFaults controllerFaults;
+    private NodeFaults nodeFaults;
     private FaultyFiles files;
-    private Path unforced;
+    private Path unsyncedDirectory;
     private Path file;
 
     @BeforeEach
-    void openBothSides() throws IOException {
-        conductor = NodeFaults.open(directory);
-        node = NodeFaults.open(directory);
-        unforced = directory.resolve("unforced");
-        files = new FaultyFiles(node, unforced);
+    void setUp() throws IOException {
+        controllerFaults = NodeFaults.open(directory);
+        nodeFaults = NodeFaults.open(directory);
+        unsyncedDirectory = directory.resolve("unforced");
+        files = new FaultyFiles(nodeFaults, unsyncedDirectory);
         file = directory.resolve("0.journal");
     }
 
@@ -46,69 +46,69 @@ class FaultyFilesTest {
     }
 
     @Test
-    void aPowerCutTakesSomeOfWhatWasNotForcedAndNothingElse() throws IOException {
+    void powerCutLosesOnlyUnsyncedSectors() throws IOException {
         try (JournalFile journal = files.create(file)) {
             journal.write(ones(LENGTH), 0);
-            journal.force();
+            journal.sync();
             journal.write(ones(LENGTH), LENGTH);
         }
 
-        int lost = UnforcedWrites.cutPower(unforced, true, random);
+        int lostSectors = UnsyncedWrites.cutPower(unsyncedDirectory, true, random);
 
-        assertThat(lost).isBetween(1, SECTORS - 1);
-        byte[] left = Files.readAllBytes(file);
-        assertThat(Arrays.copyOf(left, LENGTH)).containsOnly(1);
-        assertThat(Arrays.copyOfRange(left, LENGTH, 2 * LENGTH)).contains(0, 1);
-        assertThat(UnforcedWrites.cutPower(unforced, true, random)).isZero();
+        assertThat(lostSectors).isBetween(1, SECTORS - 1);
+        byte[] contents = Files.readAllBytes(file);
+        assertThat(Arrays.copyOf(contents, LENGTH)).containsOnly(1);
+        assertThat(Arrays.copyOfRange(contents, LENGTH, 2 * LENGTH)).contains(0, 1);
+        assertThat(UnsyncedWrites.cutPower(unsyncedDirectory, true, random)).isZero();
     }
 
     /** A zeroed header would be corruption, which a real power cut does not cause. */
     @Test
-    void aHeaderThatWasWrittenAgainAndNotForcedIsTheOldOne() throws IOException {
+    void unsyncedHeaderRevertsToPreviousHeader() throws IOException {
         try (JournalFile journal = files.create(file)) {
             journal.write(ones(LENGTH), 0);
-            journal.force();
+            journal.sync();
             journal.write(ByteBuffer.wrap(new byte[] {2, 2, 2}), 0);
         }
 
-        assertThat(UnforcedWrites.cutPower(unforced, false, random)).isOne();
+        assertThat(UnsyncedWrites.cutPower(unsyncedDirectory, false, random)).isOne();
 
         assertThat(Files.readAllBytes(file)).containsOnly(1);
     }
 
     @Test
-    void whatIsReopenedIsStillWatched() throws IOException {
+    void tracksWritesToReopenedFile() throws IOException {
         files.create(file).close();
         try (JournalFile journal = files.open(file, false)) {
             journal.write(ones(LENGTH), 0);
         }
 
-        assertThat(UnforcedWrites.cutPower(unforced, true, random)).isPositive();
+        assertThat(UnsyncedWrites.cutPower(unsyncedDirectory, true, random)).isPositive();
     }
 
     @Test
-    void theConductorsFullDiskIsSeenByTheNode() throws IOException {
-        conductor.diskFull(true);
+    void nodeObservesInjectedDiskFull() throws IOException {
+        controllerFaults.diskFull(true);
 
         assertThat(files.usableBytes(directory)).isZero();
         assertThatThrownBy(() -> files.create(file)).hasMessageContaining("No space");
 
-        conductor.heal();
+        controllerFaults.heal();
         assertThat(files.usableBytes(directory)).isPositive();
     }
 
     @Test
-    void linksAreCutInOneDirectionAndNoiseIsDrawn() {
-        FaultyLinks links = new FaultyLinks(node, 1);
-        conductor.cut(2, true);
+    void nodeObservesInjectedLinkFaultsAndSyncDelay() {
+        FaultyLinks links = new FaultyLinks(nodeFaults, 1);
+        controllerFaults.setBlocked(2, true);
         assertThat(links.copies(2)).isZero();
         assertThat(links.copies(3)).isOne();
 
-        conductor.network(0, 1000, 1000, 500);
-        conductor.cut(2, false);
+        controllerFaults.setMessageFaults(0, 1000, 1000, 500);
+        controllerFaults.setBlocked(2, false);
         assertThat(links.copies(2)).isEqualTo(2);
         assertThat(links.delayNs(2)).isBetween(1L, 500_000L);
-        conductor.forceDelayUs(250);
-        assertThat(node.forceDelayUs()).isEqualTo(250);
+        controllerFaults.syncDelayUs(250);
+        assertThat(nodeFaults.syncDelayUs()).isEqualTo(250);
     }
 }

@@ -14,10 +14,10 @@ class FaultyLinksTest {
     private static final long TERM = 4;
 
     @Test
-    void aLeaderThatLosesItsOwnEntriesStillSendsProbesAndOlderOnes(@TempDir Path directory) throws IOException {
+    void droppingCurrentTermEntriesAllowsProbesAndOlderEntries(@TempDir Path directory) throws IOException {
         try (NodeFaults faults = NodeFaults.open(directory)) {
             FaultyLinks links = new FaultyLinks(faults, 1);
-            faults.noOwnEntries();
+            faults.dropCurrentTermEntries();
 
             assertThat(copies(links)).isOne();
             assertThat(copies(links, 2, 2)).isOne();

@@ -42,17 +42,17 @@ class ChartTest {
                             new Point(Axis.percentile(99.99), 9_000)))));
 
     @Test
-    void recallBesideSpeedLooksAsItDid() throws IOException {
-        compare(RECALL, "recall.svg");
+    void recallChartMatchesGoldenFile() throws IOException {
+        assertMatchesGolden(RECALL, "recall.svg");
     }
 
     @Test
-    void latencyByPercentileLooksAsItDid() throws IOException {
-        compare(LATENCY, "latency.svg");
+    void latencyChartMatchesGoldenFile() throws IOException {
+        assertMatchesGolden(LATENCY, "latency.svg");
     }
 
     @Test
-    void everyPictureIsWellFormedAndHasBothColourSchemes() throws Exception {
+    void chartsAreWellFormedAndSupportDarkMode() throws Exception {
         for (LineChart chart :
                 List.of(RECALL, LATENCY, new LineChart("none", Axis.linear("x"), Axis.linear("y"), List.of()))) {
             DocumentBuilderFactory.newInstance()
@@ -64,11 +64,11 @@ class ChartTest {
 
     @ParameterizedTest
     @CsvSource({"0.95,0.95", "0,0", "12,12", "123.4,123", "34500,34.5k", "2000000,2M", "0.00001,0"})
-    void marksAreShort(double figure, String text) {
-        assertThat(Scale.text(figure)).isEqualTo(text);
+    void tickLabelsAreCompact(double value, String text) {
+        assertThat(Scale.format(value)).isEqualTo(text);
     }
 
-    private static void compare(LineChart chart, String name) throws IOException {
+    private static void assertMatchesGolden(LineChart chart, String name) throws IOException {
         if (Boolean.getBoolean("grape.golden.write")) {
             chart.write(GOLDEN.resolve(name));
         }

@@ -18,63 +18,63 @@ class ComparisonTest {
     @TempDir
     private Path directory;
 
-    private Path result(String file, double[]... rounds) throws IOException {
-        Report report = new Report("Two ways", List.of(Column.higher("per s", 0), Column.lower("p99 us", 1)));
-        report.rounds("ours", List.of(rounds));
+    private Path writeResult(String file, double[]... rounds) throws IOException {
+        Report report = new Report("Two ways", List.of(Column.higherIsBetter("per s", 0), Column.lowerIsBetter("p99 us", 1)));
+        report.addRounds("ours", List.of(rounds));
         Path path = directory.resolve(file);
         report.writeJson(path);
         return path;
     }
 
-    private static String printed(Comparison comparison) {
+    private static String render(Comparison comparison) {
         StringWriter text = new StringWriter();
         comparison.print(new PrintWriter(text));
         return text.toString();
     }
 
     @Test
-    void aDifferenceThatTheRoundsDoNotShareIsClear() throws IOException {
-        Path before = result("old.json", new double[] {100, 10}, new double[] {110, 12}, new double[] {105, 11});
-        Path after = result("new.json", new double[] {50, 10}, new double[] {55, 13}, new double[] {52, 11});
+    void differenceIsSignificantWhenRangesDoNotOverlap() throws IOException {
+        Path before = writeResult("old.json", new double[] {100, 10}, new double[] {110, 12}, new double[] {105, 11});
+        Path after = writeResult("new.json", new double[] {50, 10}, new double[] {55, 13}, new double[] {52, 11});
 
         Comparison comparison = Comparison.of(before, after);
 
-        assertThat(printed(comparison))
+        assertThat(render(comparison))
                 .contains("| ours, per s | 105.00 | 52.00 | 0.50 | 0.45-0.55 | WORSE |")
                 .contains("| ours, p99 us | 11.00 | 11.00 | 1.00 | 0.83-1.30 | within the noise |");
-        assertThat(comparison.regressions(1.2)).isOne();
-        assertThat(comparison.regressions(3)).isZero();
+        assertThat(comparison.countRegressions(1.2)).isOne();
+        assertThat(comparison.countRegressions(3)).isZero();
     }
 
     @Test
-    void oneRoundSaysThatTheNoiseIsNotKnown() throws IOException {
-        Path before = result("old.json", new double[] {100, 10});
-        Path after = result("new.json", new double[] {120, 20});
+    void singleRoundReportsUnknownNoise() throws IOException {
+        Path before = writeResult("old.json", new double[] {100, 10});
+        Path after = writeResult("new.json", new double[] {120, 20});
 
         Comparison comparison = Comparison.of(before, after);
 
-        assertThat(printed(comparison))
+        assertThat(render(comparison))
                 .contains("| ours, p99 us | 10.00 | 20.00 | 2.00 | - | single round: noise unknown |");
-        assertThat(comparison.regressions(1.5)).isOne();
+        assertThat(comparison.countRegressions(1.5)).isOne();
     }
 
     @Test
-    void whatWasNothingBeforeIsWorseByAnyFactor() throws IOException {
-        Path before = result("old.json", new double[] {100, 0}, new double[] {100, 0});
-        Path after = result("new.json", new double[] {100, 3}, new double[] {100, 5});
-        Path sometimes = result("some.json", new double[] {100, 0}, new double[] {100, 5});
+    void consistentIncreaseFromZeroIsRegression() throws IOException {
+        Path before = writeResult("old.json", new double[] {100, 0}, new double[] {100, 0});
+        Path after = writeResult("new.json", new double[] {100, 3}, new double[] {100, 5});
+        Path intermittent = writeResult("some.json", new double[] {100, 0}, new double[] {100, 5});
 
-        assertThat(Comparison.of(before, after).regressions(1.2)).isOne();
-        assertThat(Comparison.of(before, sometimes).regressions(1.2)).isZero();
-        assertThat(Comparison.of(after, before).regressions(1.2)).isZero();
+        assertThat(Comparison.of(before, after).countRegressions(1.2)).isOne();
+        assertThat(Comparison.of(before, intermittent).countRegressions(1.2)).isZero();
+        assertThat(Comparison.of(after, before).countRegressions(1.2)).isZero();
     }
 
     @Test
-    void theResultsOfJmhAreRead() throws IOException {
+    void readsJmhResults() throws IOException {
         Path before = Files.writeString(directory.resolve("a.json"), jmh(4.0, "3.9, 4.1"));
         Path after = Files.writeString(directory.resolve("b.json"), jmh(2.0, "1.9, 2.1"));
 
-        assertThat(printed(Comparison.of(before, after)))
+        assertThat(render(Comparison.of(before, after)))
                 .contains("| X.lookup shards=64, ns/op | 4.00 | 2.00 | 0.50 | 0.46-0.54 | better |")
                 .contains("| X.lookup shards=64, B/op | 8.00 | 8.00 | 1.00 | - | single round: noise unknown |");
     }
@@ -88,8 +88,8 @@ class ComparisonTest {
     }
 
     @Test
-    void aFileThatIsNoResultIsRefusedWithItsName() throws IOException {
-        Path result = result("old.json", new double[] {1, 1});
+    void rejectsMalformedOrUnrelatedResultFile() throws IOException {
+        Path result = writeResult("old.json", new double[] {1, 1});
         Path text = Files.writeString(directory.resolve("text.json"), "[1, 2]");
         Path other = Files.writeString(directory.resolve("other.json"), "{\"title\":\"t\",\"columns\":[],\"rows\":[]}");
 

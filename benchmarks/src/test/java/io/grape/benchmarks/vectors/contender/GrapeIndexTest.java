@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class GrapeIndexTest {
     @Test
-    void aBuildOfFewerRowsThanAGraphNeedsFailsAndDoesNotWaitForMore(@TempDir Path directory) throws IOException {
+    void buildFailsInsteadOfHangingWithTooFewRows(@TempDir Path directory) throws IOException {
         String rows = Files.write(directory.resolve("rows"), new byte[100 * 8 * Float.BYTES])
                 .toString();
         Job job = Job.parse(List.of("build", rows, rows, "100", "100", "8", "euclidean", directory.toString(), "1"));

@@ -25,7 +25,7 @@ class VectorSetsTest {
 
     /** A query that is also a base vector would match itself and inflate recall. */
     @Test
-    void noQueryIsAmongTheRows() throws IOException {
+    void queriesAreDisjointFromBaseVectors() throws IOException {
         writeWords(11_000);
 
         VectorSet set = VectorSets.prepare("glove-100-dot", directory, directory, Integer.MAX_VALUE);
@@ -38,10 +38,10 @@ class VectorSetsTest {
 
     @ParameterizedTest
     @CsvSource({"glove-100, bin/fetch-data", "mnist-784, bin/fetch-data", "minilm-384, grape bench embed"})
-    void aSetWithoutItsFilesSaysWhatMakesThem(String name, String maker) {
+    void missingSourceFileErrorNamesCommandToRun(String name, String command) {
         assertThatThrownBy(() -> VectorSets.prepare(name, directory, directory, 1_000))
                 .isInstanceOf(NoSuchFileException.class)
-                .hasMessageContaining(maker);
+                .hasMessageContaining(command);
     }
 
     @ParameterizedTest
@@ -51,10 +51,10 @@ class VectorSetsTest {
         "random-0, 1000, unknown dataset",
         "random-8, 255, at least 256"
     })
-    void aWrongNameOrTooFewRowsAreNotReportedAsADefect(String name, int rows, String text) {
+    void rejectsUnknownNameOrTooFewRowsAsUserError(String name, int rows, String expectedMessage) {
         assertThatThrownBy(() -> VectorSets.prepare(name, directory, directory, rows))
                 .isInstanceOf(GrapeException.class)
-                .hasMessageContaining(text);
+                .hasMessageContaining(expectedMessage);
     }
 
     /** Writes word vectors whose first element is the word's index. */

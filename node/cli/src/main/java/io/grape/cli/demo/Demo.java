@@ -34,21 +34,21 @@ import org.HdrHistogram.Histogram;
  * <p>Each check prints its outcome, and {@link #run} returns whether all passed. Single-use and not thread-safe.
  */
 public final class Demo {
-    private static final String WORDS = "words";
-    private static final String FAILOVER = "failover";
-    private static final List<String> SHOWN = List.of("king", "paris", "guitar", "seven", "quickly", "grape");
+    private static final String WORDS_COLLECTION = "words";
+    private static final String FAILOVER_COLLECTION = "failover";
+    private static final List<String> SAMPLE_WORDS = List.of("king", "paris", "guitar", "seven", "quickly", "grape");
     private static final int K = 10;
     private static final int CHECKED_SEARCHES = 200;
     private static final long CHECK_SEED = 42;
     private static final int TIMED_SEARCHES = 2000;
     private static final int WRITES_PER_SECOND = 2000;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
-    private static final List<String> NODE_JVM = List.of("-Xms192m", "-Xmn128m", "-Xmx512m");
+    private static final List<String> NODE_JVM_OPTIONS = List.of("-Xms192m", "-Xmn128m", "-Xmx512m");
 
     private final DemoSettings settings;
     private final DemoOutput out;
-    private boolean allHeld = true;
+    private boolean passed = true;
 
     /** @param writer receives the demo's output */
     public Demo(DemoSettings settings, PrintWriter writer) {
@@ -64,109 +64,109 @@ public final class Demo {
      */
     public boolean run() throws IOException {
         ClusterSpec spec = new ClusterSpec(
-                settings.nodes(), settings.directory(), settings.mainClass(), settings.syncPolicy(), NODE_JVM);
+                settings.nodes(), settings.directory(), settings.mainClass(), settings.syncPolicy(), NODE_JVM_OPTIONS);
         WordVectors words = WordVectors.load(settings.wordFile(), Integer.MAX_VALUE);
         boolean removable = false;
-        try (LocalCluster cluster = LocalCluster.create(spec, settings.keep());
-                ShutdownHook _ = ShutdownHook.add("abandon-demo", () -> abandon(cluster))) {
+        try (LocalCluster cluster = LocalCluster.create(spec, settings.keepRunning());
+                ShutdownHook _ = ShutdownHook.add("abandon-demo", () -> cleanUpOnShutdown(cluster))) {
             start(cluster, words);
-            removable = allHeld && !settings.keep();
+            removable = passed && !settings.keepRunning();
         } finally {
             if (removable) {
-                remove(settings.directory());
+                deleteRecursively(settings.directory());
             } else {
                 out.line("");
                 out.line("Node data and logs are in %s", settings.directory());
             }
         }
-        return allHeld;
+        return passed;
     }
 
     private void start(LocalCluster cluster, WordVectors words) throws IOException {
         out.step(1, "Start " + settings.nodes() + (settings.nodes() == 1 ? " node" : " nodes"));
         long startNs = System.nanoTime();
         cluster.startAll();
-        try (GrapeClient client = ClusterWatch.connect(cluster, PATIENCE, REQUEST_TIMEOUT)) {
-            ClusterWatch watch = new ClusterWatch(cluster, client);
-            showStart(cluster, watch, startNs);
-            steps(cluster, watch, client, words);
+        try (GrapeClient client = ClusterMonitor.connect(cluster, TIMEOUT, REQUEST_TIMEOUT)) {
+            ClusterMonitor monitor = new ClusterMonitor(cluster, client);
+            printStartup(cluster, monitor, startNs);
+            runSteps(cluster, monitor, client, words);
         }
-        if (settings.keep()) {
+        if (settings.keepRunning()) {
             cluster.leaveRunning();
-            sayHowToTalkTo(cluster);
+            printConnectionHelp(cluster);
         }
     }
 
     /** Stops the cluster and deletes its files when the demo is interrupted. */
-    private void abandon(LocalCluster cluster) {
+    private void cleanUpOnShutdown(LocalCluster cluster) {
         cluster.close();
         try {
-            remove(settings.directory());
-        } catch (IOException | UncheckedIOException left) {
-            out.line("Could not delete %s: %s", settings.directory(), left);
+            deleteRecursively(settings.directory());
+        } catch (IOException | UncheckedIOException ex) {
+            out.line("Could not delete %s: %s", settings.directory(), ex);
         }
     }
 
-    private void showStart(LocalCluster cluster, ClusterWatch watch, long startNs) {
+    private void printStartup(LocalCluster cluster, ClusterMonitor monitor, long startNs) {
         for (int nodeId = 1; nodeId <= cluster.size(); nodeId++) {
             out.line(
                     "node %d  %-15s  pid %d  data %s",
                     nodeId, cluster.endpoint(nodeId), cluster.pid(nodeId), cluster.dataDirectory(nodeId));
         }
-        NodeStatus leader = watch.awaitLeader(PATIENCE);
+        NodeStatus leader = monitor.awaitLeader(TIMEOUT);
         out.line(
                 "Node %d was elected leader (term %d) %,d ms after startup",
                 leader.nodeId(), leader.term(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
     }
 
-    private void steps(LocalCluster cluster, ClusterWatch watch, GrapeClient client, WordVectors words)
+    private void runSteps(LocalCluster cluster, ClusterMonitor monitor, GrapeClient client, WordVectors words)
             throws IOException {
         out.step(2, "Load word vectors");
-        CollectionInfo collection = client.createCollection(WORDS, words.dimension(), Metric.COSINE);
-        Ingest.Result ingest = new Ingest(client, words).load(collection, out.progress("loaded", words.count()));
+        CollectionInfo collection = client.createCollection(WORDS_COLLECTION, words.dimension(), Metric.COSINE);
+        WordLoader.Result ingest = new WordLoader(client, words).load(collection, out.progress("loaded", words.count()));
         out.line(
                 "%,d points acknowledged, %,.0f points/s",
                 ingest.acknowledged().cardinality(), ingest.pointsPerSecond());
 
         out.step(3, "Search");
         search(client, collection, words);
-        SearchTiming timing = new SearchTiming(client, collection, words);
+        SearchTimer timing = new SearchTimer(client, collection, words);
         Histogram linearizable = timing.measure(TIMED_SEARCHES, K, Consistency.LINEARIZABLE);
         Histogram local = timing.measure(TIMED_SEARCHES, K, Consistency.LOCAL);
 
         out.step(4, "Kill the leader under write load");
-        CollectionInfo failover = client.createCollection(FAILOVER, words.dimension(), Metric.COSINE);
-        FailoverShow.Result survived;
+        CollectionInfo failover = client.createCollection(FAILOVER_COLLECTION, words.dimension(), Metric.COSINE);
+        FailoverStep.Result failoverResult;
         try (WriteStream stream = new WriteStream(client, failover, words, WRITES_PER_SECOND)) {
-            survived = new FailoverShow(cluster, watch, out).run(stream, failover);
+            failoverResult = new FailoverStep(cluster, monitor, out).run(stream, failover);
         }
 
         out.step(5, "Verify every acknowledged write on every node");
-        readBack(cluster, client, words, collection, ingest.acknowledged());
-        readBack(cluster, client, words, failover, survived.acknowledged());
-        if (allHeld) {
+        verifyWrites(cluster, client, words, collection, ingest.acknowledged());
+        verifyWrites(cluster, client, words, failover, failoverResult.acknowledged());
+        if (passed) {
             out.line("No acknowledged writes were lost.");
         }
 
         out.step(6, "Results");
-        String syncPolicy = watch.awaitLeader(PATIENCE).syncPolicy();
-        new Report(cluster.size(), syncPolicy, ingest, words.dimension(), linearizable, local, survived).print(out);
+        String syncPolicy = monitor.awaitLeader(TIMEOUT).syncPolicy();
+        new DemoReport(cluster.size(), syncPolicy, ingest, words.dimension(), linearizable, local, failoverResult).print(out);
     }
 
     private void search(GrapeClient client, CollectionInfo collection, WordVectors words) throws IOException {
-        for (String word : SHOWN) {
-            words.id(word).ifPresent(id -> show(client, collection, words, id));
+        for (String word : SAMPLE_WORDS) {
+            words.id(word).ifPresent(id -> printNeighbours(client, collection, words, id));
         }
         NeighbourCheck check = new NeighbourCheck(words);
         SplittableRandom random = new SplittableRandom(CHECK_SEED);
-        int foundByDefault = 0;
+        int approximateMatches = 0;
         for (int i = 0; i < CHECKED_SEARCHES; i++) {
             int id = random.nextInt(words.count());
             List<SearchHit> nearest = client.search(
                             collection, words.vector(id), K, Consistency.LINEARIZABLE, SearchOptions.EXACT)
                     .hits();
             check.compare(id, K, nearest);
-            foundByDefault += NeighbourCheck.common(
+            approximateMatches += NeighbourCheck.overlap(
                     nearest,
                     client.search(collection, words.vector(id), K, Consistency.LINEARIZABLE)
                             .hits());
@@ -177,19 +177,19 @@ public final class Demo {
                     check.queries(), K, check.ties());
             out.line(
                     "Approximate search (the default) found %,d of the %,d true nearest neighbours",
-                    foundByDefault, CHECKED_SEARCHES * K);
+                    approximateMatches, CHECKED_SEARCHES * K);
         } else {
-            allHeld = false;
+            passed = false;
             out.line("FAILED: exact search results differ from the float64 brute-force reference:");
             check.differences().forEach(difference -> out.line("  %s", difference));
         }
-        BufferedReader typed = settings.promptFrom();
-        if (typed != null) {
-            new Prompt(typed, out).run(words, id -> show(client, collection, words, id));
+        BufferedReader promptInput = settings.promptInput();
+        if (promptInput != null) {
+            new SearchPrompt(promptInput, out).run(words, id -> printNeighbours(client, collection, words, id));
         }
     }
 
-    private void show(GrapeClient client, CollectionInfo collection, WordVectors words, int id) {
+    private void printNeighbours(GrapeClient client, CollectionInfo collection, WordVectors words, int id) {
         List<SearchHit> hits = client.search(
                         collection, words.vector(id), 6, Consistency.LINEARIZABLE, SearchOptions.EXACT)
                 .hits();
@@ -202,29 +202,29 @@ public final class Demo {
                         .collect(Collectors.joining(", ")));
     }
 
-    private void readBack(
+    private void verifyWrites(
             LocalCluster cluster, GrapeClient client, WordVectors words, CollectionInfo collection, BitSet ids) {
         for (int nodeId = 1; nodeId <= cluster.size(); nodeId++) {
-            ReadBack.Result result = new ReadBack(words).check(client.node(nodeId), collection, ids);
+            WriteVerifier.Result result = new WriteVerifier(words).check(client.node(nodeId), collection, ids);
             if (result.isComplete()) {
                 out.line(
                         "node %d, '%s': all %,d points present with matching vectors and payloads",
                         nodeId, collection.name(), result.checked());
             } else {
-                allHeld = false;
+                passed = false;
                 out.line(
                         "node %d, '%s': FAILED: missing ids %s, mismatched ids %s",
-                        nodeId, collection.name(), result.absent(), result.wrong());
+                        nodeId, collection.name(), result.missing(), result.mismatched());
             }
         }
     }
 
-    private void sayHowToTalkTo(LocalCluster cluster) {
+    private void printConnectionHelp(LocalCluster cluster) {
         String endpoints = String.join(",", cluster.endpoints());
         out.line("");
         out.line("The cluster is still running. Try:");
         out.line("  ./grape status --endpoints %s", endpoints);
-        out.line("  ./grape search --endpoints %s --collection %s --id 42", endpoints, WORDS);
+        out.line("  ./grape search --endpoints %s --collection %s --id 42", endpoints, WORDS_COLLECTION);
         StringBuilder pids = new StringBuilder();
         for (int nodeId = 1; nodeId <= cluster.size(); nodeId++) {
             pids.append(' ').append(cluster.pid(nodeId));
@@ -232,7 +232,7 @@ public final class Demo {
         out.line("  kill%s      # stops the cluster", pids);
     }
 
-    private static void remove(Path directory) throws IOException {
+    private static void deleteRecursively(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             files.sorted(Comparator.reverseOrder()).forEach(Demo::delete);
         }
@@ -241,8 +241,8 @@ public final class Demo {
     private static void delete(Path path) {
         try {
             Files.deleteIfExists(path);
-        } catch (IOException undeletable) {
-            throw new UncheckedIOException(undeletable);
+        } catch (IOException ex) {
+            throw new UncheckedIOException(ex);
         }
     }
 }

@@ -23,7 +23,7 @@ final class DemoOutput {
         writer.flush();
     }
 
-    Progress progress(String what, long total) {
-        return new Progress(writer, what, total, terminal);
+    ProgressBar progress(String label, long total) {
+        return new ProgressBar(writer, label, total, terminal);
     }
 }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  *     running
  * @param syncPolicy force, async or none
  * @param mainClass main class of the node processes
- * @param keep whether to leave the cluster running
+ * @param keepRunning whether to leave the cluster running
  * @param terminal whether output goes to a terminal, which allows progress bars to redraw
- * @param promptFrom input for the interactive prompt, or null to skip it
+ * @param promptInput input for the interactive prompt, or null to skip it
  */
 public record DemoSettings(
         int nodes,
@@ -23,6 +23,6 @@ public record DemoSettings(
         Path directory,
         String syncPolicy,
         String mainClass,
-        boolean keep,
+        boolean keepRunning,
         boolean terminal,
-        @Nullable BufferedReader promptFrom) {}
+        @Nullable BufferedReader promptInput) {}

@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
 /**
  * Compares search results with {@link ExactNeighbours}, rank by rank.
  *
- * <p>A rank matches if the ids are equal, or if the float64 similarities differ by at most {@value #TIE}, which
+ * <p>A rank matches if the ids are equal, or if the float64 similarities differ by at most {@value #TOLERANCE}, which
  * float32 arithmetic cannot resolve. Such ties are counted separately. Not thread-safe.
  */
 public final class NeighbourCheck {
     /** Similarities within this tolerance are tied. A float32 sum of 100 products is accurate to about 1e-6. */
-    static final double TIE = 2e-6;
+    static final double TOLERANCE = 2e-6;
 
     private final ExactNeighbours exact;
     private final WordVectors words;
@@ -47,13 +47,13 @@ public final class NeighbourCheck {
     }
 
     private void compareRank(int id, int rank, Neighbour expected, SearchHit hit) {
-        boolean known = hit.idMost() == 0 && hit.id() >= 0 && hit.id() < words.count();
-        double cosine = known ? exact.cosine(id, (int) hit.id()) : Double.NaN;
-        boolean scoreAgrees = Math.abs(cosine - hit.score()) <= TIE;
+        boolean isValidId = hit.idHigh() == 0 && hit.id() >= 0 && hit.id() < words.count();
+        double cosine = isValidId ? exact.cosine(id, (int) hit.id()) : Double.NaN;
+        boolean scoreAgrees = Math.abs(cosine - hit.score()) <= TOLERANCE;
         if (scoreAgrees && hit.id() == expected.id()) {
             return;
         }
-        if (scoreAgrees && Math.abs(cosine - expected.cosine()) <= TIE) {
+        if (scoreAgrees && Math.abs(cosine - expected.cosine()) <= TOLERANCE) {
             ties++;
             return;
         }
@@ -70,9 +70,9 @@ public final class NeighbourCheck {
     }
 
     /** Returns the number of ids that appear in both result lists. */
-    public static int common(List<SearchHit> one, List<SearchHit> other) {
-        Set<Long> ids = one.stream().map(SearchHit::id).collect(Collectors.toSet());
-        return (int) other.stream().filter(hit -> ids.contains(hit.id())).count();
+    public static int overlap(List<SearchHit> first, List<SearchHit> second) {
+        Set<Long> ids = first.stream().map(SearchHit::id).collect(Collectors.toSet());
+        return (int) second.stream().filter(hit -> ids.contains(hit.id())).count();
     }
 
     /** Returns how many queries were compared. */

@@ -17,14 +17,14 @@ import java.util.OptionalInt;
 public final class WordVectors {
     private final String[] words;
     private final float[][] rows;
-    private final Map<String, Integer> idOf;
+    private final Map<String, Integer> idByWord;
 
     private WordVectors(String[] words, float[][] rows) {
         this.words = words;
         this.rows = rows;
-        this.idOf = HashMap.newHashMap(words.length);
+        this.idByWord = HashMap.newHashMap(words.length);
         for (int id = 0; id < words.length; id++) {
-            idOf.put(words[id], id);
+            idByWord.put(words[id], id);
         }
     }
 
@@ -76,7 +76,7 @@ public final class WordVectors {
 
     /** Returns the id of a word, ignoring case, or empty if it is not in the vocabulary. */
     public OptionalInt id(String word) {
-        Integer id = idOf.get(word.strip().toLowerCase(Locale.ROOT));
+        Integer id = idByWord.get(word.strip().toLowerCase(Locale.ROOT));
         return id == null ? OptionalInt.empty() : OptionalInt.of(id);
     }
 }

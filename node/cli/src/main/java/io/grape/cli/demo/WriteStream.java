@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Call the public methods from one thread. Acknowledgements arrive on the client's polling thread.
  */
 public final class WriteStream implements AutoCloseable {
-    private static final int MOST_IN_FLIGHT = 32;
+    private static final int MAX_IN_FLIGHT = 32;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
     private final GrapeClient client;
@@ -29,10 +29,10 @@ public final class WriteStream implements AutoCloseable {
     private final WordVectors words;
     private final long intervalNs;
     private final Thread writer = new Thread(this::writeUntilStopped, "write-stream");
-    private final Semaphore places = new Semaphore(MOST_IN_FLIGHT);
-    private final Ledger ledger = new Ledger();
+    private final Semaphore permits = new Semaphore(MAX_IN_FLIGHT);
+    private final AckTracker tracker = new AckTracker();
     private volatile boolean stopped;
-    private volatile @Nullable RuntimeException defect;
+    private volatile @Nullable RuntimeException writerFailure;
 
     /**
      * @param client client used for writes; not closed by this class
@@ -54,17 +54,17 @@ public final class WriteStream implements AutoCloseable {
 
     /** Returns how many writes were acknowledged so far. */
     public long acknowledgedCount() {
-        return ledger.count();
+        return tracker.count();
     }
 
     /** Resets {@link #longestGapNs} to zero. */
-    public void markNow() {
-        ledger.mark();
+    public void resetLongestGap() {
+        tracker.resetLongestGap();
     }
 
     /** Returns the longest interval between consecutive acknowledgements that ended after the last reset. */
     public long longestGapNs() {
-        return ledger.longestGapNs();
+        return tracker.longestGapNs();
     }
 
     /** Stops writing, waits for in-flight writes and returns the acknowledged ids. */
@@ -72,24 +72,24 @@ public final class WriteStream implements AutoCloseable {
         stopped = true;
         try {
             if (!writer.join(STOP_TIMEOUT)
-                    || !places.tryAcquire(MOST_IN_FLIGHT, STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                    || !permits.tryAcquire(MAX_IN_FLIGHT, STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new GrapeException(ErrorCode.TIMED_OUT, "in-flight writes did not complete within " + STOP_TIMEOUT.toSeconds() + " s");
             }
-            places.release(MOST_IN_FLIGHT);
+            permits.release(MAX_IN_FLIGHT);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while waiting for in-flight writes", interrupted);
         }
-        RuntimeException failed = defect;
-        if (failed != null) {
-            throw failed;
+        RuntimeException failure = writerFailure;
+        if (failure != null) {
+            throw failure;
         }
-        return ledger.ids();
+        return tracker.ids();
     }
 
     /** Returns the number of writes that failed with an unknown outcome. */
     public long unknownCount() {
-        return ledger.unknown();
+        return tracker.unknown();
     }
 
     /** Stops writing. */
@@ -105,20 +105,20 @@ public final class WriteStream implements AutoCloseable {
             for (int id = 0; !stopped; id++) {
                 LockSupport.parkNanos(dueNs - System.nanoTime());
                 dueNs = Math.max(dueNs + intervalNs, System.nanoTime() - intervalNs);
-                if (!acquirePlace()) {
+                if (!acquirePermit()) {
                     return;
                 }
                 write(batch, id);
             }
         } catch (RuntimeException unexpected) {
-            defect = unexpected;
+            writerFailure = unexpected;
         }
     }
 
-    private boolean acquirePlace() {
+    private boolean acquirePermit() {
         while (!stopped) {
             try {
-                if (places.tryAcquire(10, TimeUnit.MILLISECONDS)) {
+                if (permits.tryAcquire(10, TimeUnit.MILLISECONDS)) {
                     return true;
                 }
             } catch (InterruptedException interrupted) {
@@ -134,16 +134,16 @@ public final class WriteStream implements AutoCloseable {
         batch.clear().add(id, words.vector(word), words.payload(word));
         var _ = client.upsertAsync(collection, batch).whenComplete((result, failure) -> {
             if (failure == null) {
-                ledger.acknowledge(id, System.nanoTime());
+                tracker.acknowledge(id, System.nanoTime());
             } else {
-                ledger.fail();
+                tracker.fail();
             }
-            places.release();
+            permits.release();
         });
     }
 
     /** Records acknowledgements. Updated by the client's polling thread and read by the controlling thread. */
-    private static final class Ledger {
+    private static final class AckTracker {
         private final BitSet ids = new BitSet();
         private long unknown;
         private long lastNs;
@@ -161,7 +161,7 @@ public final class WriteStream implements AutoCloseable {
             unknown++;
         }
 
-        synchronized void mark() {
+        synchronized void resetLongestGap() {
             longestGapNs = 0;
         }
 

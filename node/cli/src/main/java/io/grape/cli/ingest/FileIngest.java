@@ -10,7 +10,7 @@ import io.grape.client.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorCheck;
+import io.grape.vectors.model.VectorValidator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Arrays;
@@ -36,31 +36,31 @@ import org.jspecify.annotations.Nullable;
  * attempt sends the uncommitted rows under a new client id.
  *
  * <p>Not thread-safe. The client must not be used for other writes, and its request timeout must be at least
- * {@link IngestSettings#patience}.
+ * {@link IngestSettings#stallTimeout}.
  */
 final class FileIngest {
     /**
      * Maximum number of writes beyond the saved checkpoint. Must not exceed the cluster's per-client deduplication
      * window.
      */
-    private static final int WINDOW = 256;
+    private static final int DEDUPLICATION_WINDOW = 256;
 
     private static final int CHECKPOINT_WRITES = 64;
-    private static final long WINDOW_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long LOOK_MS = 100;
+    private static final long WINDOW_POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long POLL_INTERVAL_MS = 100;
 
     private final GrapeClient client;
     private final CollectionInfo collection;
     private final IngestPlan plan;
     private final IngestSettings settings;
     private final IngestProgress progress;
-    private final IngestCheckpoint from;
+    private final IngestCheckpoint initialCheckpoint;
     private final IngestLanes lanes;
     private final SequencedWrites writes;
-    private final IngestLedger ledger;
-    private final int mostInFlight;
-    private final Semaphore places;
-    private final Pace pace;
+    private final BatchTracker tracker;
+    private final int maxInFlight;
+    private final Semaphore permits;
+    private final RateLimiter rateLimiter;
     private final Metric metric;
     private final LaneBatches batch;
     private final long startNs = System.nanoTime();
@@ -69,12 +69,12 @@ final class FileIngest {
     private long sentPoints;
     private long savedBatches;
     private long savedNs = startNs;
-    private long heardNs = startNs;
+    private long lastProgressNs = startNs;
 
     /**
      * @param client client configured with the checkpoint's client id and next sequence number
      * @param collection destination collection
-     * @param from checkpoint to start from; must match {@code lanes}
+     * @param initialCheckpoint checkpoint to start from; must match {@code lanes}
      * @param lanes partitioning of each batch by group
      */
     FileIngest(
@@ -83,29 +83,29 @@ final class FileIngest {
             IngestPlan plan,
             IngestSettings settings,
             IngestProgress progress,
-            IngestCheckpoint from,
+            IngestCheckpoint initialCheckpoint,
             IngestLanes lanes) {
         this.client = client;
         this.collection = collection;
         this.plan = plan;
         this.settings = settings;
         this.progress = progress;
-        this.from = from;
+        this.initialCheckpoint = initialCheckpoint;
         this.lanes = lanes;
         this.writes = client.sequenced();
-        this.ledger = new IngestLedger(from);
-        this.mostInFlight = mostInFlight(settings, lanes);
-        this.places = new Semaphore(mostInFlight);
-        this.pace = new Pace(System::nanoTime, settings.maxRate());
+        this.tracker = new BatchTracker(initialCheckpoint);
+        this.maxInFlight = maxInFlight(settings, lanes);
+        this.permits = new Semaphore(maxInFlight);
+        this.rateLimiter = new RateLimiter(System::nanoTime, settings.maxRate());
         this.metric = Metric.valueOf(collection.metric().name());
         this.batch = new LaneBatches(collection, plan, lanes);
-        this.batchFirstRow = from.rows();
-        this.sentPoints = from.points();
-        this.savedBatches = from.batches();
+        this.batchFirstRow = initialCheckpoint.rows();
+        this.sentPoints = initialCheckpoint.points();
+        this.savedBatches = initialCheckpoint.batches();
     }
 
     /** Returns the in-flight write limit, which allows at least one complete batch. */
-    static int mostInFlight(IngestSettings settings, IngestLanes lanes) {
+    static int maxInFlight(IngestSettings settings, IngestLanes lanes) {
         return Math.max(settings.inFlight(), lanes.count());
     }
 
@@ -117,31 +117,31 @@ final class FileIngest {
      *     resume
      */
     IngestResult run() throws IOException {
-        acknowledge(from);
+        acknowledge(initialCheckpoint);
         try (RowSource source = plan.format().open(plan.file(), plan.options());
                 RejectFile rejects = new RejectFile(
                         settings.rejects(),
-                        from.reached().rejected(),
-                        from.reached().rejectsLength());
-                SearchProbe measuring = openProbe()) {
-            probe = measuring;
+                        initialCheckpoint.position().rejected(),
+                        initialCheckpoint.position().rejectsLength());
+                SearchProbe searchProbe = openProbe()) {
+            probe = searchProbe;
             try {
-                source.skip(from.rows());
+                source.skip(initialCheckpoint.rows());
                 long rows = readAndSend(source, rejects);
                 awaitAll(source, rejects);
                 rejects.flush();
                 Files.deleteIfExists(settings.checkpoint());
-                return result(rows, rejects, measuring);
-            } catch (GrapeException stopped) {
-                throw stop(stopped, source, rejects);
+                return result(rows, rejects, searchProbe);
+            } catch (GrapeException ex) {
+                throw abort(ex, source, rejects);
             }
         } finally {
             progress.finish();
         }
     }
 
-    private void acknowledge(IngestCheckpoint reached) {
-        client.acknowledgeThrough(reached.sequenceOf(reached.batches(), 0) - 1);
+    private void acknowledge(IngestCheckpoint checkpoint) {
+        client.acknowledgeThrough(checkpoint.sequenceOf(checkpoint.batches(), 0) - 1);
     }
 
     private @Nullable SearchProbe openProbe() {
@@ -149,16 +149,16 @@ final class FileIngest {
             return null;
         }
         LatencyBudget budget = new LatencyBudget(settings.maxSearchP99().toNanos(), settings.maxRate());
-        return new SearchProbe(client, collection, budget, pace, ledger::committedPoints);
+        return new SearchProbe(client, collection, budget, rateLimiter, tracker::committedPoints);
     }
 
     private long readAndSend(RowSource source, RejectFile rejects) throws IOException {
         InputRow row = new InputRow();
-        long rows = from.rows();
+        long rows = initialCheckpoint.rows();
         while (source.next(row)) {
-            String unfit = check(row);
-            if (unfit != null) {
-                rejects.add(row, row.code(), unfit);
+            String rejectReason = validate(row);
+            if (rejectReason != null) {
+                rejects.add(row, row.code(), rejectReason);
                 rows++;
                 continue;
             }
@@ -167,10 +167,10 @@ final class FileIngest {
             if (!batch.fits(lane, payload == null ? 0 : payload.length)) {
                 send(rows, source, rejects);
             }
-            batch.add(lane, (int) (rows - batchFirstRow), from.done().has(rows), row);
+            batch.add(lane, (int) (rows - batchFirstRow), initialCheckpoint.committedRows().contains(rows), row);
             rows++;
             if (probe != null && probe.needsQuery()) {
-                probe.query(row.vector().clone());
+                probe.setQuery(row.vector().clone());
             }
             if (batch.isFull(lane)) {
                 send(rows, source, rejects);
@@ -186,18 +186,18 @@ final class FileIngest {
      * Returns the reason that a row is invalid, or null if it is valid. The server would reject the entire write for
      * one invalid row.
      */
-    private @Nullable String check(InputRow row) {
-        if (row.isUsable() && row.dimension() != collection.dimension()) {
+    private @Nullable String validate(InputRow row) {
+        if (row.isValid() && row.dimension() != collection.dimension()) {
             row.reject(
                     ErrorCode.DIMENSION_MISMATCH,
                     "vector has " + row.dimension() + " dimensions, but the collection expects " + collection.dimension());
         }
-        if (row.isUsable()) {
-            double squares = 0;
+        if (row.isValid()) {
+            double squaredNorm = 0;
             for (float component : row.vector()) {
-                squares += (double) component * component;
+                squaredNorm += (double) component * component;
             }
-            switch (VectorCheck.verdict(squares, metric)) {
+            switch (VectorValidator.classify(squaredNorm, metric)) {
                 case OK -> {}
                 case NOT_FINITE ->
                     row.reject(
@@ -208,63 +208,63 @@ final class FileIngest {
         }
         byte[] payload = row.payload();
         int length = payload == null ? 0 : payload.length;
-        if (row.isUsable()
-                && (length > plan.maxPayload() || !LaneBatches.fits(1, collection.dimension(), length, plan))) {
+        if (row.isValid()
+                && (length > plan.maxPayloadBytes() || !LaneBatches.fits(1, collection.dimension(), length, plan))) {
             row.reject(
                     ErrorCode.PAYLOAD_TOO_LARGE,
-                    "payload of " + length + " bytes is too large; the limits are " + plan.maxPayload() + " bytes per payload and " + plan.batchBytes() + " per message");
+                    "payload of " + length + " bytes is too large; the limits are " + plan.maxPayloadBytes() + " bytes per payload and " + plan.maxBatchBytes() + " per message");
         }
-        return row.isUsable() ? null : row.reason();
+        return row.isValid() ? null : row.reason();
     }
 
     private void send(long rows, RowSource source, RejectFile rejects) throws IOException {
         sentPoints += batch.size();
         IngestCheckpoint.Boundary end =
                 new IngestCheckpoint.Boundary(rows, sentPoints, rejects.count(), rejects.length());
-        @Nullable BitSet[] rowsOfParts = batch.rows();
-        int parts = (int) Arrays.stream(rowsOfParts).filter(Objects::nonNull).count();
-        if (parts > 0 && pace.await(batch.unwritten())) {
-            heardNs = System.nanoTime();
+        @Nullable BitSet[] rowsByLane = batch.rows();
+        int writeCount = (int) Arrays.stream(rowsByLane).filter(Objects::nonNull).count();
+        if (writeCount > 0 && rateLimiter.acquire(batch.pendingPoints())) {
+            lastProgressNs = System.nanoTime();
         }
         awaitWindow(source, rejects);
-        takePlaces(parts, source, rejects);
-        GrapeException failure = ledger.failure();
+        acquirePermits(writeCount, source, rejects);
+        GrapeException failure = tracker.failure();
         if (failure != null) {
-            places.release(parts);
+            permits.release(writeCount);
             throw failure;
         }
-        long number = ledger.open(end, rowsOfParts);
-        for (int lane = 0; lane < rowsOfParts.length; lane++) {
-            if (rowsOfParts[lane] != null) {
-                write(number, lane);
+        long batchNumber = tracker.register(end, rowsByLane);
+        for (int lane = 0; lane < rowsByLane.length; lane++) {
+            if (rowsByLane[lane] != null) {
+                write(batchNumber, lane);
             }
         }
         batch.clear();
         batchFirstRow = rows;
     }
 
-    private void write(long number, int lane) {
+    private void write(long batchNumber, int lane) {
         PointBatch points = batch.points(lane);
         int count = points.size();
         try {
-            CompletableFuture<WriteResult> _ = writes.upsertAsync(collection, points, from.sequenceOf(number, lane))
-                    .whenComplete((result, error) -> settle(number, lane, count, result, error));
-        } catch (GrapeException refused) {
+            CompletableFuture<WriteResult> _ = writes.upsertAsync(collection, points, initialCheckpoint.sequenceOf(batchNumber, lane))
+                    .whenComplete((result, error) -> onWriteComplete(batchNumber, lane, count, result, error));
+        } catch (GrapeException rejection) {
             // Nothing was sent, for example because the lane's points now span several groups.
-            settle(number, lane, count, null, refused);
+            onWriteComplete(batchNumber, lane, count, null, rejection);
         }
     }
 
-    private void settle(long number, int lane, int points, @Nullable WriteResult result, @Nullable Throwable error) {
+    private void onWriteComplete(long batchNumber, int lane, int points, @Nullable WriteResult result, @Nullable Throwable error) {
         if (result != null) {
-            ledger.committed(number, lane, points, result.duplicate());
+            tracker.onCommitted(batchNumber, lane, points, result.duplicate());
         } else {
-            GrapeException why = error instanceof GrapeException refused
-                    ? refused
+            GrapeException cause = error instanceof GrapeException rejection
+                    ? rejection
                     : new GrapeException(ErrorCode.INTERNAL, "batch write failed: " + error);
-            ledger.failed(number, lane, why, mayBeCommitted(why.code()));
+            tracker.onFailed(batchNumber, lane, cause, mayBeCommitted(cause.code()));
         }
-        places.release();
+        permits.release();
     }
 
     /**
@@ -282,62 +282,62 @@ final class FileIngest {
 
     /** Waits until the next batch's sequence numbers fit in the deduplication window. */
     private void awaitWindow(RowSource source, RejectFile rejects) throws IOException {
-        while ((ledger.next() + 1 - savedBatches) * lanes.count() > WINDOW) {
-            housekeeping(source, rejects, true);
-            if ((ledger.next() + 1 - savedBatches) * lanes.count() > WINDOW) {
-                if (ledger.failure() != null) {
+        while ((tracker.nextBatchNumber() + 1 - savedBatches) * lanes.count() > DEDUPLICATION_WINDOW) {
+            checkpointAndReport(source, rejects, true);
+            if ((tracker.nextBatchNumber() + 1 - savedBatches) * lanes.count() > DEDUPLICATION_WINDOW) {
+                if (tracker.failure() != null) {
                     return;
                 }
-                checkPatience();
-                LockSupport.parkNanos(WINDOW_LOOK_NS);
+                checkStallTimeout();
+                LockSupport.parkNanos(WINDOW_POLL_INTERVAL_NS);
             }
         }
     }
 
-    private void checkPatience() {
-        if (System.nanoTime() - heardNs > settings.patience().toNanos()) {
+    private void checkStallTimeout() {
+        if (System.nanoTime() - lastProgressNs > settings.stallTimeout().toNanos()) {
             throw new GrapeException(
-                    ErrorCode.TIMED_OUT, "import stalled: no response for " + settings.patience().toSeconds() + " s");
+                    ErrorCode.TIMED_OUT, "import stalled: no response for " + settings.stallTimeout().toSeconds() + " s");
         }
     }
 
     /** Waits for in-flight permits while continuing to report progress and save checkpoints. */
-    private void takePlaces(int count, RowSource source, RejectFile rejects) throws IOException {
+    private void acquirePermits(int count, RowSource source, RejectFile rejects) throws IOException {
         try {
-            while (!places.tryAcquire(count, LOOK_MS, TimeUnit.MILLISECONDS)) {
-                housekeeping(source, rejects, false);
-                checkPatience();
+            while (!permits.tryAcquire(count, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
+                checkpointAndReport(source, rejects, false);
+                checkStallTimeout();
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while waiting for responses", interrupted);
         }
-        housekeeping(source, rejects, false);
+        checkpointAndReport(source, rejects, false);
     }
 
-    private void housekeeping(RowSource source, RejectFile rejects, boolean saveNow) throws IOException {
+    private void checkpointAndReport(RowSource source, RejectFile rejects, boolean saveNow) throws IOException {
         long now = System.nanoTime();
-        IngestCheckpoint reached = ledger.checkpoint();
-        long fresh = reached.batches() - savedBatches;
-        if (fresh > 0) {
-            heardNs = now;
+        IngestCheckpoint checkpoint = tracker.checkpoint();
+        long unsavedBatches = checkpoint.batches() - savedBatches;
+        if (unsavedBatches > 0) {
+            lastProgressNs = now;
         }
-        if (fresh * lanes.count() >= CHECKPOINT_WRITES
-                || (fresh > 0 && saveNow)
-                || (fresh > 0 && now - savedNs >= settings.checkpointEvery().toNanos())) {
+        if (unsavedBatches * lanes.count() >= CHECKPOINT_WRITES
+                || (unsavedBatches > 0 && saveNow)
+                || (unsavedBatches > 0 && now - savedNs >= settings.checkpointInterval().toNanos())) {
             rejects.flush();
-            reached.save(settings.checkpoint());
-            acknowledge(reached);
-            savedBatches = reached.batches();
+            checkpoint.save(settings.checkpoint());
+            acknowledge(checkpoint);
+            savedBatches = checkpoint.batches();
             savedNs = now;
         }
-        progress.update(now, source.fraction(), ledger.committedPoints() - from.points(), rejects.count());
+        progress.update(now, source.progress(), tracker.committedPoints() - initialCheckpoint.points(), rejects.count());
     }
 
     private void awaitAll(RowSource source, RejectFile rejects) throws IOException {
-        takePlaces(mostInFlight, source, rejects);
-        places.release(mostInFlight);
-        GrapeException failure = ledger.failure();
+        acquirePermits(maxInFlight, source, rejects);
+        permits.release(maxInFlight);
+        GrapeException failure = tracker.failure();
         if (failure != null) {
             throw failure;
         }
@@ -347,34 +347,34 @@ final class FileIngest {
      * Waits for in-flight writes so that their outcomes are known, saves a checkpoint, and returns an error that
      * explains how to resume.
      */
-    private GrapeException stop(GrapeException why, RowSource source, RejectFile rejects) throws IOException {
-        if (why.code() != ErrorCode.TIMED_OUT) {
+    private GrapeException abort(GrapeException cause, RowSource source, RejectFile rejects) throws IOException {
+        if (cause.code() != ErrorCode.TIMED_OUT) {
             try {
-                takePlaces(mostInFlight, source, rejects);
-            } catch (GrapeException alsoLate) {
-                why.addSuppressed(alsoLate);
+                acquirePermits(maxInFlight, source, rejects);
+            } catch (GrapeException timeout) {
+                cause.addSuppressed(timeout);
             }
         }
         rejects.flush();
-        IngestCheckpoint last = ledger.lastCheckpoint(UUID.randomUUID().getMostSignificantBits());
-        last.save(settings.checkpoint());
+        IngestCheckpoint finalCheckpoint = tracker.finalCheckpoint(UUID.randomUUID().getMostSignificantBits());
+        finalCheckpoint.save(settings.checkpoint());
         return new GrapeException(
-                why.code(),
-                why.getMessage() + "\nProgress is saved through the first " + last.rows() + " rows; run the same command again to resume.",
-                why);
+                cause.code(),
+                cause.getMessage() + "\nProgress is saved through the first " + finalCheckpoint.rows() + " rows; run the same command again to resume.",
+                cause);
     }
 
-    private IngestResult result(long rows, RejectFile rejects, @Nullable SearchProbe measuring) {
-        IngestCheckpoint reached = ledger.checkpoint();
+    private IngestResult result(long rows, RejectFile rejects, @Nullable SearchProbe searchProbe) {
+        IngestCheckpoint checkpoint = tracker.checkpoint();
         return new IngestResult(
                 rows,
-                reached.points(),
+                checkpoint.points(),
                 rejects.count(),
-                reached.batches(),
-                ledger.duplicates(),
-                from.rows(),
-                reached.points() - from.points(),
+                checkpoint.batches(),
+                tracker.duplicates(),
+                initialCheckpoint.rows(),
+                checkpoint.points() - initialCheckpoint.points(),
                 System.nanoTime() - startNs,
-                measuring == null ? 0 : measuring.lastP99Ns());
+                searchProbe == null ? 0 : searchProbe.lastP99Ns());
     }
 }

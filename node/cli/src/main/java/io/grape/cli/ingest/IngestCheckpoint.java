@@ -29,11 +29,11 @@ import tools.jackson.core.json.JsonFactory;
  * @param fingerprint fingerprint of the {@link IngestPlan}
  * @param identity client id and sequence numbering used for writes
  * @param batches number of leading batches that are fully committed
- * @param reached file position after those batches
- * @param done rows beyond that position that were committed under an earlier client id
+ * @param position file position after those batches
+ * @param committedRows rows beyond that position that were committed under an earlier client id
  */
-record IngestCheckpoint(String fingerprint, Identity identity, long batches, Boundary reached, Done done) {
-    private static final List<String> NUMBERS = List.of(
+record IngestCheckpoint(String fingerprint, Identity identity, long batches, Boundary position, CommittedRows committedRows) {
+    private static final List<String> NUMERIC_FIELDS = List.of(
             "clientId", "lanes", "firstBatch", "batches", "rows", "points", "rejected", "rejectsLength", "doneFrom");
 
     /**
@@ -41,10 +41,10 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
      *
      * @param clientId unique client id; never reused
      * @param lanes number of {@link IngestLanes lanes}, or 0 before the first write
-     * @param owners digest of the shard assignment that defines the lanes
+     * @param ownershipDigest digest of the shard assignment that defines the lanes
      * @param firstBatch first batch written with this client id
      */
-    record Identity(long clientId, int lanes, String owners, long firstBatch) {}
+    record Identity(long clientId, int lanes, String ownershipDigest, long firstBatch) {}
 
     /**
      * Cumulative counts at the end of a batch.
@@ -61,25 +61,25 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
     /**
      * Rows that are already committed and must be skipped.
      *
-     * @param from row number of bit 0
+     * @param firstRow row number of bit 0
      * @param rows one bit per row, set if the row is committed; never modified
      */
-    record Done(long from, BitSet rows) {
-        static final Done NONE = new Done(0, new BitSet(0));
+    record CommittedRows(long firstRow, BitSet rows) {
+        static final CommittedRows NONE = new CommittedRows(0, new BitSet(0));
 
-        boolean has(long row) {
-            return row >= from && row - from < rows.length() && rows.get((int) (row - from));
+        boolean contains(long row) {
+            return row >= firstRow && row - firstRow < rows.length() && rows.get((int) (row - firstRow));
         }
 
         /** Returns the subset at or after the given row. */
-        Done since(long row) {
-            int skipped = Math.clamp(row - from, 0, Integer.MAX_VALUE);
-            return new Done(row, skipped >= rows.length() ? new BitSet(0) : rows.get(skipped, rows.length()));
+        CommittedRows startingAt(long row) {
+            int skipped = Math.clamp(row - firstRow, 0, Integer.MAX_VALUE);
+            return new CommittedRows(row, skipped >= rows.length() ? new BitSet(0) : rows.get(skipped, rows.length()));
         }
     }
 
-    static IngestCheckpoint begin(String fingerprint, long clientId) {
-        return new IngestCheckpoint(fingerprint, new Identity(clientId, 0, "", 0), 0, Boundary.NONE, Done.NONE);
+    static IngestCheckpoint initial(String fingerprint, long clientId) {
+        return new IngestCheckpoint(fingerprint, new Identity(clientId, 0, "", 0), 0, Boundary.NONE, CommittedRows.NONE);
     }
 
     long clientId() {
@@ -87,11 +87,11 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
     }
 
     long rows() {
-        return reached.rows();
+        return position.rows();
     }
 
     long points() {
-        return reached.points();
+        return position.points();
     }
 
     /** Returns the sequence number of a batch's write in the given lane. */
@@ -100,29 +100,29 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
     }
 
     /** Returns a copy with the same progress and an unused client id. */
-    IngestCheckpoint anew(long newClientId) {
+    IngestCheckpoint withNewClientId(long newClientId) {
         return new IngestCheckpoint(
-                fingerprint, new Identity(newClientId, 0, "", batches), batches, reached, done.since(reached.rows()));
+                fingerprint, new Identity(newClientId, 0, "", batches), batches, position, committedRows.startingAt(position.rows()));
     }
 
-    /** Returns a copy bound to the given lanes, which must be {@linkplain #fits compatible}. */
-    IngestCheckpoint in(IngestLanes lanes) {
+    /** Returns a copy bound to the given lanes, which must be {@linkplain #isCompatibleWith compatible}. */
+    IngestCheckpoint withLanes(IngestLanes lanes) {
         return new IngestCheckpoint(
                 fingerprint,
                 new Identity(identity.clientId(), lanes.count(), lanes.digest(), identity.firstBatch()),
                 batches,
-                reached,
-                done);
+                position,
+                committedRows);
     }
 
     /** Returns whether the client id is unused, or was used with the same lanes. */
-    boolean fits(IngestLanes lanes) {
-        return identity.lanes() == 0 || identity.owners().equals(lanes.digest());
+    boolean isCompatibleWith(IngestLanes lanes) {
+        return identity.lanes() == 0 || identity.ownershipDigest().equals(lanes.digest());
     }
 
     /** Returns a copy advanced by one batch. */
-    IngestCheckpoint after(Boundary end) {
-        return new IngestCheckpoint(fingerprint, identity, batches + 1, end, done);
+    IngestCheckpoint advance(Boundary end) {
+        return new IngestCheckpoint(fingerprint, identity, batches + 1, end, committedRows);
     }
 
     /** Atomically and durably replaces the checkpoint file. */
@@ -134,16 +134,16 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
             json.writeStringProperty("fingerprint", fingerprint);
             json.writeNumberProperty("clientId", identity.clientId());
             json.writeNumberProperty("lanes", identity.lanes());
-            json.writeStringProperty("owners", identity.owners());
+            json.writeStringProperty("owners", identity.ownershipDigest());
             json.writeNumberProperty("firstBatch", identity.firstBatch());
             json.writeNumberProperty("batches", batches);
-            json.writeNumberProperty("rows", reached.rows());
-            json.writeNumberProperty("points", reached.points());
-            json.writeNumberProperty("rejected", reached.rejected());
-            json.writeNumberProperty("rejectsLength", reached.rejectsLength());
-            json.writeNumberProperty("doneFrom", done.from());
+            json.writeNumberProperty("rows", position.rows());
+            json.writeNumberProperty("points", position.points());
+            json.writeNumberProperty("rejected", position.rejected());
+            json.writeNumberProperty("rejectsLength", position.rejectsLength());
+            json.writeNumberProperty("doneFrom", committedRows.firstRow());
             json.writeStringProperty(
-                    "done", Base64.getEncoder().encodeToString(done.rows().toByteArray()));
+                    "done", Base64.getEncoder().encodeToString(committedRows.rows().toByteArray()));
             json.writeEndObject();
         }
         Path directory = file.toAbsolutePath().getParent();
@@ -171,35 +171,35 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
 
     private static IngestCheckpoint parse(JsonParser tokens, Path file) {
         String fingerprint = "";
-        String owners = "";
-        byte[] done = {};
-        long[] numbers = new long[NUMBERS.size()];
-        int found = 0;
+        String ownershipDigest = "";
+        byte[] committedRows = {};
+        long[] numbers = new long[NUMERIC_FIELDS.size()];
+        int fieldCount = 0;
         tokens.nextToken();
         while (tokens.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = tokens.currentName();
             tokens.nextToken();
             switch (name) {
                 case "fingerprint" -> fingerprint = tokens.getString();
-                case "owners" -> owners = tokens.getString();
-                case "done" -> done = Base64.getDecoder().decode(tokens.getString());
+                case "owners" -> ownershipDigest = tokens.getString();
+                case "done" -> committedRows = Base64.getDecoder().decode(tokens.getString());
                 default -> {
-                    if (NUMBERS.contains(name)) {
-                        numbers[NUMBERS.indexOf(name)] = tokens.getLongValue();
-                        found++;
+                    if (NUMERIC_FIELDS.contains(name)) {
+                        numbers[NUMERIC_FIELDS.indexOf(name)] = tokens.getLongValue();
+                        fieldCount++;
                     }
                 }
             }
         }
-        boolean isWhole = found == numbers.length && !fingerprint.isEmpty();
-        if (!isWhole || numbers[3] < numbers[2] || numbers[1] < 0 || numbers[1] > IngestLanes.MOST) {
+        boolean isComplete = fieldCount == numbers.length && !fingerprint.isEmpty();
+        if (!isComplete || numbers[3] < numbers[2] || numbers[1] < 0 || numbers[1] > IngestLanes.MAX_LANES) {
             throw new GrapeException(ErrorCode.DATA_CORRUPT, file + ": invalid import state file: a field is missing or out of range; use --restart to start over");
         }
         return new IngestCheckpoint(
                 fingerprint,
-                new Identity(numbers[0], (int) numbers[1], owners, numbers[2]),
+                new Identity(numbers[0], (int) numbers[1], ownershipDigest, numbers[2]),
                 numbers[3],
                 new Boundary(numbers[4], numbers[5], numbers[6], numbers[7]),
-                new Done(numbers[8], BitSet.valueOf(done)));
+                new CommittedRows(numbers[8], BitSet.valueOf(committedRows)));
     }
 }

@@ -15,16 +15,16 @@ import java.util.HexFormat;
  */
 final class IngestLanes {
     /** Largest lane count for which two batches fit in the cluster's deduplication window. */
-    static final int MOST = 128;
+    static final int MAX_LANES = 128;
 
     private final ShardTable table;
-    private final int[] laneOfGroup;
+    private final int[] laneByGroup;
     private final int count;
     private final String digest;
 
-    private IngestLanes(ShardTable table, int[] laneOfGroup, int count, String digest) {
+    private IngestLanes(ShardTable table, int[] laneByGroup, int count, String digest) {
         this.table = table;
-        this.laneOfGroup = laneOfGroup;
+        this.laneByGroup = laneByGroup;
         this.count = count;
         this.digest = digest;
     }
@@ -33,7 +33,7 @@ final class IngestLanes {
      * Creates the lanes for a shard table.
      *
      * @param table current shard assignment
-     * @throws GrapeException with {@code INVALID_CONFIGURATION} if more than {@value #MOST} groups own shards
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if more than {@value #MAX_LANES} groups own shards
      */
     static IngestLanes of(ShardTable table) {
         int[] owners = new int[table.shardCount()];
@@ -41,16 +41,16 @@ final class IngestLanes {
             owners[shard] = table.groupOf(shard);
         }
         int[] groups = Arrays.stream(owners).distinct().sorted().toArray();
-        if (groups.length > MOST) {
+        if (groups.length > MAX_LANES) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "the cluster has " + groups.length + " data groups, but grape ingest supports at most " + MOST);
+                    "the cluster has " + groups.length + " data groups, but grape ingest supports at most " + MAX_LANES);
         }
-        int[] laneOfGroup = new int[groups[groups.length - 1] + 1];
+        int[] laneByGroup = new int[groups[groups.length - 1] + 1];
         for (int lane = 0; lane < groups.length; lane++) {
-            laneOfGroup[groups[lane]] = lane;
+            laneByGroup[groups[lane]] = lane;
         }
-        return new IngestLanes(table, laneOfGroup, groups.length, digest(owners));
+        return new IngestLanes(table, laneByGroup, groups.length, digest(owners));
     }
 
     private static String digest(int[] owners) {
@@ -59,8 +59,8 @@ final class IngestLanes {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes.array());
             return HexFormat.of().formatHex(digest, 0, 16);
-        } catch (NoSuchAlgorithmException absent) {
-            throw new IllegalStateException("SHA-256 is not available", absent);
+        } catch (NoSuchAlgorithmException ex) {
+            throw new IllegalStateException("SHA-256 is not available", ex);
         }
     }
 
@@ -76,6 +76,6 @@ final class IngestLanes {
 
     /** Returns the lane of a point. */
     int laneOf(int collectionId, long idMost, long idLeast) {
-        return laneOfGroup[table.groupOf(table.shardOf(collectionId, idMost, idLeast))];
+        return laneByGroup[table.groupOf(table.shardOf(collectionId, idMost, idLeast))];
     }
 }

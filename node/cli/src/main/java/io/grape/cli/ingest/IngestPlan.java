@@ -19,19 +19,19 @@ import java.util.HexFormat;
  * @param format file format
  * @param options parsing options
  * @param collection destination collection name
- * @param batchPoints maximum points per write
- * @param batchBytes maximum message size in bytes
- * @param maxPayload maximum payload size in bytes
+ * @param maxBatchPoints maximum points per write
+ * @param maxBatchBytes maximum message size in bytes
+ * @param maxPayloadBytes maximum payload size in bytes
  */
 public record IngestPlan(
         Path file,
         InputFormat format,
         ReadOptions options,
         String collection,
-        int batchPoints,
-        int batchBytes,
-        int maxPayload) {
-    private static final int SAMPLED = 1 << 20;
+        int maxBatchPoints,
+        int maxBatchBytes,
+        int maxPayloadBytes) {
+    private static final int SAMPLE_BYTES = 1 << 20;
 
     /**
      * Returns a digest of the plan, the file size and the file's first and last MiB. A run can resume only if the
@@ -43,19 +43,19 @@ public record IngestPlan(
     public String fingerprint(int collectionId) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            String plan = format + "\n" + options + "\n" + collection + "\n" + collectionId + "\n" + batchPoints + "\n"
-                    + batchBytes + "\n" + maxPayload + "\n" + channel.size() + "\n";
+            String plan = format + "\n" + options + "\n" + collection + "\n" + collectionId + "\n" + maxBatchPoints + "\n"
+                    + maxBatchBytes + "\n" + maxPayloadBytes + "\n" + channel.size() + "\n";
             digest.update(plan.getBytes(StandardCharsets.UTF_8));
             sample(channel, 0, digest);
-            sample(channel, Math.max(0, channel.size() - SAMPLED), digest);
+            sample(channel, Math.max(0, channel.size() - SAMPLE_BYTES), digest);
             return HexFormat.of().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException absent) {
-            throw new IllegalStateException("SHA-256 is not available", absent);
+        } catch (NoSuchAlgorithmException ex) {
+            throw new IllegalStateException("SHA-256 is not available", ex);
         }
     }
 
     private static void sample(FileChannel channel, long from, MessageDigest digest) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(SAMPLED);
+        ByteBuffer bytes = ByteBuffer.allocate(SAMPLE_BYTES);
         while (bytes.hasRemaining() && channel.read(bytes, from + bytes.position()) >= 0) {
             // Repeat after a short read.
         }

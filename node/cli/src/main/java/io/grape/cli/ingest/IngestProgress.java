@@ -10,14 +10,14 @@ import java.util.concurrent.TimeUnit;
  * otherwise prints a line every ten seconds. Not thread-safe.
  */
 public final class IngestProgress {
-    private static final int BAR_LENGTH = 30;
-    private static final long TERMINAL_STEP_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long PLAIN_STEP_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final int BAR_WIDTH = 30;
+    private static final long TERMINAL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long PLAIN_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final PrintWriter out;
     private final boolean isTerminal;
     private final long startNs;
-    private long shownNs;
+    private long lastPrintNs;
     private double startFraction = -1;
     private boolean isLineOpen;
 
@@ -30,7 +30,7 @@ public final class IngestProgress {
         this.out = out;
         this.isTerminal = isTerminal;
         this.startNs = startNs;
-        this.shownNs = startNs;
+        this.lastPrintNs = startNs;
     }
 
     /**
@@ -45,11 +45,11 @@ public final class IngestProgress {
         if (startFraction < 0) {
             startFraction = fraction;
         }
-        if (nowNs - shownNs < (isTerminal ? TERMINAL_STEP_NS : PLAIN_STEP_NS)) {
+        if (nowNs - lastPrintNs < (isTerminal ? TERMINAL_INTERVAL_NS : PLAIN_INTERVAL_NS)) {
             return;
         }
-        shownNs = nowNs;
-        String line = line(nowNs, fraction, points, rejected);
+        lastPrintNs = nowNs;
+        String line = formatLine(nowNs, fraction, points, rejected);
         if (isTerminal) {
             out.print("\r" + line + "\u001b[K");
             isLineOpen = true;
@@ -60,24 +60,24 @@ public final class IngestProgress {
     }
 
     /** Formats the progress line. */
-    String line(long nowNs, double fraction, long points, long rejected) {
+    String formatLine(long nowNs, double fraction, long points, long rejected) {
         double seconds = (nowNs - startNs) / 1e9;
-        double done = fraction - startFraction;
-        String left = done <= 0 ? "?" : text(Duration.ofSeconds(Math.round(seconds * (1 - fraction) / done)));
-        int filled = (int) Math.round(fraction * BAR_LENGTH);
+        double completedFraction = fraction - startFraction;
+        String eta = completedFraction <= 0 ? "?" : formatDuration(Duration.ofSeconds(Math.round(seconds * (1 - fraction) / completedFraction)));
+        int filled = (int) Math.round(fraction * BAR_WIDTH);
         return String.format(
                 Locale.ROOT,
                 "[%s%s] %5.1f %%  %,d points  %,.0f/s  %s left%s",
                 "#".repeat(filled),
-                ".".repeat(BAR_LENGTH - filled),
+                ".".repeat(BAR_WIDTH - filled),
                 fraction * 100,
                 points,
                 points / seconds,
-                left,
+                eta,
                 rejected == 0 ? "" : String.format(Locale.ROOT, "  %,d rejected", rejected));
     }
 
-    private static String text(Duration duration) {
+    private static String formatDuration(Duration duration) {
         return duration.toHours() > 0
                 ? String.format(
                         Locale.ROOT,

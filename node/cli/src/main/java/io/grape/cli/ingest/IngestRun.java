@@ -36,13 +36,13 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
     /** Requests must not time out before the run does, or a later batch would take the abandoned batch's slot. */
     private static final Duration NO_TIMEOUT = Duration.ofDays(3650);
 
-    private static final int PROBES = 2;
-    private static final long MOVED_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final int PROBE_REQUEST_SLOTS = 2;
+    private static final long RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** Policy for resuming an interrupted import. */
     public enum Resume {
         /** Resume if a checkpoint exists. */
-        IF_THERE,
+        IF_PRESENT,
         /** Resume, and fail if no checkpoint exists. */
         REQUIRED,
         /** Ignore any checkpoint and start from the first row. */
@@ -91,70 +91,70 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
                 request.options().format() != null ? request.options().format() : InputFormat.detect(request.file());
         int dimension = format.dimension(request.file(), request.options());
         long startNs = System.nanoTime();
-        try (Lock _ = Lock.take(settings.checkpoint())) {
-            IngestCheckpoint earlier = earlier();
-            IngestCheckpoint.Boundary begun = earlier == null ? IngestCheckpoint.Boundary.NONE : earlier.reached();
+        try (CheckpointLock _ = CheckpointLock.acquire(settings.checkpoint())) {
+            IngestCheckpoint saved = loadCheckpoint();
+            IngestCheckpoint.Boundary startPosition = saved == null ? IngestCheckpoint.Boundary.NONE : saved.position();
             long rows = -1;
-            long movedNs = startNs;
+            long lastProgressNs = startNs;
             while (true) {
                 try {
-                    return attempt(format, dimension, earlier, progress).since(begun, System.nanoTime() - startNs);
-                } catch (GrapeException moved) {
+                    return attempt(format, dimension, saved, progress).since(startPosition, System.nanoTime() - startNs);
+                } catch (GrapeException ex) {
                     // If shards have migrated, send the uncommitted rows to their new owners under a new client id.
-                    if (moved.code() != ErrorCode.NOT_OWNER) {
-                        throw moved;
+                    if (ex.code() != ErrorCode.NOT_OWNER) {
+                        throw ex;
                     }
-                    earlier = IngestCheckpoint.load(settings.checkpoint());
-                    if (earlier.rows() > rows) {
-                        rows = earlier.rows();
-                        movedNs = System.nanoTime();
-                    } else if (System.nanoTime() - movedNs > settings.patience().toNanos()) {
-                        throw moved;
+                    saved = IngestCheckpoint.load(settings.checkpoint());
+                    if (saved.rows() > rows) {
+                        rows = saved.rows();
+                        lastProgressNs = System.nanoTime();
+                    } else if (System.nanoTime() - lastProgressNs > settings.stallTimeout().toNanos()) {
+                        throw ex;
                     }
-                    LockSupport.parkNanos(MOVED_PAUSE_NS);
+                    LockSupport.parkNanos(RETRY_DELAY_NS);
                 }
             }
         }
     }
 
     private IngestResult attempt(
-            InputFormat format, int dimension, @Nullable IngestCheckpoint earlier, IngestProgress progress)
+            InputFormat format, int dimension, @Nullable IngestCheckpoint saved, IngestProgress progress)
             throws IOException {
         IngestLanes lanes = prepare(dimension);
-        IngestCheckpoint before = earlier;
-        if (before != null && !before.fits(lanes)) {
+        IngestCheckpoint resumable = saved;
+        if (resumable != null && !resumable.isCompatibleWith(lanes)) {
             // The old sequence numbers are not valid for a different shard assignment.
-            before = before.anew(UUID.randomUUID().getMostSignificantBits());
+            resumable = resumable.withNewClientId(UUID.randomUUID().getMostSignificantBits());
         }
-        long clientId = before == null ? UUID.randomUUID().getMostSignificantBits() : before.clientId();
+        long clientId = resumable == null ? UUID.randomUUID().getMostSignificantBits() : resumable.clientId();
         try (GrapeClient client = GrapeClient.connect(config.get()
                 .clientId(clientId)
                 .requestTimeout(NO_TIMEOUT)
-                .maxInFlight(FileIngest.mostInFlight(settings, lanes) + PROBES)
+                .maxInFlight(FileIngest.maxInFlight(settings, lanes) + PROBE_REQUEST_SLOTS)
                 .build())) {
             CollectionInfo collection = client.collection(request.collection());
             requireDimension(dimension, collection);
             IngestPlan plan = plan(format, client);
-            IngestCheckpoint from =
-                    from(before, plan.fingerprint(collection.id()), clientId).in(lanes);
-            from.save(settings.checkpoint());
-            return new FileIngest(client, collection, plan, settings, progress, from, lanes).run();
+            IngestCheckpoint checkpoint =
+                    initialCheckpoint(resumable, plan.fingerprint(collection.id()), clientId).withLanes(lanes);
+            checkpoint.save(settings.checkpoint());
+            return new FileIngest(client, collection, plan, settings, progress, checkpoint, lanes).run();
         }
     }
 
-    private IngestCheckpoint from(@Nullable IngestCheckpoint earlier, String fingerprint, long clientId) {
-        if (earlier == null) {
-            return IngestCheckpoint.begin(fingerprint, clientId);
+    private IngestCheckpoint initialCheckpoint(@Nullable IngestCheckpoint saved, String fingerprint, long clientId) {
+        if (saved == null) {
+            return IngestCheckpoint.initial(fingerprint, clientId);
         }
-        if (!earlier.fingerprint().equals(fingerprint)) {
+        if (!saved.fingerprint().equals(fingerprint)) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     settings.checkpoint() + ": cannot resume because the file, options, collection or cluster limits have changed;" + " use --restart to start over");
         }
-        return earlier;
+        return saved;
     }
 
-    private @Nullable IngestCheckpoint earlier() throws IOException {
+    private @Nullable IngestCheckpoint loadCheckpoint() throws IOException {
         boolean exists = Files.exists(settings.checkpoint());
         if (request.resume() == Resume.REQUIRED && !exists) {
             throw new GrapeException(
@@ -172,9 +172,9 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
     private IngestLanes prepare(int dimension) {
         Metric metric = request.createMetric();
         try (GrapeClient client = GrapeClient.connect(config.get().build())) {
-            boolean isThere = client.listCollections().stream()
-                    .anyMatch(each -> each.name().equals(request.collection()));
-            if (metric != null && !isThere) {
+            boolean exists = client.listCollections().stream()
+                    .anyMatch(info -> info.name().equals(request.collection()));
+            if (metric != null && !exists) {
                 client.createCollection(request.collection(), dimension, metric);
             }
             return IngestLanes.of(client.shards().table());
@@ -201,8 +201,8 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
     }
 
     /** File lock that prevents concurrent imports from sharing a checkpoint. */
-    private record Lock(Path path, FileChannel channel) implements Closeable {
-        static Lock take(Path checkpoint) throws IOException {
+    private record CheckpointLock(Path path, FileChannel channel) implements Closeable {
+        static CheckpointLock acquire(Path checkpoint) throws IOException {
             Path path = checkpoint.resolveSibling(checkpoint.getFileName() + ".lock");
             FileChannel channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             FileLock lock;
@@ -216,7 +216,7 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
                 throw new GrapeException(
                         ErrorCode.DATA_LOCKED, checkpoint + ": another import of this file is in progress; wait for it to finish");
             }
-            return new Lock(path, channel);
+            return new CheckpointLock(path, channel);
         }
 
         @Override

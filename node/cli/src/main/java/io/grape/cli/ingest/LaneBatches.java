@@ -41,26 +41,26 @@ final class LaneBatches {
 
     /** Returns whether a lane has capacity for another point with the given payload size. */
     boolean fits(int lane, int payloadLength) {
-        return counts[lane] < plan.batchPoints()
+        return counts[lane] < plan.maxBatchPoints()
                 && fits(counts[lane] + 1, collection.dimension(), payloadBytes[lane] + payloadLength, plan);
     }
 
     static boolean fits(int points, int dimension, long payloadBytes, IngestPlan plan) {
-        return PointBatch.encodedLength(points, dimension, payloadBytes) <= plan.batchBytes();
+        return PointBatch.encodedLength(points, dimension, payloadBytes) <= plan.maxBatchBytes();
     }
 
     /**
      * Adds a point.
      *
      * @param row row number relative to the start of the batch
-     * @param isDone if true, the point counts towards the limits but is not sent
+     * @param alreadyCommitted if true, the point counts towards the limits but is not sent
      */
-    void add(int lane, int row, boolean isDone, InputRow point) {
+    void add(int lane, int row, boolean alreadyCommitted, InputRow point) {
         byte[] payload = point.payload();
         counts[lane]++;
         payloadBytes[lane] += payload == null ? 0 : payload.length;
         size++;
-        if (!isDone) {
+        if (!alreadyCommitted) {
             points[lane].add(point.idMost(), point.idLeast(), point.vector(), payload);
             rows[lane].set(row);
         }
@@ -68,7 +68,7 @@ final class LaneBatches {
 
     /** Returns whether a lane has reached the maximum number of points. */
     boolean isFull(int lane) {
-        return counts[lane] == plan.batchPoints();
+        return counts[lane] == plan.maxBatchPoints();
     }
 
     boolean isEmpty() {
@@ -86,10 +86,10 @@ final class LaneBatches {
     }
 
     /** Returns the number of points to send across all lanes. */
-    int unwritten() {
+    int pendingPoints() {
         int sum = 0;
-        for (PointBatch each : points) {
-            sum += each.size();
+        for (PointBatch batch : points) {
+            sum += batch.size();
         }
         return sum;
     }

@@ -6,23 +6,23 @@ package io.grape.cli.ingest;
  * between machines for additive increase to converge. Not thread-safe.
  */
 final class LatencyBudget {
-    private static final double DECREASE = 0.7;
-    private static final double INCREASE = 1.1;
+    private static final double DECREASE_FACTOR = 0.7;
+    private static final double INCREASE_FACTOR = 1.1;
     /** Lower bound that lets a throttled import keep making progress and recover. */
-    static final double LEAST_POINTS_PER_SECOND = 100;
+    static final double MIN_POINTS_PER_SECOND = 100;
 
     private final long budgetNs;
-    private final double most;
+    private final double maxRate;
     private double limit;
 
     /**
      * @param budgetNs target p99 search latency
-     * @param most maximum points per second, or positive infinity for no limit
+     * @param maxRate maximum points per second, or positive infinity for no limit
      */
-    LatencyBudget(long budgetNs, double most) {
+    LatencyBudget(long budgetNs, double maxRate) {
         this.budgetNs = budgetNs;
-        this.most = most;
-        this.limit = most;
+        this.maxRate = maxRate;
+        this.limit = maxRate;
     }
 
     /**
@@ -32,12 +32,12 @@ final class LatencyBudget {
      * @param pointsPerSecond observed write rate
      * @return the new limit in points per second
      */
-    double judge(long p99Ns, double pointsPerSecond) {
+    double adjustRate(long p99Ns, double pointsPerSecond) {
         if (p99Ns > budgetNs) {
-            double least = Math.min(most, LEAST_POINTS_PER_SECOND);
-            limit = Math.max(least, Math.min(limit, pointsPerSecond) * DECREASE);
+            double minRate = Math.min(maxRate, MIN_POINTS_PER_SECOND);
+            limit = Math.max(minRate, Math.min(limit, pointsPerSecond) * DECREASE_FACTOR);
         } else {
-            limit = Math.min(most, limit * INCREASE);
+            limit = Math.min(maxRate, limit * INCREASE_FACTOR);
         }
         return limit;
     }

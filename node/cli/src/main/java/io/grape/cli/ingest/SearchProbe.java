@@ -25,37 +25,37 @@ import org.jspecify.annotations.Nullable;
  * <p>Runs on its own thread. Callbacks run on the client's polling thread.
  */
 final class SearchProbe implements AutoCloseable, SearchCallback {
-    private static final long BETWEEN_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int NEIGHBOURS = 10;
-    private static final int LEAST_SEARCHES = 20;
+    private static final int MIN_SAMPLES = 20;
 
     private final CallbackClient client;
     private final CollectionInfo collection;
     private final LatencyBudget budget;
-    private final Pace pace;
-    private final LongSupplier points;
+    private final RateLimiter rateLimiter;
+    private final LongSupplier committedPoints;
     private final SingleWriterRecorder recorder = new SingleWriterRecorder(TIMEOUT.toNanos() * 4, 3);
-    private final AtomicBoolean isUnderWay = new AtomicBoolean();
+    private final AtomicBoolean isInFlight = new AtomicBoolean();
     private final Thread thread = new Thread(this::run, "grape-search-probe");
     private volatile float @Nullable [] query;
     private volatile long sentNs;
     private volatile boolean isClosed;
     private volatile long lastP99Ns;
 
-    SearchProbe(GrapeClient client, CollectionInfo collection, LatencyBudget budget, Pace pace, LongSupplier points) {
+    SearchProbe(GrapeClient client, CollectionInfo collection, LatencyBudget budget, RateLimiter rateLimiter, LongSupplier committedPoints) {
         this.client = client.callbacks(TIMEOUT);
         this.collection = collection;
         this.budget = budget;
-        this.pace = pace;
-        this.points = points;
+        this.rateLimiter = rateLimiter;
+        this.committedPoints = committedPoints;
         thread.setDaemon(true);
         thread.start();
     }
 
     /** Sets the query vector. Probing starts after the first call. */
-    void query(float[] vector) {
+    void setQuery(float[] vector) {
         query = vector;
     }
 
@@ -71,31 +71,31 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
     private void run() {
         Histogram window = null;
         long windowStartNs = System.nanoTime();
-        long pointsBefore = points.getAsLong();
+        long pointsBefore = committedPoints.getAsLong();
         while (!isClosed) {
             float[] vector = query;
-            if (vector != null && isUnderWay.compareAndSet(false, true)) {
+            if (vector != null && isInFlight.compareAndSet(false, true)) {
                 sentNs = System.nanoTime();
                 if (!client.search(collection, vector, NEIGHBOURS, Consistency.LOCAL, this)) {
-                    isUnderWay.set(false);
+                    isInFlight.set(false);
                 }
             }
-            LockSupport.parkNanos(BETWEEN_NS);
+            LockSupport.parkNanos(PROBE_INTERVAL_NS);
             long elapsedNs = System.nanoTime() - windowStartNs;
             if (elapsedNs >= WINDOW_NS) {
                 window = recorder.getIntervalHistogram(window);
-                if (window.getTotalCount() >= LEAST_SEARCHES) {
-                    long pointsNow = points.getAsLong();
+                if (window.getTotalCount() >= MIN_SAMPLES) {
+                    long pointsNow = committedPoints.getAsLong();
                     lastP99Ns = window.getValueAtPercentile(99);
-                    pace.rate(budget.judge(lastP99Ns, (pointsNow - pointsBefore) * 1e9 / elapsedNs));
+                    rateLimiter.setRate(budget.adjustRate(lastP99Ns, (pointsNow - pointsBefore) * 1e9 / elapsedNs));
                     pointsBefore = pointsNow;
                     windowStartNs = System.nanoTime();
                 } else if (elapsedNs >= 4 * WINDOW_NS) {
                     // Too few responses for several windows: treat latency as over budget.
                     lastP99Ns = elapsedNs;
-                    pace.rate(budget.judge(elapsedNs, 0));
+                    rateLimiter.setRate(budget.adjustRate(elapsedNs, 0));
                     windowStartNs = System.nanoTime();
-                    pointsBefore = points.getAsLong();
+                    pointsBefore = committedPoints.getAsLong();
                 }
             }
         }
@@ -104,13 +104,13 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
     @Override
     public void onHits(HitCursor hits) {
         recorder.recordValue(Math.min(System.nanoTime() - sentNs, TIMEOUT.toNanos() * 4));
-        isUnderWay.set(false);
+        isInFlight.set(false);
     }
 
     @Override
     public void onError(ErrorCode code, String text) {
         recorder.recordValue(TIMEOUT.toNanos());
-        isUnderWay.set(false);
+        isInFlight.set(false);
     }
 
     @Override

@@ -3,7 +3,7 @@
  * {@link io.grape.cli.ingest.IngestRun}.
  *
  * <p>The calling thread reads rows and sends batches ({@link io.grape.cli.ingest.FileIngest}). The client's polling
- * thread records outcomes in the {@link io.grape.cli.ingest.IngestLedger}. An optional third thread measures search
+ * thread records outcomes in the {@link io.grape.cli.ingest.BatchTracker}. An optional third thread measures search
  * latency.
  */
 @NullMarked

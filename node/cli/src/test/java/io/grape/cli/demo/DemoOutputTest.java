@@ -12,15 +12,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DemoOutputTest {
-    private final StringWriter printed = new StringWriter();
+    private final StringWriter output = new StringWriter();
 
     @Test
-    void withoutATerminalProgressIsALineAtEachQuarter() {
-        Progress progress = new DemoOutput(new PrintWriter(printed), false).progress("loaded", 20_000);
+    void printsProgressEveryQuarterWithoutTerminal() {
+        ProgressBar progress = new DemoOutput(new PrintWriter(output), false).progress("loaded", 20_000);
         for (int done = 0; done <= 20_000; done += 100) {
             progress.update(done);
         }
-        assertThat(printed.toString().lines())
+        assertThat(output.toString().lines())
                 .containsExactly(
                         "   loaded: 5,000 of 20,000",
                         "   loaded: 10,000 of 20,000",
@@ -29,14 +29,14 @@ class DemoOutputTest {
     }
 
     @Test
-    void onATerminalProgressIsABarThatEndsItsLineOnce() {
-        Progress progress = new DemoOutput(new PrintWriter(printed), true).progress("loaded", 200);
+    void redrawsProgressBarOnTerminal() {
+        ProgressBar progress = new DemoOutput(new PrintWriter(output), true).progress("loaded", 200);
         progress.update(0);
         progress.update(100);
         progress.update(100);
         progress.update(200);
         progress.update(200);
-        assertThat(printed.toString().split("\r"))
+        assertThat(output.toString().split("\r"))
                 .containsExactly(
                         "",
                         "   loaded [" + ".".repeat(40) + "] 0 of 200",
@@ -45,23 +45,23 @@ class DemoOutputTest {
     }
 
     @Test
-    void thePromptAsksUntilAnEmptyLine() throws IOException {
+    void promptStopsAtBlankLine() throws IOException {
         WordVectors words = Repository.words(1000);
         List<String> searched = new ArrayList<>();
-        BufferedReader typed = new BufferedReader(new StringReader("king\nxyzzy\n city \n\nthe\n"));
+        BufferedReader input = new BufferedReader(new StringReader("king\nxyzzy\n city \n\nthe\n"));
 
-        new Prompt(typed, new DemoOutput(new PrintWriter(printed), true))
+        new SearchPrompt(input, new DemoOutput(new PrintWriter(output), true))
                 .run(words, id -> searched.add(words.word(id)));
 
         assertThat(searched).containsExactly("king", "city");
-        assertThat(printed.toString()).contains("'xyzzy' is not in the 1,000-word vocabulary");
+        assertThat(output.toString()).contains("'xyzzy' is not in the 1,000-word vocabulary");
     }
 
     @Test
-    void thePromptEndsWithTheInput() throws IOException {
+    void promptStopsAtEndOfInput() throws IOException {
         WordVectors words = Repository.words(1000);
         List<Integer> searched = new ArrayList<>();
-        new Prompt(new BufferedReader(new StringReader("the")), new DemoOutput(new PrintWriter(printed), true))
+        new SearchPrompt(new BufferedReader(new StringReader("the")), new DemoOutput(new PrintWriter(output), true))
                 .run(words, searched::add);
         assertThat(searched).containsExactly(0);
     }

@@ -25,7 +25,7 @@ class ExactNeighboursTest {
     }
 
     @Test
-    void aWordIsItsOwnNearestAndCosinesDescend() {
+    void returnsQueryWordFirstInDescendingSimilarity() {
         List<Neighbour> nearest = exact.nearest(king, K);
 
         assertThat(nearest).hasSize(K);
@@ -37,7 +37,7 @@ class ExactNeighboursTest {
     }
 
     @Test
-    void noWordOutsideTheListIsNearer() {
+    void omitsNoCloserWord() {
         List<Neighbour> nearest = exact.nearest(king, K);
         List<Integer> ids = nearest.stream().map(Neighbour::id).toList();
         for (int id = 0; id < words.count(); id++) {
@@ -48,7 +48,7 @@ class ExactNeighboursTest {
     }
 
     @Test
-    void theCheckAcceptsTheExactAnswer() {
+    void checkAcceptsExactResults() {
         NeighbourCheck check = new NeighbourCheck(words);
         check.compare(king, K, hits(exact.nearest(king, K)));
 
@@ -58,7 +58,7 @@ class ExactNeighboursTest {
     }
 
     @Test
-    void theCheckNamesAWrongOrderAWrongScoreAMissingAndADoubleNeighbour() {
+    void checkReportsMisorderedMisscoredMissingAndDuplicateHits() {
         List<SearchHit> swapped = hits(exact.nearest(king, K));
         swapped.add(1, swapped.remove(2));
         assertDifference(swapped, "rank 2");
@@ -69,9 +69,9 @@ class ExactNeighboursTest {
 
         assertDifference(hits(exact.nearest(king, K)).subList(0, K - 1), "expected 10 neighbours, got 9");
 
-        List<SearchHit> twice = hits(exact.nearest(king, K));
-        twice.set(2, twice.get(1));
-        assertDifference(twice, "duplicate neighbour");
+        List<SearchHit> duplicated = hits(exact.nearest(king, K));
+        duplicated.set(2, duplicated.get(1));
+        assertDifference(duplicated, "duplicate neighbour");
 
         List<SearchHit> unknown = hits(exact.nearest(king, K));
         unknown.set(5, new SearchHit(0, 5000, 0.5f, 1));

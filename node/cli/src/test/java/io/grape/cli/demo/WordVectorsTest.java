@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class WordVectorsTest {
     @Test
-    void theFileOfTheRepositoryHoldsTwentyThousandDifferentWordsInFiveMegabytes() throws IOException {
+    void bundledFileHasTwentyThousandUniqueWordsWithinFiveMegabytes() throws IOException {
         WordVectors words = Repository.words(Integer.MAX_VALUE);
 
         assertThat(Files.size(Repository.wordFile())).isLessThanOrEqualTo(5_000_000);
@@ -22,7 +22,7 @@ class WordVectorsTest {
     }
 
     @Test
-    void theVectorsAreThoseOfThePackageWithinTheStatedError() throws IOException {
+    void vectorsMatchSourceWithinQuantizationError() throws IOException {
         WordVectors words = Repository.words(10);
 
         // First values of the vector for "the" in the source package.
@@ -33,7 +33,7 @@ class WordVectorsTest {
     }
 
     @Test
-    void aWordIsFoundInAnyCaseAndAnUnknownOneIsNot() throws IOException {
+    void lookupIgnoresCaseAndReturnsEmptyForUnknownWord() throws IOException {
         WordVectors words = Repository.words(1000);
 
         int king = words.id(" King ").orElseThrow();

@@ -55,12 +55,12 @@ class IngestTest {
         node.close();
     }
 
-    private int ingest(Path file, String collection, String... more) {
+    private int ingest(Path file, String collection, String... extraArguments) {
         out.getBuffer().setLength(0);
         err.getBuffer().setLength(0);
         List<String> arguments =
                 new ArrayList<>(List.of("ingest", file.toString(), "-c", collection, "--endpoints", endpoint));
-        arguments.addAll(List.of(more));
+        arguments.addAll(List.of(extraArguments));
         return GrapeCli.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments.toArray(String[]::new));
     }
 
@@ -74,7 +74,7 @@ class IngestTest {
     }
 
     @Test
-    void theCommandMakesTheCollectionAndTakesEveryRowIn() throws IOException {
+    void createsCollectionAndImportsAllRows() throws IOException {
         Path file = Files.write(directory.resolve("all.fvecs"), InputFiles.fvecs(rows(3000)));
         assertThat(ingest(
                         file,
@@ -105,7 +105,7 @@ class IngestTest {
     }
 
     @Test
-    void rowsThatCannotBeUsedAreToldWithTheirReasonsAndTheOthersAreIn() throws IOException {
+    void reportsInvalidRowsAndImportsTheRest() throws IOException {
         Path file = Files.writeString(
                 directory.resolve("some.jsonl"),
                 "{\"id\":1,\"vector\":[1,2],\"payload\":\"one\"}\n{\"id\":2,\"vector\":[0,0]}\n{\"id\":3,\"vector\":[1]}\n"
@@ -124,9 +124,9 @@ class IngestTest {
     }
 
     @Test
-    void theCommandSaysWhyItCannotBegin() throws IOException {
+    void reportsInvalidArgumentsAndInput() throws IOException {
         Path file = Files.write(directory.resolve("no.fvecs"), InputFiles.fvecs(rows(1)));
-        assertThat(ingest(file, "absent")).isEqualTo(ExitCode.REFUSED);
+        assertThat(ingest(file, "absent")).isEqualTo(ExitCode.REJECTED);
         assertThat(err.toString()).contains("UNKNOWN_COLLECTION");
         assertThat(ingest(directory.resolve("none.fvecs"), "absent")).isEqualTo(ExitCode.FAULT);
         assertThat(ingest(file, "absent", "--resume")).isEqualTo(ExitCode.CONFIGURATION);
@@ -137,15 +137,15 @@ class IngestTest {
         assertThat(ingest(file, "absent", "--batch", "0")).isEqualTo(ExitCode.CONFIGURATION);
         assertThat(err.toString()).contains("--batch must be at least 1, got 0");
         client.createCollection("three", 3, Metric.DOT);
-        assertThat(ingest(file, "three")).isEqualTo(ExitCode.REFUSED);
+        assertThat(ingest(file, "three")).isEqualTo(ExitCode.REJECTED);
         assertThat(err.toString()).contains("DIMENSION_MISMATCH", "2 dimensions", "expects 3");
-        Path torn = Files.write(directory.resolve("torn.fvecs"), new byte[] {2, 0, 0, 0, 1});
-        assertThat(ingest(torn, "three")).isEqualTo(ExitCode.FAULT);
+        Path truncated = Files.write(directory.resolve("torn.fvecs"), new byte[] {2, 0, 0, 0, 1});
+        assertThat(ingest(truncated, "three")).isEqualTo(ExitCode.FAULT);
         assertThat(err.toString()).contains("DATA_CORRUPT", "torn.fvecs");
     }
 
     @Test
-    void aRunIsPacedAndWatchesSearches() throws IOException {
+    void rateLimitedImportReportsSearchLatency() throws IOException {
         Path file = Files.write(directory.resolve("paced.fvecs"), InputFiles.fvecs(rows(900)));
         assertThat(ingest(
                         file,
@@ -163,7 +163,7 @@ class IngestTest {
         assertThat(out.toString()).contains("\"points\":900").contains("\"searchP99Ms\":");
     }
 
-    private FileIngest run(GrapeClient writer, CollectionInfo collection, Path file, IngestCheckpoint from) {
+    private FileIngest newIngest(GrapeClient writer, CollectionInfo collection, Path file, IngestCheckpoint from) {
         IngestPlan plan = new IngestPlan(
                 file, InputFormat.FVECS, ReadOptions.DEFAULTS, collection.name(), 20, writer.maxMessageLength(), 0);
         IngestSettings settings = new IngestSettings(
@@ -180,7 +180,7 @@ class IngestTest {
                 plan,
                 settings,
                 new IngestProgress(new PrintWriter(err), false, 0),
-                from.in(lanes()),
+                from.withLanes(lanes()),
                 lanes());
     }
 
@@ -188,7 +188,7 @@ class IngestTest {
         return IngestLanes.of(client.shards().table());
     }
 
-    private static GrapeClient identity(long clientId, long firstSequence) {
+    private static GrapeClient connectAs(long clientId, long firstSequence) {
         return GrapeClient.connect(ClientConfig.builder()
                 .endpoint(endpoint)
                 .clientId(clientId)
@@ -197,33 +197,33 @@ class IngestTest {
     }
 
     @Test
-    void whatARunBeforeTheKillHadWrittenIsNotWrittenAgain() throws IOException {
+    void resumeDeduplicatesCommittedWrites() throws IOException {
         Path file = Files.write(directory.resolve("killed.fvecs"), InputFiles.fvecs(rows(1000)));
-        CollectionInfo killed = client.createCollection("killed", 2, Metric.EUCLIDEAN);
-        IngestCheckpoint begin = IngestCheckpoint.begin("f", 4711);
-        try (GrapeClient writer = identity(4711, 1)) {
-            assertThat(run(writer, killed, file, begin).run().batches()).isEqualTo(50);
+        CollectionInfo collection = client.createCollection("killed", 2, Metric.EUCLIDEAN);
+        IngestCheckpoint initial = IngestCheckpoint.initial("f", 4711);
+        try (GrapeClient writer = connectAs(4711, 1)) {
+            assertThat(newIngest(writer, collection, file, initial).run().batches()).isEqualTo(50);
         }
         // Another client updates a point. Reapplying the import's write would revert it.
-        client.upsert(killed, new PointBatch(2).add(777, new float[] {-1, -1}));
+        client.upsert(collection, new PointBatch(2).add(777, new float[] {-1, -1}));
 
         // Simulate a crash before any progress was checkpointed.
-        try (GrapeClient writer = identity(4711, 1)) {
-            IngestResult again = run(writer, killed, file, begin).run();
-            assertThat(again.duplicates()).isEqualTo(50);
-            assertThat(again.points()).isEqualTo(1000);
+        try (GrapeClient writer = connectAs(4711, 1)) {
+            IngestResult replayed = newIngest(writer, collection, file, initial).run();
+            assertThat(replayed.duplicates()).isEqualTo(50);
+            assertThat(replayed.points()).isEqualTo(1000);
         }
-        try (GrapeClient writer = identity(4711, 21)) {
-            IngestCheckpoint middle = begin;
+        try (GrapeClient writer = connectAs(4711, 21)) {
+            IngestCheckpoint middle = initial;
             for (int batch = 1; batch <= 20; batch++) {
-                middle = middle.after(new IngestCheckpoint.Boundary(batch * 20, batch * 20, 0, 0));
+                middle = middle.advance(new IngestCheckpoint.Boundary(batch * 20, batch * 20, 0, 0));
             }
-            IngestResult rest = run(writer, killed, file, middle).run();
-            assertThat(rest.resumedFromRow()).isEqualTo(400);
-            assertThat(rest.duplicates()).isEqualTo(30);
-            assertThat(rest.runPoints()).isEqualTo(600);
+            IngestResult resumed = newIngest(writer, collection, file, middle).run();
+            assertThat(resumed.resumedFromRow()).isEqualTo(400);
+            assertThat(resumed.duplicates()).isEqualTo(30);
+            assertThat(resumed.runPoints()).isEqualTo(600);
         }
-        assertThat(client.get(killed, new long[] {777}, true, Consistency.LINEARIZABLE)
+        assertThat(client.get(collection, new long[] {777}, true, Consistency.LINEARIZABLE)
                         .points()
                         .getFirst()
                         .vector())
@@ -231,9 +231,9 @@ class IngestTest {
     }
 
     @Test
-    void aCheckpointOfOtherOptionsIsRefusedAndRestartForgetsIt() throws IOException {
+    void mismatchedCheckpointIsRejectedUnlessRestarting() throws IOException {
         Path file = Files.write(directory.resolve("other.fvecs"), InputFiles.fvecs(rows(10)));
-        IngestCheckpoint.begin("another", 5).save(directory.resolve("other.fvecs.other.ingest"));
+        IngestCheckpoint.initial("another", 5).save(directory.resolve("other.fvecs.other.ingest"));
         assertThat(ingest(file, "other", "--create")).isEqualTo(ExitCode.CONFIGURATION);
         assertThat(err.toString()).contains("--restart");
         assertThat(ingest(file, "other", "--restart")).as("%s", err).isEqualTo(ExitCode.OK);
@@ -242,7 +242,7 @@ class IngestTest {
 
     /** Row 50 is corrupt, so the first run fails with 50 rows checkpointed. */
     @Test
-    void aCollectionThatWasDroppedAndMadeAnewIsNotTakenForTheOneThatHoldsTheFirstRows() throws IOException {
+    void doesNotResumeIntoRecreatedCollection() throws IOException {
         byte[] bytes = InputFiles.fvecs(rows(100));
         bytes[50 * 12] = 3;
         Path file = Files.write(directory.resolve("twin.fvecs"), bytes);
@@ -256,21 +256,21 @@ class IngestTest {
     }
 
     @Test
-    void aRunThatIsRefusedSaysHowFarItIsAndTheNextGoesOn() throws IOException {
+    void rejectedRunSavesProgressAndCanResume() throws IOException {
         Path file = Files.write(directory.resolve("gone.fvecs"), InputFiles.fvecs(rows(100)));
-        CollectionInfo gone = client.createCollection("gone", 2, Metric.EUCLIDEAN);
+        CollectionInfo dropped = client.createCollection("gone", 2, Metric.EUCLIDEAN);
         client.dropCollection("gone");
-        IngestCheckpoint begin = IngestCheckpoint.begin("f", 99);
-        try (GrapeClient writer = identity(99, 1)) {
-            FileIngest refused = run(writer, gone, file, begin);
-            org.assertj.core.api.Assertions.assertThatThrownBy(refused::run)
+        IngestCheckpoint initial = IngestCheckpoint.initial("f", 99);
+        try (GrapeClient writer = connectAs(99, 1)) {
+            FileIngest failingIngest = newIngest(writer, dropped, file, initial);
+            org.assertj.core.api.Assertions.assertThatThrownBy(failingIngest::run)
                     .hasMessageContaining("the first 0 rows; run the same command again");
         }
         IngestCheckpoint next = IngestCheckpoint.load(directory.resolve("gone.state"));
         assertThat(next.clientId()).isNotEqualTo(99);
-        CollectionInfo back = client.createCollection("gone", 2, Metric.EUCLIDEAN);
-        try (GrapeClient writer = identity(next.clientId(), 1)) {
-            assertThat(run(writer, back, file, next).run().points()).isEqualTo(100);
+        CollectionInfo recreated = client.createCollection("gone", 2, Metric.EUCLIDEAN);
+        try (GrapeClient writer = connectAs(next.clientId(), 1)) {
+            assertThat(newIngest(writer, recreated, file, next).run().points()).isEqualTo(100);
         }
     }
 }

@@ -20,23 +20,23 @@ class RejectFileTest {
     /** Returns the id and code fields recorded for each rejected row. */
     private List<String> rejects(InputFormat format, String text) throws IOException {
         Path file = Files.writeString(directory.resolve("input"), text);
-        Path told = directory.resolve(format + ".rejects");
+        Path rejectsFile = directory.resolve(format + ".rejects");
         try (RowSource source = format.open(file, ReadOptions.DEFAULTS);
-                RejectFile rejects = new RejectFile(told, 0, 0)) {
+                RejectFile rejects = new RejectFile(rejectsFile, 0, 0)) {
             InputRow row = new InputRow();
             while (source.next(row)) {
-                if (!row.isUsable()) {
+                if (!row.isValid()) {
                     rejects.add(row, row.code(), row.reason());
                 }
             }
         }
-        return Files.readAllLines(told).stream()
+        return Files.readAllLines(rejectsFile).stream()
                 .map(line -> line.replaceFirst(".*\"line\":\\d+,", "").replaceFirst(",\"reason.*", ""))
                 .toList();
     }
 
     @Test
-    void aRowWhoseIdCannotBeReadIsNotToldByTheIdOfAnotherPoint() throws IOException {
+    void omitsIdWhenItCannotBeParsed() throws IOException {
         assertThat(rejects(InputFormat.CSV, "id,x,y\n1,1,1\n-1,2,2\nabc,3,3\n7,one,4\n"))
                 .containsExactly(
                         "\"code\":\"MALFORMED_MESSAGE\"",

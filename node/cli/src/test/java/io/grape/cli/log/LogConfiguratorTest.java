@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 class LogConfiguratorTest {
     @Test
-    void itIsTheOneThatLogbackFinds() {
+    void isDiscoveredByLogback() {
         Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         assertThat(root.getAppender("STDERR")).isInstanceOf(ConsoleAppender.class);
         assertThat(((ConsoleAppender<ILoggingEvent>) root.getAppender("STDERR")).getTarget())
@@ -24,7 +24,7 @@ class LogConfiguratorTest {
     }
 
     @Test
-    void aFileThatIsNamedOnTheCommandLineGoesFirst() {
+    void explicitConfigurationFileTakesPrecedence() {
         System.setProperty("logback.configurationFile", "named.xml");
         try {
             assertThat(new LogConfigurator().configure(new LoggerContext()))
@@ -35,7 +35,7 @@ class LogConfiguratorTest {
     }
 
     @Test
-    void aLineIsAJsonObjectWhenThatIsAskedFor() {
+    void jsonFormatWritesOneObjectPerLine() {
         LoggerContext context = new LoggerContext();
         Logger logger = context.getLogger("io.grape.node.Some");
         LoggingEvent event = new LoggingEvent(

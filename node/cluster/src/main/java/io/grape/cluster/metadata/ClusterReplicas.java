@@ -22,14 +22,14 @@ import java.util.List;
  * <p>Modified only by the apply agent. {@link #view} and {@link #hash} may be called from any thread.
  */
 final class ClusterReplicas {
-    private final ReplicaTable record;
+    private final ReplicaTable replicaTable;
     private volatile ReplicaView view;
     private volatile long hash;
 
-    ClusterReplicas(ShardTable first) {
-        this.record = new ReplicaTable(first);
-        this.view = new ReplicaView(record.groups(), record.drains());
-        this.hash = Arrays.hashCode(record.encode());
+    ClusterReplicas(ShardTable initialTable) {
+        this.replicaTable = new ReplicaTable(initialTable);
+        this.view = new ReplicaView(replicaTable.groups(), replicaTable.drains());
+        this.hash = Arrays.hashCode(replicaTable.encode());
     }
 
     ReplicaView view() {
@@ -41,30 +41,30 @@ final class ClusterReplicas {
     }
 
     byte[] encode() {
-        return record.encode();
+        return replicaTable.encode();
     }
 
     void decode(ByteBuffer in) {
-        record.decode(in);
+        replicaTable.decode(in);
         publish();
     }
 
     /** Derives the placement from the shard table, for saved state that predates the replica table. */
     void reset(ShardTable table) {
-        record.reset(table);
+        replicaTable.reset(table);
         publish();
     }
 
     /** Cancels any drain left over from before the node was removed. */
-    void comesAgain(int nodeId) {
-        if (record.cancelDrain(nodeId)) {
+    void onNodeRejoined(int nodeId) {
+        if (replicaTable.cancelDrain(nodeId)) {
             publish();
         }
     }
 
     private void publish() {
-        hash = Arrays.hashCode(record.encode());
-        view = new ReplicaView(record.groups(), record.drains());
+        hash = Arrays.hashCode(replicaTable.encode());
+        view = new ReplicaView(replicaTable.groups(), replicaTable.drains());
     }
 
     /**
@@ -75,39 +75,39 @@ final class ClusterReplicas {
      * @return the updated table, or {@code shards} if its groups are unchanged
      */
     ShardTable apply(PlacementCommandDecoder command, ShardTable shards, List<MigrationTable.Entry> migrations) {
-        if (!change(command, shards, migrations)) {
+        if (!applyToReplicaTable(command, shards, migrations)) {
             return shards;
         }
         publish();
         return withGroups(shards);
     }
 
-    private boolean change(PlacementCommandDecoder command, ShardTable shards, List<MigrationTable.Entry> migrations) {
+    private boolean applyToReplicaTable(PlacementCommandDecoder command, ShardTable shards, List<MigrationTable.Entry> migrations) {
         int groupId = command.groupId();
         int nodeId = command.nodeId();
         int toNodeId = command.toNodeId();
         long index = command.configurationIndex();
         boolean flag = command.isPinned() == BooleanType.TRUE;
         return switch (command.action()) {
-            case WANT ->
-                isWanted(groupId, nodes(command, ReplicaRole.VOTER))
-                        && record.want(groupId, index, nodes(command, ReplicaRole.WANTED), flag);
+            case ASSIGN ->
+                hasExpectedTarget(groupId, nodes(command, ReplicaRole.VOTER))
+                        && replicaTable.assign(groupId, index, nodes(command, ReplicaRole.WANTED), flag);
             case REPORT -> {
                 List<Integer> voters = new ArrayList<>();
                 List<Integer> learners = new ArrayList<>();
                 for (PlacementCommandDecoder.NodesDecoder node : command.nodes()) {
-                    boolean votes = node.role() == ReplicaRole.VOTER;
-                    (votes ? voters : learners).add(node.nodeId());
+                    boolean isVoter = node.role() == ReplicaRole.VOTER;
+                    (isVoter ? voters : learners).add(node.nodeId());
                 }
-                yield record.report(groupId, index, voters, learners);
+                yield replicaTable.reportMembers(groupId, index, voters, learners);
             }
-            case DRAIN -> record.drain(new Drain(nodeId, toNodeId, flag));
-            case CANCEL_DRAIN -> flag ? record.endAutomaticDrain(nodeId) : record.cancelDrain(nodeId);
-            case CREATE_GROUP -> record.create(groupId, nodeId, nodes(command, ReplicaRole.WANTED));
-            case RETIRE_GROUP -> record.retire(groupId);
-            case RESUME_GROUP -> record.resume(groupId);
-            case PARK_GROUP -> isFree(groupId, shards, migrations) && record.park(groupId);
-            case GIVE_UP_GROUP -> record.giveUp(groupId, index);
+            case DRAIN -> replicaTable.drain(new Drain(nodeId, toNodeId, flag));
+            case CANCEL_DRAIN -> flag ? replicaTable.endAutomaticDrain(nodeId) : replicaTable.cancelDrain(nodeId);
+            case CREATE_GROUP -> replicaTable.create(groupId, nodeId, nodes(command, ReplicaRole.WANTED));
+            case RETIRE_GROUP -> replicaTable.retire(groupId);
+            case RESUME_GROUP -> replicaTable.resume(groupId);
+            case PARK_GROUP -> isUnused(groupId, shards, migrations) && replicaTable.park(groupId);
+            case ABANDON_GROUP -> replicaTable.abandon(groupId, index);
             default -> throw new IllegalStateException("unknown placement action for group " + groupId);
         };
     }
@@ -116,9 +116,9 @@ final class ClusterReplicas {
      * Returns whether the group's target nodes are still those that the plan was based on. An operator request passes
      * an empty list, which always matches.
      */
-    private boolean isWanted(int groupId, List<Integer> seen) {
-        GroupReplicas group = record.of(groupId);
-        return seen.isEmpty() || (group != null && group.wanted().equals(seen));
+    private boolean hasExpectedTarget(int groupId, List<Integer> expected) {
+        GroupReplicas group = replicaTable.get(groupId);
+        return expected.isEmpty() || (group != null && group.desiredVoters().equals(expected));
     }
 
     private static List<Integer> nodes(PlacementCommandDecoder command, ReplicaRole role) {
@@ -132,7 +132,7 @@ final class ClusterReplicas {
     }
 
     /** Returns whether the group owns no shard and takes part in no migration, so that it may leave the table. */
-    private static boolean isFree(int groupId, ShardTable shards, List<MigrationTable.Entry> migrations) {
+    private static boolean isUnused(int groupId, ShardTable shards, List<MigrationTable.Entry> migrations) {
         for (int shard = 0; shard < shards.shardCount(); shard++) {
             if (shards.groupOf(shard) == groupId) {
                 return false;
@@ -144,28 +144,28 @@ final class ClusterReplicas {
     }
 
     private ShardTable withGroups(ShardTable shards) {
-        List<ShardGroup> before = shards.groups();
-        List<ShardGroup> groups = new ArrayList<>(before.size());
-        for (ShardGroup group : before) {
-            if (view.of(group.groupId()) == null) {
+        List<ShardGroup> previous = shards.groups();
+        List<ShardGroup> groups = new ArrayList<>(previous.size());
+        for (ShardGroup group : previous) {
+            if (view.group(group.groupId()) == null) {
                 groups.add(group);
             }
         }
         for (GroupReplicas group : view.groups()) {
             if (group.phase().isInTable()) {
                 // Reuse unchanged entries: a command affects one group out of possibly thousands.
-                ShardGroup known = groups.size() < before.size() ? before.get(groups.size()) : null;
-                List<Integer> members = group.isReported() ? group.voters() : group.wanted();
-                if (known != null
-                        && known.groupId() == group.groupId()
-                        && known.members().equals(members)) {
-                    groups.add(known);
+                ShardGroup existing = groups.size() < previous.size() ? previous.get(groups.size()) : null;
+                List<Integer> members = group.isReported() ? group.voters() : group.desiredVoters();
+                if (existing != null
+                        && existing.groupId() == group.groupId()
+                        && existing.members().equals(members)) {
+                    groups.add(existing);
                 } else {
                     groups.add(new ShardGroup(group.groupId(), shards.leaderOf(group.groupId()), members));
                 }
             }
         }
         groups.sort(Comparator.comparingInt(ShardGroup::groupId));
-        return groups.equals(before) ? shards : shards.withGroups(groups);
+        return groups.equals(previous) ? shards : shards.withGroups(groups);
     }
 }

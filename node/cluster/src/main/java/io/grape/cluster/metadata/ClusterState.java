@@ -3,7 +3,7 @@ package io.grape.cluster.metadata;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.FormClusterDecoder;
+import io.grape.codecs.sbe.BootstrapClusterDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MigrationCommandDecoder;
 import io.grape.codecs.sbe.PlacementCommandDecoder;
@@ -13,11 +13,11 @@ import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardHash;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
-import io.grape.shards.migration.HandoffGuards;
+import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.rebalance.RebalanceRun;
 import io.grape.shards.rebalance.RebalanceState;
-import io.grape.shards.rebalance.RunMove;
+import io.grape.shards.rebalance.RebalanceMove;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.state.GroupCommands;
 import java.nio.ByteBuffer;
@@ -63,11 +63,11 @@ public final class ClusterState implements GroupCommands {
     private final MigrationCommandDecoder command = new MigrationCommandDecoder();
     private final PlacementCommandDecoder placement = new PlacementCommandDecoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private volatile List<MigrationTable.Entry> published = List.of();
-    private volatile List<MigrationTable.Entry> live = List.of();
+    private volatile List<MigrationTable.Entry> allMigrations = List.of();
+    private volatile List<MigrationTable.Entry> activeMigrations = List.of();
     private volatile long migrationsHash;
     private volatile long rebalanceHash = Arrays.hashCode(rebalance.encode());
-    private volatile boolean formed;
+    private volatile boolean bootstrapped;
     private volatile NodeRegistry registry = NodeRegistry.EMPTY;
     /**
      * The table as of the applied index. Unlike the router's table, it can move backwards when a snapshot is loaded.
@@ -76,11 +76,11 @@ public final class ClusterState implements GroupCommands {
 
     /** @param router supplies the initial shard table and receives every update */
     public ClusterState(ShardRouter router) {
-        this(router, HandoffGuards.ALL);
+        this(router, MigrationGuards.ALL);
     }
 
     /** Allows simulations to disable individual safety checks. Production code enables all of them. */
-    public ClusterState(ShardRouter router, HandoffGuards guards) {
+    public ClusterState(ShardRouter router, MigrationGuards guards) {
         this.router = router;
         this.table = router.table();
         this.replicas = new ClusterReplicas(table);
@@ -89,8 +89,8 @@ public final class ClusterState implements GroupCommands {
     }
 
     /** Returns whether the bootstrap entry has been applied. Thread-safe. */
-    public boolean isFormed() {
-        return formed;
+    public boolean isBootstrapped() {
+        return bootstrapped;
     }
 
     /** Returns the nodes added or removed since bootstrap. Thread-safe. */
@@ -120,42 +120,42 @@ public final class ClusterState implements GroupCommands {
 
     @Override
     public ErrorCode changeNode(int nodeId, String endpoint, boolean isForced) {
-        boolean leaves = endpoint.isEmpty();
-        if (leaves && !isForced && replicas.view().names(nodeId)) {
+        boolean isRemoval = endpoint.isEmpty();
+        if (isRemoval && !isForced && replicas.view().usesNode(nodeId)) {
             return ErrorCode.NODE_NOT_EMPTY;
         }
-        ErrorCode code = registry.judge(nodeId, endpoint);
+        ErrorCode code = registry.validate(nodeId, endpoint);
         if (code == ErrorCode.OK) {
-            if (!leaves && registry.isRemoved(nodeId)) {
-                replicas.comesAgain(nodeId);
+            if (!isRemoval && registry.isRemoved(nodeId)) {
+                replicas.onNodeRejoined(nodeId);
             }
             registry = registry.with(nodeId, endpoint);
-            nameMember(nodeId, !leaves);
+            updateMetadataMembers(nodeId, !isRemoval);
         }
         return code;
     }
 
     @Override
     public ErrorCode validateNode(int nodeId, String endpoint) {
-        return MemberConfig.isNode(nodeId, endpoint) ? ErrorCode.OK : ErrorCode.INVALID_CONFIGURATION;
+        return MemberConfig.isValid(nodeId, endpoint) ? ErrorCode.OK : ErrorCode.INVALID_CONFIGURATION;
     }
 
     /** Every node replicates the metadata group. The members of data groups are chosen by the placement planner. */
-    private void nameMember(int nodeId, boolean joins) {
+    private void updateMetadataMembers(int nodeId, boolean isAddition) {
         List<ShardGroup> groups = new ArrayList<>();
         for (ShardGroup group : table.groups()) {
             List<Integer> members = new ArrayList<>(group.members());
             if (group.groupId() == HostedGroups.METADATA) {
                 members.removeIf(member -> member == nodeId);
-                if (joins) {
+                if (isAddition) {
                     members.add(nodeId);
                 }
             }
             groups.add(new ShardGroup(group.groupId(), ShardGroup.NO_LEADER, members));
         }
-        ShardTable changed = table.withGroups(groups);
-        if (!changed.groups().equals(table.groups())) {
-            install(changed);
+        ShardTable updated = table.withGroups(groups);
+        if (!updated.groups().equals(table.groups())) {
+            install(updated);
         }
     }
 
@@ -167,17 +167,17 @@ public final class ClusterState implements GroupCommands {
 
     @Override
     public boolean apply(int templateId, long index, DirectBuffer payload, int offset, int length) {
-        if (templateId == FormClusterDecoder.TEMPLATE_ID) {
-            onForm(new FormClusterDecoder().wrapAndApplyHeader(payload, offset, new MessageHeaderDecoder()));
+        if (templateId == BootstrapClusterDecoder.TEMPLATE_ID) {
+            onBootstrap(new BootstrapClusterDecoder().wrapAndApplyHeader(payload, offset, new MessageHeaderDecoder()));
             return true;
         }
         if (templateId == MigrationCommandDecoder.TEMPLATE_ID) {
-            for (int at = offset;
-                    at < offset + length;
-                    at += MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
-                onMigration(command.wrapAndApplyHeader(payload, at, header));
+            for (int position = offset;
+                    position < offset + length;
+                    position += MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength()) {
+                onMigration(command.wrapAndApplyHeader(payload, position, header));
             }
-            publish();
+            publishMigrations();
             return true;
         }
         if (templateId == PlacementCommandDecoder.TEMPLATE_ID) {
@@ -192,15 +192,15 @@ public final class ClusterState implements GroupCommands {
         return false;
     }
 
-    private void onRebalance(RebalanceCommandDecoder asked) {
-        long runId = asked.runId();
-        switch (asked.action()) {
-            case PAUSE -> rebalance.pause(true);
-            case RESUME -> rebalance.pause(false);
+    private void onRebalance(RebalanceCommandDecoder decoder) {
+        long runId = decoder.runId();
+        switch (decoder.action()) {
+            case PAUSE -> rebalance.setPaused(true);
+            case RESUME -> rebalance.setPaused(false);
             case RUN -> {
-                List<RunMove> moves = new ArrayList<>();
-                for (RebalanceCommandDecoder.MovesDecoder move : asked.moves()) {
-                    moves.add(new RunMove(
+                List<RebalanceMove> moves = new ArrayList<>();
+                for (RebalanceCommandDecoder.MovesDecoder move : decoder.moves()) {
+                    moves.add(new RebalanceMove(
                             move.shard(),
                             move.source(),
                             move.destination(),
@@ -208,31 +208,31 @@ public final class ClusterState implements GroupCommands {
                             move.bytes(),
                             move.migrationId()));
                 }
-                rebalance.begin(runId, moves);
+                rebalance.start(runId, moves);
             }
-            case END -> rebalance.end(runId);
+            case END -> rebalance.finish(runId);
             default -> throw new IllegalStateException("unknown action for rebalance run " + runId);
         }
     }
 
     /** Returns the current or most recent rebalance run. Thread-safe. */
     public RebalanceRun rebalance() {
-        return rebalance.run();
+        return rebalance.currentRun();
     }
 
-    private void publish() {
-        published = migrations.all();
-        live = migrations.live();
+    private void publishMigrations() {
+        allMigrations = migrations.all();
+        activeMigrations = migrations.active();
         migrationsHash = migrations.hash();
     }
 
-    private void onMigration(MigrationCommandDecoder asked) {
-        int shard = asked.shard();
-        long id = asked.migrationId();
-        switch (asked.action()) {
+    private void onMigration(MigrationCommandDecoder decoder) {
+        int shard = decoder.shard();
+        long id = decoder.migrationId();
+        switch (decoder.action()) {
             case START -> {
-                if (asked.destination() != HostedGroups.METADATA) {
-                    migrations.start(table, shard, asked.source(), asked.destination(), id);
+                if (decoder.destination() != HostedGroups.METADATA) {
+                    migrations.start(table, shard, decoder.source(), decoder.destination(), id);
                 }
             }
             case READY -> migrations.ready(shard, id);
@@ -243,49 +243,49 @@ public final class ClusterState implements GroupCommands {
         }
     }
 
-    private void onPlacement(PlacementCommandDecoder asked) {
-        ShardTable changed = replicas.apply(asked, table, migrations.live());
-        if (!changed.equals(table)) {
-            install(changed);
+    private void onPlacement(PlacementCommandDecoder decoder) {
+        ShardTable updated = replicas.apply(decoder, table, migrations.active());
+        if (!updated.equals(table)) {
+            install(updated);
         }
     }
 
     /** Returns the latest migration of every shard that has had one, ordered by shard. Thread-safe. */
     public List<MigrationTable.Entry> migrations() {
-        return published;
+        return allMigrations;
     }
 
     /**
      * Returns the unfinished migrations, ordered by shard. The same list is returned until a migration changes.
      * Thread-safe.
      */
-    public List<MigrationTable.Entry> liveMigrations() {
-        return live;
+    public List<MigrationTable.Entry> activeMigrations() {
+        return activeMigrations;
     }
 
     /** Each node derives the initial table from its own configuration, so a node whose settings differ must stop. */
-    private void onForm(FormClusterDecoder form) {
-        if (formed) {
+    private void onBootstrap(BootstrapClusterDecoder bootstrap) {
+        if (bootstrapped) {
             return;
         }
         int groups = (int) table.groups().stream()
                 .filter(group -> group.groupId() != HostedGroups.METADATA)
                 .count();
-        if (form.shardCount() != table.shardCount()
-                || form.groupCount() != groups
-                || form.hashVersion() != ShardHash.VERSION) {
+        if (bootstrap.shardCount() != table.shardCount()
+                || bootstrap.groupCount() != groups
+                || bootstrap.hashVersion() != ShardHash.VERSION) {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.INVALID_CONFIGURATION,
-                    "the cluster was bootstrapped with " + form.shardCount() + " shards, " + form.groupCount() + " groups and hash version " + form.hashVersion() + ", but this node was started with " + table.shardCount() + ", " + groups + " and " + ShardHash.VERSION + ": set cluster.shards and cluster.groups to the cluster's values",
+                    "the cluster was bootstrapped with " + bootstrap.shardCount() + " shards, " + bootstrap.groupCount() + " groups and hash version " + bootstrap.hashVersion() + ", but this node was started with " + table.shardCount() + ", " + groups + " and " + ShardHash.VERSION + ": set cluster.shards and cluster.groups to the cluster's values",
                     null);
         }
-        formed = true;
+        bootstrapped = true;
     }
 
     @Override
     @HotPath
-    public ErrorCode judge(int collectionId, long idMost, long idLeast) {
+    public ErrorCode checkOwnership(int collectionId, long idHigh, long idLow) {
         return ErrorCode.NOT_OWNER;
     }
 
@@ -293,44 +293,44 @@ public final class ClusterState implements GroupCommands {
     public byte[] save() {
         ShardTable saved = table;
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(1024);
-        int at = putInt(out, 0, VERSION);
-        at = putInt(out, at, formed ? 1 : 0);
-        out.putLong(at, saved.epoch(), ByteOrder.LITTLE_ENDIAN);
-        at = putInt(out, at + Long.BYTES, saved.shardCount());
-        at = registry.encode(out, at);
-        at = putInt(out, at, saved.groups().size());
+        int position = putInt(out, 0, VERSION);
+        position = putInt(out, position, bootstrapped ? 1 : 0);
+        out.putLong(position, saved.epoch(), ByteOrder.LITTLE_ENDIAN);
+        position = putInt(out, position + Long.BYTES, saved.shardCount());
+        position = registry.encode(out, position);
+        position = putInt(out, position, saved.groups().size());
         for (ShardGroup group : saved.groups()) {
-            at = putInt(out, at, group.groupId());
-            at = putInt(out, at, group.members().size());
+            position = putInt(out, position, group.groupId());
+            position = putInt(out, position, group.members().size());
             for (int member : group.members()) {
-                at = putInt(out, at, member);
+                position = putInt(out, position, member);
             }
         }
         for (int shard = 0; shard < saved.shardCount(); shard++) {
-            out.putShort(at, (short) saved.groupOf(shard), ByteOrder.LITTLE_ENDIAN);
-            at += Short.BYTES;
+            out.putShort(position, (short) saved.groupOf(shard), ByteOrder.LITTLE_ENDIAN);
+            position += Short.BYTES;
         }
         for (int shard = 0; shard < saved.shardCount(); shard++) {
-            out.putLong(at, saved.shardEpoch(shard), ByteOrder.LITTLE_ENDIAN);
-            at += Long.BYTES;
+            out.putLong(position, saved.shardEpoch(shard), ByteOrder.LITTLE_ENDIAN);
+            position += Long.BYTES;
         }
-        byte[] balanced = rebalance.encode();
-        at = putInt(out, at, balanced.length);
-        out.putBytes(at, balanced);
-        at += balanced.length;
-        byte[] placed = replicas.encode();
-        out.putBytes(at, placed);
-        at += placed.length;
-        byte[] moved = migrations.encode();
-        out.putBytes(at, moved);
-        byte[] bytes = new byte[at + moved.length];
+        byte[] rebalanceBytes = rebalance.encode();
+        position = putInt(out, position, rebalanceBytes.length);
+        out.putBytes(position, rebalanceBytes);
+        position += rebalanceBytes.length;
+        byte[] replicaBytes = replicas.encode();
+        out.putBytes(position, replicaBytes);
+        position += replicaBytes.length;
+        byte[] migrationBytes = migrations.encode();
+        out.putBytes(position, migrationBytes);
+        byte[] bytes = new byte[position + migrationBytes.length];
         out.getBytes(0, bytes);
         return bytes;
     }
 
-    private static int putInt(ExpandableArrayBuffer out, int at, int value) {
-        out.putInt(at, value, ByteOrder.LITTLE_ENDIAN);
-        return at + Integer.BYTES;
+    private static int putInt(ExpandableArrayBuffer out, int position, int value) {
+        out.putInt(position, value, ByteOrder.LITTLE_ENDIAN);
+        return position + Integer.BYTES;
     }
 
     private static ShardTable readTable(ByteBuffer in, long epoch, int shardCount) {
@@ -357,7 +357,7 @@ public final class ClusterState implements GroupCommands {
     }
 
     /** Extracts the shard table from state produced by {@link #save}. */
-    public static ShardTable savedTable(byte[] state) {
+    public static ShardTable decodeShardTable(byte[] state) {
         ByteBuffer in = ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN);
         in.position(2 * Integer.BYTES);
         long epoch = in.getLong();
@@ -373,25 +373,25 @@ public final class ClusterState implements GroupCommands {
         if (version != VERSION && version != VERSION_WITHOUT_REPLICAS) {
             throw new IllegalArgumentException("unsupported cluster state version " + version + ", expected " + VERSION);
         }
-        boolean wasFormed = in.getInt() == 1;
+        boolean wasBootstrapped = in.getInt() == 1;
         long epoch = in.getLong();
         int shardCount = in.getInt();
-        requireShards(shardCount);
+        checkShardCount(shardCount);
         NodeRegistry savedRegistry = NodeRegistry.decode(in);
         install(readTable(in, epoch, shardCount));
-        int balanced = in.getInt();
-        rebalance.decode(new UnsafeBuffer(state), in.position(), balanced);
+        int rebalanceLength = in.getInt();
+        rebalance.decode(new UnsafeBuffer(state), in.position(), rebalanceLength);
         rebalanceHash = Arrays.hashCode(rebalance.encode());
-        in.position(in.position() + balanced);
+        in.position(in.position() + rebalanceLength);
         if (version == VERSION_WITHOUT_REPLICAS) {
             replicas.reset(table);
         } else {
             replicas.decode(in);
         }
         migrations.decode(new UnsafeBuffer(state), in.position(), in.remaining());
-        publish();
+        publishMigrations();
         registry = savedRegistry;
-        formed = wasFormed;
+        bootstrapped = wasBootstrapped;
     }
 
     /**
@@ -399,7 +399,7 @@ public final class ClusterState implements GroupCommands {
      * here too. The group count is not: a node restored as the only member must be configured to include the groups
      * created since bootstrap.
      */
-    private void requireShards(int shardCount) {
+    private void checkShardCount(int shardCount) {
         if (shardCount != table.shardCount()) {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
@@ -412,7 +412,7 @@ public final class ClusterState implements GroupCommands {
     @Override
     public long hash() {
         return ((table.hashCode() * 31L + migrationsHash) * 31 + rebalanceHash) * 31
-                + (formed ? 1 : 0)
+                + (bootstrapped ? 1 : 0)
                 + registry.hashCode() * 0x9E37_79B9L
                 + replicas.hash() * 0x85EB_CA6BL;
     }

@@ -46,37 +46,37 @@ public record NodeRegistry(Map<Integer, String> nodes) {
     }
 
     /** Returns OK if the change is valid or already applied, otherwise the reason for rejecting it. */
-    ErrorCode judge(int nodeId, String endpoint) {
-        boolean isFull = !endpoint.isEmpty() && !isAdded(nodeId) && added() >= MAX_NODES;
-        boolean isElsewhere = isAdded(nodeId)
+    ErrorCode validate(int nodeId, String endpoint) {
+        boolean isFull = !endpoint.isEmpty() && !isAdded(nodeId) && addedCount() >= MAX_NODES;
+        boolean hasEndpointConflict = isAdded(nodeId)
                 && !endpoint.isEmpty()
                 && !nodes.getOrDefault(nodeId, REMOVED).equals(endpoint);
-        return isFull || isElsewhere ? ErrorCode.INVALID_CONFIGURATION : ErrorCode.OK;
+        return isFull || hasEndpointConflict ? ErrorCode.INVALID_CONFIGURATION : ErrorCode.OK;
     }
 
-    private long added() {
+    private long addedCount() {
         return nodes.values().stream().filter(endpoint -> !endpoint.isEmpty()).count();
     }
 
     /** Returns the registry after a change; an empty endpoint removes the node. */
     NodeRegistry with(int nodeId, String endpoint) {
-        Map<Integer, String> changed = new TreeMap<>(nodes);
-        changed.put(nodeId, endpoint);
-        return new NodeRegistry(changed);
+        Map<Integer, String> updated = new TreeMap<>(nodes);
+        updated.put(nodeId, endpoint);
+        return new NodeRegistry(updated);
     }
 
     int encode(MutableDirectBuffer out, int offset) {
-        int at = offset;
-        out.putInt(at, nodes.size(), ByteOrder.LITTLE_ENDIAN);
-        at += Integer.BYTES;
+        int position = offset;
+        out.putInt(position, nodes.size(), ByteOrder.LITTLE_ENDIAN);
+        position += Integer.BYTES;
         for (Map.Entry<Integer, String> node : new TreeMap<>(nodes).entrySet()) {
             byte[] endpoint = node.getValue().getBytes(StandardCharsets.UTF_8);
-            out.putInt(at, node.getKey(), ByteOrder.LITTLE_ENDIAN);
-            out.putInt(at + Integer.BYTES, endpoint.length, ByteOrder.LITTLE_ENDIAN);
-            out.putBytes(at + 2 * Integer.BYTES, endpoint);
-            at += 2 * Integer.BYTES + endpoint.length;
+            out.putInt(position, node.getKey(), ByteOrder.LITTLE_ENDIAN);
+            out.putInt(position + Integer.BYTES, endpoint.length, ByteOrder.LITTLE_ENDIAN);
+            out.putBytes(position + 2 * Integer.BYTES, endpoint);
+            position += 2 * Integer.BYTES + endpoint.length;
         }
-        return at;
+        return position;
     }
 
     /** Decodes the output of {@link #encode} from a little-endian buffer. */

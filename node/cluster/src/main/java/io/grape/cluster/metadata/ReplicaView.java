@@ -22,11 +22,11 @@ public record ReplicaView(List<GroupReplicas> groups, List<Drain> drains) {
     }
 
     /** Returns the group with the given id, or null if there is none. */
-    public @Nullable GroupReplicas of(int groupId) {
+    public @Nullable GroupReplicas group(int groupId) {
         // Fast path: group ids are assigned consecutively from 1.
-        int place = groupId - 1;
-        if (place >= 0 && place < groups.size() && groups.get(place).groupId() == groupId) {
-            return groups.get(place);
+        int index = groupId - 1;
+        if (index >= 0 && index < groups.size() && groups.get(index).groupId() == groupId) {
+            return groups.get(index);
         }
         for (GroupReplicas group : groups) {
             if (group.groupId() == groupId) {
@@ -37,7 +37,7 @@ public record ReplicaView(List<GroupReplicas> groups, List<Drain> drains) {
     }
 
     /** Returns the data groups that may own shards, in table order. Retiring groups are excluded. */
-    public List<Integer> owners(ShardTable table) {
+    public List<Integer> eligibleOwners(ShardTable table) {
         return table.groups().stream()
                 .map(ShardGroup::groupId)
                 .filter(groupId -> groupId != HostedGroups.METADATA && !isRetiring(groupId))
@@ -46,7 +46,7 @@ public record ReplicaView(List<GroupReplicas> groups, List<Drain> drains) {
 
     /** Returns whether the group is retiring, which means that its shards must migrate to other groups. */
     public boolean isRetiring(int groupId) {
-        GroupReplicas group = of(groupId);
+        GroupReplicas group = group(groupId);
         return group != null && group.phase() == GroupPhase.RETIRING;
     }
 
@@ -56,8 +56,8 @@ public record ReplicaView(List<GroupReplicas> groups, List<Drain> drains) {
     }
 
     /** Returns whether the node hosts, or has been assigned, a replica of any data group. */
-    public boolean names(int nodeId) {
-        return groups.stream().anyMatch(group -> group.names(nodeId));
+    public boolean usesNode(int nodeId) {
+        return groups.stream().anyMatch(group -> group.references(nodeId));
     }
 
     /** Returns whether the node is being drained. */

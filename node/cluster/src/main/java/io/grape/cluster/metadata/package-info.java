@@ -5,7 +5,7 @@
  *  metadata group (0)   catalog, shard table                  (ClusterState)   the source of truth
  *     |  applied on every node
  *     v
- *  CatalogSpreader: each data group's leader proposes the catalog to its own log
+ *  CatalogPropagator: each data group's leader proposes the catalog to its own log
  *     v
  *  data groups (1..G)   points, client sessions, owned shards (OwnedShards)    depend only on their own log
  * </pre>

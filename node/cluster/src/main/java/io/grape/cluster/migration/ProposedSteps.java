@@ -1,6 +1,6 @@
 package io.grape.cluster.migration;
 
-import io.grape.shards.migration.HandoffStep;
+import io.grape.shards.migration.MigrationStep;
 import io.grape.shards.migration.MigrationTable;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -15,36 +15,36 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProposedSteps {
     /** Delay before the first retry. */
-    static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    static final long RETRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final long LONGEST_AGAIN_NS = 4 * AGAIN_NS;
+    private static final long MAX_RETRY_INTERVAL_NS = 4 * RETRY_INTERVAL_NS;
 
-    private final Int2ObjectHashMap<Proposed> byShard = new Int2ObjectHashMap<>();
+    private final Int2ObjectHashMap<Proposal> byShard = new Int2ObjectHashMap<>();
 
-    private record Proposed(HandoffStep step, long migrationId, long atNs, long pauseNs) {}
+    private record Proposal(MigrationStep step, long migrationId, long proposedNs, long backoffNs) {}
 
-    boolean isDue(MigrationTable.Entry entry, HandoffStep step, long nowNs) {
-        Proposed last = same(entry, step);
-        return last == null || nowNs - last.atNs() >= last.pauseNs();
+    boolean isDue(MigrationTable.Entry entry, MigrationStep step, long nowNs) {
+        Proposal last = findMatching(entry, step);
+        return last == null || nowNs - last.proposedNs() >= last.backoffNs();
     }
 
-    boolean isRepetition(MigrationTable.Entry entry, HandoffStep step) {
-        return same(entry, step) != null;
+    boolean isRetry(MigrationTable.Entry entry, MigrationStep step) {
+        return findMatching(entry, step) != null;
     }
 
-    void proposed(MigrationTable.Entry entry, HandoffStep step, long nowNs) {
-        Proposed last = same(entry, step);
-        long pauseNs = last == null ? AGAIN_NS : Math.min(2 * last.pauseNs(), LONGEST_AGAIN_NS);
-        byShard.put(entry.shard(), new Proposed(step, entry.migration().migrationId(), nowNs, pauseNs));
+    void onProposed(MigrationTable.Entry entry, MigrationStep step, long nowNs) {
+        Proposal last = findMatching(entry, step);
+        long backoffNs = last == null ? RETRY_INTERVAL_NS : Math.min(2 * last.backoffNs(), MAX_RETRY_INTERVAL_NS);
+        byShard.put(entry.shard(), new Proposal(step, entry.migration().migrationId(), nowNs, backoffNs));
     }
 
     /** Discards the state of a shard whose migration has finished. */
-    void forget(int shard) {
+    void remove(int shard) {
         byShard.remove(shard);
     }
 
-    private @Nullable Proposed same(MigrationTable.Entry entry, HandoffStep step) {
-        Proposed last = byShard.get(entry.shard());
+    private @Nullable Proposal findMatching(MigrationTable.Entry entry, MigrationStep step) {
+        Proposal last = byShard.get(entry.shard());
         long id = entry.migration().migrationId();
         return last != null && last.step() == step && last.migrationId() == id ? last : null;
     }

@@ -8,26 +8,26 @@ import io.grape.codecs.sbe.ErrorCode;
  *
  * @param automatic whether the metadata leader starts rebalancing automatically
  * @param mibPerSecond per-node limit on migration traffic in each direction, from 1 to 65,536
- * @param digestSeconds interval between consistency checks of each group, or 0 to disable them
+ * @param consistencyCheckSeconds interval between consistency checks of each group, or 0 to disable them
  */
-public record BalanceSettings(boolean automatic, int mibPerSecond, int digestSeconds) {
-    private static final int MOST_MIB_PER_SECOND = 65_536;
+public record BalanceSettings(boolean automatic, int mibPerSecond, int consistencyCheckSeconds) {
+    private static final int MAX_MIB_PER_SECOND = 65_536;
     private static final int DEFAULT_MIB_PER_SECOND = 64;
-    private static final int DEFAULT_DIGEST_SECONDS = 3_600;
+    private static final int DEFAULT_CONSISTENCY_CHECK_SECONDS = 3_600;
 
     /** Validates the settings. */
     public BalanceSettings {
-        if (mibPerSecond < 1 || mibPerSecond > MOST_MIB_PER_SECOND) {
+        if (mibPerSecond < 1 || mibPerSecond > MAX_MIB_PER_SECOND) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, 
-                    "rebalance.mib-per-s: " + mibPerSecond + " must be between 1 and " + MOST_MIB_PER_SECOND);
+                    "rebalance.mib-per-s: " + mibPerSecond + " must be between 1 and " + MAX_MIB_PER_SECOND);
         }
-        if (digestSeconds < 0) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "consistency-check.interval-s: " + digestSeconds + " must not be negative");
+        if (consistencyCheckSeconds < 0) {
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "consistency-check.interval-s: " + consistencyCheckSeconds + " must not be negative");
         }
     }
 
     /** Returns the defaults: manual rebalancing, 64 MiB per second and hourly consistency checks. */
     public static BalanceSettings defaults() {
-        return new BalanceSettings(false, DEFAULT_MIB_PER_SECOND, DEFAULT_DIGEST_SECONDS);
+        return new BalanceSettings(false, DEFAULT_MIB_PER_SECOND, DEFAULT_CONSISTENCY_CHECK_SECONDS);
     }
 }

@@ -21,140 +21,140 @@ import org.jspecify.annotations.Nullable;
  * Aggregates per-shard load across the cluster. Each node reports changes in its load to the metadata leader, which
  * combines the reports.
  *
- * <p>A report covers at most {@value #MOST_SHARDS} shards and is sent at most every 100 ms, which limits traffic to
+ * <p>A report covers at most {@value #MAX_SHARDS_PER_REPORT} shards and is sent at most every 100 ms, which limits traffic to
  * 45 KiB per second per node. A shard is reported again when a rate changes by 10%, after 30 seconds, or when the
  * leader changes. Reported values expire after 90 seconds.
  *
  * <p>Reports are sent and received on the inbound agent's thread. The totals may be read from any thread.
  */
 public final class ClusterLoads {
-    private static final int MOST_SHARDS = 64;
-    private static final long TELL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long AGAIN_NS = TimeUnit.SECONDS.toNanos(30);
-    private static final long FORGOTTEN_NS = TimeUnit.SECONDS.toNanos(90);
-    private static final int NOBODY = -1;
+    private static final int MAX_SHARDS_PER_REPORT = 64;
+    private static final long REPORT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long REFRESH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long EXPIRY_NS = TimeUnit.SECONDS.toNanos(90);
+    private static final int NO_NODE = -1;
 
     private final int nodeId;
     private final IntSupplier leader;
-    private final Supplier<ShardLoad[]> own;
-    private final Map<Integer, HeardLoads> heard = new ConcurrentHashMap<>();
-    private final ShardLoad[] told;
-    private final long[] toldNs;
-    private final List<ShardLoad> news = new ArrayList<>();
+    private final Supplier<ShardLoad[]> localLoads;
+    private final Map<Integer, PeerLoadReport> peerReports = new ConcurrentHashMap<>();
+    private final ShardLoad[] reported;
+    private final long[] reportedNs;
+    private final List<ShardLoad> updates = new ArrayList<>();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(8 << 10);
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final ShardLoadsEncoder encoder = new ShardLoadsEncoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final ShardLoadsDecoder decoder = new ShardLoadsDecoder();
     /** The last sample that contained nothing to report. */
-    private ShardLoad @Nullable [] withoutNews;
+    private ShardLoad @Nullable [] unchangedSample;
 
-    private long withoutNewsNs;
-    private int toldTo = NOBODY;
-    private int next;
-    private long tellNs;
+    private long unchangedSampleNs;
+    private int lastLeaderId = NO_NODE;
+    private int nextShard;
+    private long lastReportNs;
     private volatile long nowNs;
 
     /**
      * @param nodeId the local node id
      * @param shards number of shards
      * @param leader supplies the metadata leader's id, or -1 if unknown
-     * @param own supplies the latest local sample, indexed by shard
+     * @param localLoads supplies the latest local sample, indexed by shard
      */
-    public ClusterLoads(int nodeId, int shards, IntSupplier leader, Supplier<ShardLoad[]> own) {
+    public ClusterLoads(int nodeId, int shards, IntSupplier leader, Supplier<ShardLoad[]> localLoads) {
         this.nodeId = nodeId;
         this.leader = leader;
-        this.own = own;
-        this.told = LoadSampler.nothing(shards);
-        this.toldNs = new long[shards];
+        this.localLoads = localLoads;
+        this.reported = LoadSampler.emptyLoads(shards);
+        this.reportedNs = new long[shards];
     }
 
     /** Returns an instance with no local load and no peers. */
     static ClusterLoads none(int shards) {
-        ShardLoad[] nothing = LoadSampler.nothing(shards);
-        return new ClusterLoads(NOBODY, shards, () -> NOBODY, () -> nothing);
+        ShardLoad[] empty = LoadSampler.emptyLoads(shards);
+        return new ClusterLoads(NO_NODE, shards, () -> NO_NODE, () -> empty);
     }
 
     /** Reports changed loads to the metadata leader, unless that is this node. Returns the number of messages sent. */
-    public int tell(PeerSender peers, long now) {
+    public int sendReport(PeerSender peers, long now) {
         nowNs = now;
-        if (now - tellNs < TELL_NS) {
+        if (now - lastReportNs < REPORT_INTERVAL_NS) {
             return 0;
         }
-        tellNs = now;
-        int to = leader.getAsInt();
-        if (to != toldTo) {
-            toldTo = to;
-            withoutNews = null;
-            ShardLoad[] nothing = LoadSampler.nothing(told.length);
-            System.arraycopy(nothing, 0, told, 0, told.length);
+        lastReportNs = now;
+        int leaderId = leader.getAsInt();
+        if (leaderId != lastLeaderId) {
+            lastLeaderId = leaderId;
+            unchangedSample = null;
+            ShardLoad[] empty = LoadSampler.emptyLoads(reported.length);
+            System.arraycopy(empty, 0, reported, 0, reported.length);
         }
-        return to < 0 || to == nodeId ? 0 : tell(peers, to, now);
+        return leaderId < 0 || leaderId == nodeId ? 0 : sendReport(peers, leaderId, now);
     }
 
     @SuppressWarnings("ReferenceEquality") // each sample is a new array that is never modified
-    private int tell(PeerSender peers, int to, long now) {
-        news.clear();
-        ShardLoad[] mine = own.get();
-        if (mine == withoutNews && now - withoutNewsNs < AGAIN_NS / 10) {
+    private int sendReport(PeerSender peers, int leaderId, long now) {
+        updates.clear();
+        ShardLoad[] sample = localLoads.get();
+        if (sample == unchangedSample && now - unchangedSampleNs < REFRESH_INTERVAL_NS / 10) {
             return 0;
         }
-        int looked = 0;
-        while (looked < mine.length && news.size() < MOST_SHARDS) {
-            ShardLoad load = mine[next];
-            boolean isKnown = !load.isNone() || !told[next].isNone();
-            boolean isNews = load.isNewsAfter(told[next]) || now - toldNs[next] >= AGAIN_NS;
-            if (isKnown && isNews) {
-                news.add(load);
+        int scanned = 0;
+        while (scanned < sample.length && updates.size() < MAX_SHARDS_PER_REPORT) {
+            ShardLoad load = sample[nextShard];
+            boolean hasLoad = !load.isEmpty() || !reported[nextShard].isEmpty();
+            boolean isDue = load.differsSignificantlyFrom(reported[nextShard]) || now - reportedNs[nextShard] >= REFRESH_INTERVAL_NS;
+            if (hasLoad && isDue) {
+                updates.add(load);
             }
-            next = (next + 1) % mine.length;
-            looked++;
+            nextShard = (nextShard + 1) % sample.length;
+            scanned++;
         }
-        if (news.isEmpty()) {
-            withoutNews = mine;
-            withoutNewsNs = now;
+        if (updates.isEmpty()) {
+            unchangedSample = sample;
+            unchangedSampleNs = now;
             return 0;
         }
-        if (!peers.send(to, buffer, 0, encode(news))) {
+        if (!peers.send(leaderId, buffer, 0, encode(updates))) {
             return 0;
         }
-        for (ShardLoad load : news) {
-            told[load.shard()] = load;
-            toldNs[load.shard()] = now;
+        for (ShardLoad load : updates) {
+            reported[load.shard()] = load;
+            reportedNs[load.shard()] = now;
         }
         return 1;
     }
 
     private int encode(List<ShardLoad> loads) {
-        ShardLoadsEncoder.ShardsEncoder each = encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
+        ShardLoadsEncoder.ShardsEncoder shardsEncoder = encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
                 .sourceNodeId(nodeId)
                 .shardsCount(loads.size());
         for (ShardLoad load : loads) {
-            each.next()
+            shardsEncoder.next()
                     .shard(load.shard())
                     .groupId(load.groupId())
-                    .reads((float) load.now().reads())
-                    .writes((float) load.now().writes())
-                    .bytes((float) load.now().bytes())
-                    .cpuNs((float) load.now().cpuNs())
-                    .longReads((float) load.usual().reads())
-                    .longWrites((float) load.usual().writes())
-                    .longBytes((float) load.usual().bytes())
-                    .longCpuNs((float) load.usual().cpuNs())
+                    .reads((float) load.shortTerm().reads())
+                    .writes((float) load.shortTerm().writes())
+                    .bytes((float) load.shortTerm().bytes())
+                    .cpuNs((float) load.shortTerm().cpuNs())
+                    .longReads((float) load.longTerm().reads())
+                    .longWrites((float) load.longTerm().writes())
+                    .longBytes((float) load.longTerm().bytes())
+                    .longCpuNs((float) load.longTerm().cpuNs())
                     .rows(load.rows())
                     .deletedRows(load.deletedRows())
-                    .heldBytes(load.heldBytes());
+                    .storedBytes(load.storedBytes());
         }
         return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
     }
 
     /** Stores a load report received from another node. */
-    public void heard(DirectBuffer message, int offset, long now) {
+    public void onReport(DirectBuffer message, int offset, long now) {
         decoder.wrapAndApplyHeader(message, offset, header);
-        HeardLoads of = heard.computeIfAbsent(decoder.sourceNodeId(), node -> new HeardLoads(told.length));
+        PeerLoadReport report = peerReports.computeIfAbsent(decoder.sourceNodeId(), node -> new PeerLoadReport(reported.length));
         for (ShardLoadsDecoder.ShardsDecoder shard : decoder.shards()) {
-            if (shard.shard() >= 0 && shard.shard() < told.length) {
-                of.put(shard, now);
+            if (shard.shard() >= 0 && shard.shard() < reported.length) {
+                report.put(shard, now);
             }
         }
     }
@@ -163,21 +163,21 @@ public final class ClusterLoads {
      * Fills the arrays with each shard's long-term CPU rate and stored bytes, as {@link #all} would report them,
      * without allocating per shard. Thread-safe.
      */
-    void forPlans(double[] usualCpuNs, long[] heldBytes) {
-        for (ShardLoad load : own.get()) {
-            usualCpuNs[load.shard()] = load.usual().cpuNs();
-            heldBytes[load.shard()] = load.heldBytes();
+    void copyPlannerInputs(double[] longTermCpuNs, long[] storedBytes) {
+        for (ShardLoad load : localLoads.get()) {
+            longTermCpuNs[load.shard()] = load.longTerm().cpuNs();
+            storedBytes[load.shard()] = load.storedBytes();
         }
-        heard.values().forEach(node -> node.addAfter(nowNs - FORGOTTEN_NS, usualCpuNs, heldBytes));
+        peerReports.values().forEach(node -> node.addIfNewer(nowNs - EXPIRY_NS, longTermCpuNs, storedBytes));
     }
 
     /** Returns the combined local and reported loads, indexed by shard. Thread-safe. */
     public ShardLoad[] all() {
-        ShardLoad[] sums = own.get().clone();
-        long sinceNs = nowNs - FORGOTTEN_NS;
-        for (HeardLoads node : heard.values()) {
+        ShardLoad[] sums = localLoads.get().clone();
+        long sinceNs = nowNs - EXPIRY_NS;
+        for (PeerLoadReport node : peerReports.values()) {
             for (int shard = 0; shard < sums.length; shard++) {
-                ShardLoad last = node.after(sinceNs, shard);
+                ShardLoad last = node.getIfNewer(sinceNs, shard);
                 if (last != null) {
                     boolean isUnknown = sums[shard].groupId() == 0;
                     sums[shard] = isUnknown ? last.plus(sums[shard]) : sums[shard].plus(last);

@@ -1,6 +1,6 @@
 package io.grape.cluster.monitor;
 
-import io.grape.shards.load.LoadMeasure;
+import io.grape.shards.load.LoadMetric;
 import io.grape.shards.load.ShardCounters;
 import io.grape.shards.load.ShardLoad;
 import io.grape.shards.load.ShardLoadTracker;
@@ -25,24 +25,24 @@ final class GroupLoads {
     private final Supplier<ShardContents> contents;
     private final Supplier<RowCounts> rows;
     private final ShardLoadTracker tracker;
-    private final @Nullable Work[] shards;
-    /** The shards that have a {@link Work} entry. The set is sparse when there are many groups. */
-    private final BitSet known = new BitSet();
+    private final @Nullable ShardWork[] shards;
+    /** The shards that have a {@link ShardWork} entry. The set is sparse when there are many groups. */
+    private final BitSet trackedShards = new BitSet();
 
     private long searches;
     private long total = -1;
-    private ShardContents lastHeld = ShardContents.NONE;
-    private long lastWalk;
-    private double allReadWork;
-    private double allWriteWork;
+    private ShardContents lastContents = ShardContents.NONE;
+    private long lastScan;
+    private double totalReadWork;
+    private double totalWriteWork;
 
     /** A shard's last counter values and its work units since the previous sample. */
-    private static final class Work {
+    private static final class ShardWork {
         private long reads;
         private long writes;
         private long bytes;
-        private double ofReading;
-        private double ofWriting;
+        private double readWork;
+        private double writeWork;
     }
 
     /**
@@ -61,83 +61,83 @@ final class GroupLoads {
         this.contents = contents;
         this.rows = rows;
         this.tracker = new ShardLoadTracker(shardCount, nowNs);
-        this.shards = new Work[shardCount];
+        this.shards = new ShardWork[shardCount];
     }
 
     /** Collects the counter increments since the previous call. */
-    void count() {
+    void collectCounters() {
         long newTotal = counters.total();
-        ShardContents held = contents.get();
-        RowCounts counted = rows.get();
-        boolean rested = newTotal == total && held.equals(lastHeld) && counted.walk() == lastWalk;
-        if (rested && allReadWork + allWriteWork == 0) {
+        ShardContents shardContents = contents.get();
+        RowCounts rowCounts = rows.get();
+        boolean isUnchanged = newTotal == total && shardContents.equals(lastContents) && rowCounts.scanNumber() == lastScan;
+        if (isUnchanged && totalReadWork + totalWriteWork == 0) {
             return;
         }
         total = newTotal;
-        lastHeld = held;
-        lastWalk = counted.walk();
+        lastContents = shardContents;
+        lastScan = rowCounts.scanNumber();
         long newSearches = counters.searches() - searches;
         searches += newSearches;
-        long allRows = 0;
+        long totalRows = 0;
         for (int shard = 0; shard < shards.length; shard++) {
-            allRows += rows(counted, held, shard);
+            totalRows += rowCount(rowCounts, shardContents, shard);
         }
-        allRows = Math.max(1, allRows);
-        allReadWork = 0;
-        allWriteWork = 0;
+        totalRows = Math.max(1, totalRows);
+        totalReadWork = 0;
+        totalWriteWork = 0;
         for (int shard = 0; shard < shards.length; shard++) {
-            boolean isMine = held.digests().containsKey(shard) || counted.live(shard) > 0;
-            Work work = shards[shard];
+            boolean isOwned = shardContents.digests().containsKey(shard) || rowCounts.live(shard) > 0;
+            ShardWork work = shards[shard];
             if (work == null) {
-                if (!isMine && counted.deleted(shard) + counters.reads(shard) + counters.writes(shard) == 0) {
+                if (!isOwned && rowCounts.deleted(shard) + counters.reads(shard) + counters.writes(shard) == 0) {
                     continue;
                 }
-                work = new Work();
+                work = new ShardWork();
                 shards[shard] = work;
-                known.set(shard);
+                trackedShards.set(shard);
             }
-            long read = counters.reads(shard) - work.reads;
-            long wrote = counters.writes(shard) - work.writes;
-            long length = counters.bytes(shard) - work.bytes;
-            work.reads += read;
-            work.writes += wrote;
-            work.bytes += length;
-            tracker.add(shard, LoadMeasure.READS, read + (isMine ? newSearches : 0));
-            tracker.add(shard, LoadMeasure.WRITES, wrote);
-            tracker.add(shard, LoadMeasure.BYTES, length);
-            double ofSearch = (double) rows(counted, held, shard) / (double) allRows;
+            long newReads = counters.reads(shard) - work.reads;
+            long newWrites = counters.writes(shard) - work.writes;
+            long newBytes = counters.bytes(shard) - work.bytes;
+            work.reads += newReads;
+            work.writes += newWrites;
+            work.bytes += newBytes;
+            tracker.add(shard, LoadMetric.READS, newReads + (isOwned ? newSearches : 0));
+            tracker.add(shard, LoadMetric.WRITES, newWrites);
+            tracker.add(shard, LoadMetric.BYTES, newBytes);
+            double rowFraction = (double) rowCount(rowCounts, shardContents, shard) / (double) totalRows;
             // A search is charged for every row, and a point read for one.
-            work.ofReading = (double) read + (double) newSearches * ofSearch * (double) allRows;
-            work.ofWriting = (double) (length + wrote);
-            allReadWork += work.ofReading;
-            allWriteWork += work.ofWriting;
+            work.readWork = (double) newReads + (double) newSearches * rowFraction * (double) totalRows;
+            work.writeWork = (double) (newBytes + newWrites);
+            totalReadWork += work.readWork;
+            totalWriteWork += work.writeWork;
         }
     }
 
-    private static long rows(RowCounts counted, ShardContents held, int shard) {
-        return counted.isKnown() ? counted.live(shard) : held.digest(shard).rows();
+    private static long rowCount(RowCounts rowCounts, ShardContents shardContents, int shard) {
+        return rowCounts.isAvailable() ? rowCounts.live(shard) : shardContents.digest(shard).rows();
     }
 
     double readWork() {
-        return allReadWork;
+        return totalReadWork;
     }
 
     double writeWork() {
-        return allWriteWork;
+        return totalWriteWork;
     }
 
     /**
      * Apportions CPU time to the shards and takes a sample.
      *
-     * @param readNsAWork query thread CPU time per unit of {@link #readWork}
-     * @param writeNsAWork apply thread CPU time per unit of {@link #writeWork}
+     * @param readNsPerUnit query thread CPU time per unit of {@link #readWork}
+     * @param writeNsPerUnit apply thread CPU time per unit of {@link #writeWork}
      */
-    void sample(double readNsAWork, double writeNsAWork, long nowNs) {
-        for (int shard = known.nextSetBit(0); shard >= 0; shard = known.nextSetBit(shard + 1)) {
-            Work work = shards[shard];
+    void sample(double readNsPerUnit, double writeNsPerUnit, long nowNs) {
+        for (int shard = trackedShards.nextSetBit(0); shard >= 0; shard = trackedShards.nextSetBit(shard + 1)) {
+            ShardWork work = shards[shard];
             if (work != null) {
-                double cpuNs = work.ofReading * readNsAWork + work.ofWriting * writeNsAWork;
-                tracker.add(shard, LoadMeasure.CPU_NS, (long) cpuNs);
+                double cpuNs = work.readWork * readNsPerUnit + work.writeWork * writeNsPerUnit;
+                tracker.add(shard, LoadMetric.CPU_NS, (long) cpuNs);
             }
         }
         tracker.sample(nowNs);
@@ -147,41 +147,41 @@ final class GroupLoads {
      * Adds each shard's latest rates and size to the node's totals. Two local groups can both have load for a shard
      * that migrated between them.
      */
-    void addTo(ShardLoad[] all) {
-        ShardContents held = contents.get();
-        RowCounts counted = rows.get();
-        for (int shard = known.nextSetBit(0); shard >= 0; shard = known.nextSetBit(shard + 1)) {
-            ShardLoad load = load(shard, held, counted);
-            if (!load.isNone()) {
-                all[shard] = all[shard].isNone() ? load : load.plus(all[shard]);
+    void addTo(ShardLoad[] totals) {
+        ShardContents shardContents = contents.get();
+        RowCounts rowCounts = rows.get();
+        for (int shard = trackedShards.nextSetBit(0); shard >= 0; shard = trackedShards.nextSetBit(shard + 1)) {
+            ShardLoad load = load(shard, shardContents, rowCounts);
+            if (!load.isEmpty()) {
+                totals[shard] = totals[shard].isEmpty() ? load : load.plus(totals[shard]);
             }
         }
     }
 
-    private ShardLoad load(int shard, ShardContents held, RowCounts counted) {
+    private ShardLoad load(int shard, ShardContents shardContents, RowCounts rowCounts) {
         return new ShardLoad(
                 shard,
                 groupId,
                 new ShardLoad.Rates(
-                        shortRate(shard, LoadMeasure.READS),
-                        shortRate(shard, LoadMeasure.WRITES),
-                        shortRate(shard, LoadMeasure.BYTES),
-                        shortRate(shard, LoadMeasure.CPU_NS)),
+                        shortRate(shard, LoadMetric.READS),
+                        shortRate(shard, LoadMetric.WRITES),
+                        shortRate(shard, LoadMetric.BYTES),
+                        shortRate(shard, LoadMetric.CPU_NS)),
                 new ShardLoad.Rates(
-                        longRate(shard, LoadMeasure.READS),
-                        longRate(shard, LoadMeasure.WRITES),
-                        longRate(shard, LoadMeasure.BYTES),
-                        longRate(shard, LoadMeasure.CPU_NS)),
-                rows(counted, held, shard),
-                counted.deleted(shard),
-                held.bytes(shard));
+                        longRate(shard, LoadMetric.READS),
+                        longRate(shard, LoadMetric.WRITES),
+                        longRate(shard, LoadMetric.BYTES),
+                        longRate(shard, LoadMetric.CPU_NS)),
+                rowCount(rowCounts, shardContents, shard),
+                rowCounts.deleted(shard),
+                shardContents.bytes(shard));
     }
 
-    double shortRate(int shard, LoadMeasure measure) {
-        return tracker.shortRate(shard, measure);
+    double shortRate(int shard, LoadMetric metric) {
+        return tracker.shortTermRate(shard, metric);
     }
 
-    double longRate(int shard, LoadMeasure measure) {
-        return tracker.longRate(shard, measure);
+    double longRate(int shard, LoadMetric metric) {
+        return tracker.longTermRate(shard, metric);
     }
 }

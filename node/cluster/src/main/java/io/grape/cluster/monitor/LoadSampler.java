@@ -1,7 +1,7 @@
 package io.grape.cluster.monitor;
 
 import io.grape.shards.load.ShardLoad;
-import io.grape.store.digest.RowCensus;
+import io.grape.store.digest.ShardRowCounter;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoadSampler {
     private final List<GroupLoads> groups;
-    private final List<RowCensus> censuses;
-    private final ShardLoad[] nothing;
+    private final List<ShardRowCounter> rowCounters;
+    private final ShardLoad[] emptyLoads;
     private final Supplier<Workers> workers;
     private long readCpuNs;
     private long writeCpuNs;
@@ -22,62 +22,62 @@ final class LoadSampler {
     /**
      * The threads whose CPU time is apportioned to shards.
      *
-     * @param reads the thread that serves reads, or null before it starts
-     * @param applies the thread that applies entries, or null before it starts
+     * @param queryThread the thread that serves reads, or null before it starts
+     * @param applyThread the thread that applies entries, or null before it starts
      */
-    record Workers(@Nullable Thread reads, @Nullable Thread applies) {}
+    record Workers(@Nullable Thread queryThread, @Nullable Thread applyThread) {}
 
-    LoadSampler(List<GroupLoads> groups, List<RowCensus> censuses, int shardCount, Supplier<Workers> workers) {
+    LoadSampler(List<GroupLoads> groups, List<ShardRowCounter> rowCounters, int shardCount, Supplier<Workers> workers) {
         this.groups = List.copyOf(groups);
-        this.censuses = List.copyOf(censuses);
+        this.rowCounters = List.copyOf(rowCounters);
         this.workers = workers;
-        this.nothing = nothing(shardCount);
-        this.loads = nothing;
+        this.emptyLoads = emptyLoads(shardCount);
+        this.loads = emptyLoads;
     }
 
-    /** Counts up to {@code rows} more rows in each group. Returns whether any remain. */
-    boolean count(int rows, long nowNs) {
+    /** Counts up to {@code maxRows} more rows in each group. Returns whether any remain. */
+    boolean countRows(int maxRows, long nowNs) {
         boolean isCounting = false;
-        for (RowCensus census : censuses) {
-            isCounting |= census.doWork(rows, nowNs);
+        for (ShardRowCounter rowCounter : rowCounters) {
+            isCounting |= rowCounter.doWork(maxRows, nowNs);
         }
         return isCounting;
     }
 
     void close() {
-        censuses.forEach(RowCensus::close);
+        rowCounters.forEach(ShardRowCounter::close);
     }
 
     void sample(long nowNs) {
-        Workers now = workers.get();
-        long readNs = ThreadTimes.cpuNs(now.reads());
-        long writeNs = ThreadTimes.cpuNs(now.applies());
-        groups.forEach(GroupLoads::count);
+        Workers threads = workers.get();
+        long readNs = ThreadTimes.cpuNs(threads.queryThread());
+        long writeNs = ThreadTimes.cpuNs(threads.applyThread());
+        groups.forEach(GroupLoads::collectCounters);
         double readWork = groups.stream().mapToDouble(GroupLoads::readWork).sum();
         double writeWork = groups.stream().mapToDouble(GroupLoads::writeWork).sum();
         // Idle threads also use CPU time, which is not charged to any shard.
-        double readNsAWork = readWork == 0 ? 0 : (double) Math.max(0, readNs - readCpuNs) / readWork;
-        double writeNsAWork = writeWork == 0 ? 0 : (double) Math.max(0, writeNs - writeCpuNs) / writeWork;
+        double readNsPerUnit = readWork == 0 ? 0 : (double) Math.max(0, readNs - readCpuNs) / readWork;
+        double writeNsPerUnit = writeWork == 0 ? 0 : (double) Math.max(0, writeNs - writeCpuNs) / writeWork;
         readCpuNs = readNs;
         writeCpuNs = writeNs;
         for (GroupLoads group : groups) {
-            group.sample(readNsAWork, writeNsAWork, nowNs);
+            group.sample(readNsPerUnit, writeNsPerUnit, nowNs);
         }
         loads = collect();
     }
 
     private ShardLoad[] collect() {
-        ShardLoad[] all = nothing.clone();
-        groups.forEach(group -> group.addTo(all));
-        return all;
+        ShardLoad[] totals = emptyLoads.clone();
+        groups.forEach(group -> group.addTo(totals));
+        return totals;
     }
 
-    static ShardLoad[] nothing(int shardCount) {
-        ShardLoad[] none = new ShardLoad[shardCount];
+    static ShardLoad[] emptyLoads(int shardCount) {
+        ShardLoad[] empty = new ShardLoad[shardCount];
         for (int shard = 0; shard < shardCount; shard++) {
-            none[shard] = ShardLoad.none(shard, 0);
+            empty[shard] = ShardLoad.empty(shard, 0);
         }
-        return none;
+        return empty;
     }
 
     /** Returns the latest sample, indexed by shard. The array must not be modified. Thread-safe. */

@@ -2,8 +2,8 @@
  * Monitors peer health, shard load, replica consistency and client latency during migrations.
  *
  * <pre>
- *  inbound thread   PeerWatch, each group's DigestDuty, the migration throttle's token buckets
- *  monitor thread   UpkeepAgent: computes digests, samples shard load and client p99 latency
+ *  inbound thread   PeerHealthMonitor, each group's ConsistencyCheckTask, the migration throttle's token buckets
+ *  monitor thread   MonitorAgent: computes digests, samples shard load and client p99 latency
  *  any thread       ClusterMonitor: read by metrics, status pages and the planner
  * </pre>
  *

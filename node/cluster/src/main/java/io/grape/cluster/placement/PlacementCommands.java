@@ -1,6 +1,6 @@
 package io.grape.cluster.placement;
 
-import io.grape.cluster.Proposals;
+import io.grape.cluster.Proposer;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.PlacementAction;
@@ -8,7 +8,7 @@ import io.grape.codecs.sbe.PlacementCommandEncoder;
 import io.grape.codecs.sbe.ReplicaRole;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupReplicas;
-import io.grape.shards.replicas.PlacementPlan;
+import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.store.group.HostedGroups;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
@@ -22,44 +22,44 @@ import org.agrona.ExpandableArrayBuffer;
 public final class PlacementCommands {
     private static final int NO_NODE = -1;
 
-    private final Proposals proposals;
+    private final Proposer proposer;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(256);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final PlacementCommandEncoder command = new PlacementCommandEncoder();
 
-    /** @param proposals proposes to the metadata group */
-    public PlacementCommands(Proposals proposals) {
-        this.proposals = proposals;
+    /** @param proposer proposes to the metadata group */
+    public PlacementCommands(Proposer proposer) {
+        this.proposer = proposer;
     }
 
     /** Sets the target nodes of a group's replicas. */
-    public boolean want(PlacementPlan.Want want, boolean pinned) {
-        begin(PlacementAction.WANT, pinned, want.groupId(), NO_NODE, NO_NODE, want.expectedIndex());
-        nodes(want.nodes(), List.of(), ReplicaRole.WANTED);
+    public boolean assign(ReplicaPlanner.Assignment assignment, boolean pinned) {
+        encodeFields(PlacementAction.ASSIGN, pinned, assignment.groupId(), NO_NODE, NO_NODE, assignment.expectedIndex());
+        encodeNodes(assignment.nodes(), List.of(), ReplicaRole.WANTED);
         return offer();
     }
 
-    /** Sets a planned target, which takes effect only if the group's target still equals {@code wantedBefore}. */
-    public boolean plan(PlacementPlan.Want want, List<Integer> wantedBefore) {
-        begin(PlacementAction.WANT, false, want.groupId(), NO_NODE, NO_NODE, want.expectedIndex());
-        PlacementCommandEncoder.NodesEncoder each =
-                command.nodesCount(want.nodes().size() + wantedBefore.size());
-        want.nodes().forEach(node -> each.next().nodeId(node).role(ReplicaRole.WANTED));
-        wantedBefore.forEach(node -> each.next().nodeId(node).role(ReplicaRole.VOTER));
+    /** Sets a planned target, which takes effect only if the group's target still equals {@code expectedTarget}. */
+    public boolean assignIfUnchanged(ReplicaPlanner.Assignment assignment, List<Integer> expectedTarget) {
+        encodeFields(PlacementAction.ASSIGN, false, assignment.groupId(), NO_NODE, NO_NODE, assignment.expectedIndex());
+        PlacementCommandEncoder.NodesEncoder nodesEncoder =
+                command.nodesCount(assignment.nodes().size() + expectedTarget.size());
+        assignment.nodes().forEach(node -> nodesEncoder.next().nodeId(node).role(ReplicaRole.WANTED));
+        expectedTarget.forEach(node -> nodesEncoder.next().nodeId(node).role(ReplicaRole.VOTER));
         return offer();
     }
 
     /** Reports the current membership of a group. */
     public boolean report(int groupId, long configurationIndex, List<Integer> voters, List<Integer> learners) {
-        begin(PlacementAction.REPORT, false, groupId, NO_NODE, NO_NODE, configurationIndex);
-        nodes(voters, learners, ReplicaRole.VOTER);
+        encodeFields(PlacementAction.REPORT, false, groupId, NO_NODE, NO_NODE, configurationIndex);
+        encodeNodes(voters, learners, ReplicaRole.VOTER);
         return offer();
     }
 
     /** Starts draining a node. */
     public boolean drain(Drain drain) {
-        begin(PlacementAction.DRAIN, drain.isAutomatic(), HostedGroups.METADATA, drain.nodeId(), drain.to(), 0);
-        nodes(List.of(), List.of(), ReplicaRole.WANTED);
+        encodeFields(PlacementAction.DRAIN, drain.isAutomatic(), HostedGroups.METADATA, drain.nodeId(), drain.targetNodeId(), 0);
+        encodeNodes(List.of(), List.of(), ReplicaRole.WANTED);
         return offer();
     }
 
@@ -74,33 +74,33 @@ public final class PlacementCommands {
     }
 
     private boolean endDrain(int nodeId, boolean onlyAutomatic) {
-        begin(PlacementAction.CANCEL_DRAIN, onlyAutomatic, HostedGroups.METADATA, nodeId, NO_NODE, 0);
-        nodes(List.of(), List.of(), ReplicaRole.WANTED);
+        encodeFields(PlacementAction.CANCEL_DRAIN, onlyAutomatic, HostedGroups.METADATA, nodeId, NO_NODE, 0);
+        encodeNodes(List.of(), List.of(), ReplicaRole.WANTED);
         return offer();
     }
 
     /** Creates a group with the given home node. */
-    public boolean create(int groupId, int home, List<Integer> wanted) {
-        begin(PlacementAction.CREATE_GROUP, false, groupId, home, NO_NODE, 0);
-        nodes(wanted, List.of(), ReplicaRole.WANTED);
+    public boolean createGroup(int groupId, int home, List<Integer> targetNodes) {
+        encodeFields(PlacementAction.CREATE_GROUP, false, groupId, home, NO_NODE, 0);
+        encodeNodes(targetNodes, List.of(), ReplicaRole.WANTED);
         return offer();
     }
 
     /** Proposes {@code RETIRE_GROUP}, {@code RESUME_GROUP} or {@code PARK_GROUP}. */
-    public boolean group(PlacementAction action, int groupId) {
-        begin(action, false, groupId, NO_NODE, NO_NODE, 0);
-        nodes(List.of(), List.of(), ReplicaRole.WANTED);
+    public boolean changePhase(PlacementAction action, int groupId) {
+        encodeFields(action, false, groupId, NO_NODE, NO_NODE, 0);
+        encodeNodes(List.of(), List.of(), ReplicaRole.WANTED);
         return offer();
     }
 
     /** Abandons a group that owns no shards, provided that its membership has not changed. */
-    public boolean giveUp(GroupReplicas group) {
-        begin(PlacementAction.GIVE_UP_GROUP, false, group.groupId(), NO_NODE, NO_NODE, group.configurationIndex());
-        nodes(List.of(), List.of(), ReplicaRole.WANTED);
+    public boolean abandonGroup(GroupReplicas group) {
+        encodeFields(PlacementAction.ABANDON_GROUP, false, group.groupId(), NO_NODE, NO_NODE, group.configurationIndex());
+        encodeNodes(List.of(), List.of(), ReplicaRole.WANTED);
         return offer();
     }
 
-    private void begin(PlacementAction action, boolean flag, int groupId, int nodeId, int toNodeId, long index) {
+    private void encodeFields(PlacementAction action, boolean flag, int groupId, int nodeId, int toNodeId, long index) {
         command.wrapAndApplyHeader(buffer, 0, header)
                 .action(action)
                 .isPinned(flag ? BooleanType.TRUE : BooleanType.FALSE)
@@ -110,18 +110,18 @@ public final class PlacementCommands {
                 .configurationIndex(index);
     }
 
-    private void nodes(List<Integer> first, List<Integer> learners, ReplicaRole role) {
-        PlacementCommandEncoder.NodesEncoder each = command.nodesCount(first.size() + learners.size());
-        for (int node : first) {
-            each.next().nodeId(node).role(role);
+    private void encodeNodes(List<Integer> nodeIds, List<Integer> learners, ReplicaRole role) {
+        PlacementCommandEncoder.NodesEncoder nodesEncoder = command.nodesCount(nodeIds.size() + learners.size());
+        for (int node : nodeIds) {
+            nodesEncoder.next().nodeId(node).role(role);
         }
         for (int node : learners) {
-            each.next().nodeId(node).role(ReplicaRole.LEARNER);
+            nodesEncoder.next().nodeId(node).role(ReplicaRole.LEARNER);
         }
     }
 
     private boolean offer() {
         int length = MessageHeaderEncoder.ENCODED_LENGTH + command.encodedLength();
-        return proposals.offer(HostedGroups.METADATA, buffer, length);
+        return proposer.offer(HostedGroups.METADATA, buffer, length);
     }
 }

@@ -3,10 +3,10 @@
  * its membership to match.
  *
  * <pre>
- *  metadata leader     PlacementDuty   proposes ASSIGN, CREATE_GROUP, RETIRE_GROUP and so on
+ *  metadata leader     PlacementController   proposes ASSIGN, CREATE_GROUP, RETIRE_GROUP and so on
  *       |  metadata log, applied on every node (ClusterReplicas)
  *       v
- *  data group leader   ReplicaKeeper     adds a learner, awaits catch-up, swaps voters by joint consensus
+ *  data group leader   ReplicaReconciler     adds a learner, awaits catch-up, swaps voters by joint consensus
  *       |  REPORT, sent to the metadata leader
  *       v
  *  metadata log        records the current members and updates the shard table

@@ -7,18 +7,18 @@ import io.grape.shards.planner.PlannerLimits;
  *
  * @param limits thresholds for starting and stopping, and the concurrency limit
  * @param isAutomatic whether rebalancing starts automatically
- * @param mostBytes maximum total size of concurrently migrating shards; destinations stage them on the heap, and a
+ * @param maxInFlightBytes maximum total size of concurrently migrating shards; destinations stage them on the heap, and a
  *     checkpoint creates several more copies
  */
-public record RebalanceSettings(PlannerLimits limits, boolean isAutomatic, long mostBytes) {
+public record RebalanceSettings(PlannerLimits limits, boolean isAutomatic, long maxInFlightBytes) {
     /** By default, migrating shards may total one sixteenth of the heap. */
-    private static final int PART_OF_HEAP = 16;
+    private static final int HEAP_DIVISOR = 16;
 
     /** Default limits, with rebalancing started only by an operator. */
     public static final RebalanceSettings MANUAL = new RebalanceSettings(PlannerLimits.DEFAULT, false);
 
     /** Derives the byte limit from the local heap size, assuming that all nodes have the same. */
     public RebalanceSettings(PlannerLimits limits, boolean isAutomatic) {
-        this(limits, isAutomatic, Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
+        this(limits, isAutomatic, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
     }
 }

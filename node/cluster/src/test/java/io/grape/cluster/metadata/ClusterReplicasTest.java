@@ -15,10 +15,10 @@ import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
-import io.grape.shards.table.FirstTable;
+import io.grape.shards.table.InitialShardTable;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.NoStore;
+import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
 import java.util.List;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the effect of placement commands on the metadata state and the shard table. */
 class ClusterReplicasTest {
-    private static final ShardTable TABLE = FirstTable.of(8, 2, List.of(1, 2, 3));
+    private static final ShardTable TABLE = InitialShardTable.of(8, 2, List.of(1, 2, 3));
 
     private final ShardRouter router = new ShardRouter(TABLE);
     private final ClusterState cluster = new ClusterState(router);
@@ -36,7 +36,7 @@ class ClusterReplicasTest {
     private long index;
 
     private void apply(
-            PlacementAction action, int groupId, int nodeId, long version, List<Integer> nodes, ReplicaRole role) {
+            PlacementAction action, int groupId, int nodeId, long configurationIndex, List<Integer> nodes, ReplicaRole role) {
         PlacementCommandEncoder command = new PlacementCommandEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .action(action)
@@ -44,20 +44,20 @@ class ClusterReplicasTest {
                 .groupId(groupId)
                 .nodeId(nodeId)
                 .toNodeId(-1)
-                .configurationIndex(version);
-        PlacementCommandEncoder.NodesEncoder each = command.nodesCount(nodes.size());
-        nodes.forEach(node -> each.next().nodeId(node).role(role));
+                .configurationIndex(configurationIndex);
+        PlacementCommandEncoder.NodesEncoder nodesEncoder = command.nodesCount(nodes.size());
+        nodes.forEach(node -> nodesEncoder.next().nodeId(node).role(role));
         int length = MessageHeaderEncoder.ENCODED_LENGTH + command.encodedLength();
         assertThat(cluster.apply(PlacementCommandDecoder.TEMPLATE_ID, ++index, buffer, 0, length))
                 .isTrue();
     }
 
-    private void report(int groupId, long version, Integer... voters) {
-        apply(PlacementAction.REPORT, groupId, -1, version, List.of(voters), ReplicaRole.VOTER);
+    private void report(int groupId, long configurationIndex, Integer... voters) {
+        apply(PlacementAction.REPORT, groupId, -1, configurationIndex, List.of(voters), ReplicaRole.VOTER);
     }
 
     private GroupReplicas group(int groupId) {
-        return Objects.requireNonNull(cluster.replicas().of(groupId));
+        return Objects.requireNonNull(cluster.replicas().group(groupId));
     }
 
     private List<Integer> members(int groupId) {
@@ -69,19 +69,19 @@ class ClusterReplicasTest {
     }
 
     @Test
-    void theTableNamesWhoVotesAndItsEpochRisesOnlyWithThem() {
+    void tableEpochAdvancesOnlyWhenVotersChange() {
         report(1, 5, 3, 2, 1);
         assertThat(router.table().epoch()).isEqualTo(TABLE.epoch());
-        apply(PlacementAction.WANT, 1, -1, 5, List.of(1, 2, 4), ReplicaRole.WANTED);
+        apply(PlacementAction.ASSIGN, 1, -1, 5, List.of(1, 2, 4), ReplicaRole.WANTED);
         assertThat(router.table().epoch()).as("a new target alone does not change the table").isEqualTo(TABLE.epoch());
         report(1, 6, 1, 2, 4);
         assertThat(members(1)).containsExactly(1, 2, 4);
         assertThat(router.table().epoch()).isEqualTo(TABLE.epoch() + 1);
-        assertThat(group(1).isSettled()).isTrue();
+        assertThat(group(1).isConverged()).isTrue();
     }
 
     @Test
-    void aGroupIsInTheTableFromWhenItServesUntilItIsParked() {
+    void groupIsInTableFromServingUntilParked() {
         apply(PlacementAction.CREATE_GROUP, 3, 3, 0, List.of(3), ReplicaRole.WANTED);
         assertThat(members(3)).isEmpty();
         report(3, 1, 3);
@@ -93,7 +93,7 @@ class ClusterReplicasTest {
     }
 
     @Test
-    void aGroupThatOwnsShardsIsNotParked() {
+    void groupThatOwnsShardsIsNotParked() {
         apply(PlacementAction.RETIRE_GROUP, 2, -1, 0, List.of(), ReplicaRole.WANTED);
         apply(PlacementAction.PARK_GROUP, 2, -1, 0, List.of(), ReplicaRole.WANTED);
         assertThat(group(2).phase()).isEqualTo(GroupPhase.RETIRING);
@@ -102,11 +102,11 @@ class ClusterReplicasTest {
     }
 
     @Test
-    void drainsAndReplicasSurviveASnapshotOfGroup0() {
+    void drainsAndReplicasSurviveMetadataSnapshot() {
         report(1, 5, 1, 2, 3);
         apply(PlacementAction.DRAIN, 0, 2, 0, List.of(), ReplicaRole.WANTED);
         assertThat(cluster.replicas().isDraining(2)).isTrue();
-        assertThat(cluster.replicas().names(3)).isTrue();
+        assertThat(cluster.replicas().usesNode(3)).isTrue();
         ClusterState loaded = new ClusterState(new ShardRouter(TABLE));
         assertThat(loaded.hash()).isNotEqualTo(cluster.hash());
         loaded.load(cluster.save());
@@ -117,7 +117,7 @@ class ClusterReplicasTest {
     }
 
     @Test
-    void aNodeThatWasRemovedWhileItWasDrainedAndIsAddedAgainMayHoldReplicas() {
+    void rejoiningClearsDrainOfRemovedNode() {
         apply(PlacementAction.DRAIN, 0, 2, 0, List.of(), ReplicaRole.WANTED);
         assertThat(cluster.changeNode(2, "host:2", false)).isEqualTo(ErrorCode.OK);
         assertThat(cluster.replicas().isDraining(2))
@@ -130,32 +130,32 @@ class ClusterReplicasTest {
     }
 
     @Test
-    void aNodeHoldsTheGroupsThatTheTableSaysItVotesIn() {
+    void nodeHostsGroupsInWhichTableListsItAsVoter() {
         HostedGroups hosted = new HostedGroups(List.of(hosted(0), hosted(1), hosted(2), hosted(3)), router, 3);
-        assertThat(hosted.holds(1)).isTrue();
-        assertThat(hosted.serves(1)).isTrue();
-        assertThat(hosted.serves(3)).as("not created yet").isFalse();
-        assertThat(hosted.holds(3)).isTrue();
+        assertThat(hosted.mayServe(1)).isTrue();
+        assertThat(hosted.isMember(1)).isTrue();
+        assertThat(hosted.isMember(3)).as("not created yet").isFalse();
+        assertThat(hosted.mayServe(3)).isTrue();
         report(1, 5, 1, 2);
-        assertThat(hosted.holds(1)).isFalse();
-        assertThat(hosted.serves(1)).isFalse();
-        assertThat(hosted.holds(0)).isTrue();
-        assertThat(hosted.serves(0)).isTrue();
-        assertThat(hosted.holds(99)).isTrue();
-        assertThat(hosted.serves(99)).isFalse();
-        HostedGroups everywhere = new HostedGroups(List.of(hosted(0), hosted(1)), router);
-        assertThat(everywhere.holds(1)).isTrue();
-        assertThat(everywhere.serves(1)).isTrue();
+        assertThat(hosted.mayServe(1)).isFalse();
+        assertThat(hosted.isMember(1)).isFalse();
+        assertThat(hosted.mayServe(0)).isTrue();
+        assertThat(hosted.isMember(0)).isTrue();
+        assertThat(hosted.mayServe(99)).isTrue();
+        assertThat(hosted.isMember(99)).isFalse();
+        HostedGroups fullyReplicated = new HostedGroups(List.of(hosted(0), hosted(1)), router);
+        assertThat(fullyReplicated.mayServe(1)).isTrue();
+        assertThat(fullyReplicated.isMember(1)).isTrue();
     }
 
     private static HostedGroup hosted(int groupId) {
-        Replies nobody = new Replies() {
+        Replies noOpReplies = new Replies() {
             @Override
-            public void written(long sessionId, long correlationId, long at, int changed, boolean duplicate) {}
+            public void written(long sessionId, long correlationId, long logIndex, int changed, boolean duplicate) {}
 
             @Override
-            public void refused(long sessionId, long correlationId, ErrorCode code) {}
+            public void rejected(long sessionId, long correlationId, ErrorCode code) {}
         };
-        return new HostedGroup(groupId, new StateMachine(NoStore::create, nobody, 10, 10), () -> 0, new GroupStatus());
+        return new HostedGroup(groupId, new StateMachine(PlaceholderStore::create, noOpReplies, 10, 10), () -> 0, new GroupStatus());
     }
 }

@@ -6,34 +6,34 @@ import io.grape.codecs.sbe.ErrorCode;
 import org.junit.jupiter.api.Test;
 
 class NodeRegistryTest {
-    private static final int MOST = 64;
+    private static final int MAX_NODES = 64;
 
-    private static NodeRegistry joined(NodeRegistry registry, int nodeId) {
+    private static NodeRegistry addNode(NodeRegistry registry, int nodeId) {
         String endpoint = "host:" + nodeId;
-        assertThat(registry.judge(nodeId, endpoint)).as("node %d", nodeId).isEqualTo(ErrorCode.OK);
+        assertThat(registry.validate(nodeId, endpoint)).as("node %d", nodeId).isEqualTo(ErrorCode.OK);
         return registry.with(nodeId, endpoint);
     }
 
     /** Replacement nodes get new ids, so removed nodes accumulate over time. */
     @Test
-    void nodesThatLeftTakeNoRoomFromThoseThatCome() {
+    void removedNodesDoNotCountTowardsLimit() {
         NodeRegistry registry = NodeRegistry.EMPTY;
-        for (int node = 10; node < 10 + 2 * MOST; node++) {
-            registry = joined(registry, node).with(node, "");
+        for (int node = 10; node < 10 + 2 * MAX_NODES; node++) {
+            registry = addNode(registry, node).with(node, "");
         }
-        assertThat(registry.judge(1, "")).as("removing an initial member").isEqualTo(ErrorCode.OK);
+        assertThat(registry.validate(1, "")).as("removing an initial member").isEqualTo(ErrorCode.OK);
         assertThat(registry.isRemoved(10)).isTrue();
     }
 
     @Test
-    void thereIsAMostToTheNodesThatWereAdded() {
+    void limitsNumberOfAddedNodes() {
         NodeRegistry registry = NodeRegistry.EMPTY;
-        for (int node = 10; node < 10 + MOST; node++) {
-            registry = joined(registry, node);
+        for (int node = 10; node < 10 + MAX_NODES; node++) {
+            registry = addNode(registry, node);
         }
-        assertThat(registry.judge(9, "host:9")).isEqualTo(ErrorCode.INVALID_CONFIGURATION);
-        assertThat(registry.judge(10, "host:10")).as("repeated addition").isEqualTo(ErrorCode.OK);
-        assertThat(registry.judge(10, "")).isEqualTo(ErrorCode.OK);
-        joined(registry.with(10, ""), 9);
+        assertThat(registry.validate(9, "host:9")).isEqualTo(ErrorCode.INVALID_CONFIGURATION);
+        assertThat(registry.validate(10, "host:10")).as("repeated addition").isEqualTo(ErrorCode.OK);
+        assertThat(registry.validate(10, "")).isEqualTo(ErrorCode.OK);
+        addNode(registry.with(10, ""), 9);
     }
 }

@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.shards.ShardCover;
+import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
-import io.grape.shards.table.FirstTable;
+import io.grape.shards.table.InitialShardTable;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.request.Requests;
 import io.grape.store.state.CatalogEntry;
-import io.grape.store.state.CollectionShape;
+import io.grape.store.state.CollectionSchema;
 import io.grape.store.state.GroupCommands;
-import io.grape.store.state.NoPoints;
+import io.grape.store.state.EmptyStore;
 import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
 import java.util.ArrayList;
@@ -25,10 +25,10 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a group decides whether to accept a write from its own log alone. */
 class OwnershipTest {
-    private static final ShardTable TABLE = FirstTable.of(64, 3, List.of(1, 2, 3));
+    private static final ShardTable TABLE = InitialShardTable.of(64, 3, List.of(1, 2, 3));
 
     private final List<String> replies = new ArrayList<>();
-    private ErrorCode verdict = ErrorCode.OK;
+    private ErrorCode ownershipResult = ErrorCode.OK;
 
     private final Replies recorder = new Replies() {
         @Override
@@ -37,7 +37,7 @@ class OwnershipTest {
         }
 
         @Override
-        public void refused(long sessionId, long correlationId, ErrorCode code) {
+        public void rejected(long sessionId, long correlationId, ErrorCode code) {
             replies.add(correlationId + ": " + code);
         }
     };
@@ -50,8 +50,8 @@ class OwnershipTest {
         }
 
         @Override
-        public ErrorCode judge(int collectionId, long idMost, long idLeast) {
-            return verdict;
+        public ErrorCode checkOwnership(int collectionId, long idHigh, long idLow) {
+            return ownershipResult;
         }
 
         @Override
@@ -69,38 +69,38 @@ class OwnershipTest {
     };
 
     private final StateMachine machine =
-            new StateMachine((id, dimension, metric) -> new NoPoints(), recorder, 10, 10, commands);
+            new StateMachine((id, dimension, metric) -> new EmptyStore(), recorder, 10, 10, commands);
     private long index;
 
     private void apply(Requests request) {
         machine.apply(++index, EntryType.COMMAND.value(), request.buffer(), 0, request.length());
     }
 
-    private void haveCollection() {
+    private void createCollection() {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         int length = new CatalogEntry(
-                        7, 2, List.of(new CollectionShape(1, "points", 1, io.grape.codecs.sbe.Metric.DOT)))
+                        7, 2, List.of(new CollectionSchema(1, "points", 1, io.grape.codecs.sbe.Metric.DOT)))
                 .encode(buffer);
         machine.apply(++index, EntryType.COMMAND.value(), buffer, 0, length);
     }
 
     @Test
-    void thatAGroupDoesNotOwnAPointIsRememberedSoThatALateCopyIsNeverApplied() {
-        haveCollection();
-        verdict = ErrorCode.NOT_OWNER;
+    void notOwnerOutcomeIsRecordedSoLateDuplicateIsNeverApplied() {
+        createCollection();
+        ownershipResult = ErrorCode.NOT_OWNER;
         Requests write = new Requests().delete(9, 1, 1, 4);
         apply(write);
-        verdict = ErrorCode.OK;
+        ownershipResult = ErrorCode.OK;
         apply(new Requests().delete(9, 1, 1, 4));
         assertThat(replies).containsExactly("1: NOT_OWNER", "1: NOT_OWNER");
     }
 
     @Test
-    void thatAShardIsSealedIsNotRememberedSoThatTheSameWriteGoesThroughLater() {
-        haveCollection();
-        verdict = ErrorCode.MIGRATING;
+    void migratingOutcomeIsNotRecordedSoWriteCanBeRetried() {
+        createCollection();
+        ownershipResult = ErrorCode.MIGRATING;
         apply(new Requests().delete(9, 1, 1, 4));
-        verdict = ErrorCode.NOT_OWNER;
+        ownershipResult = ErrorCode.NOT_OWNER;
         apply(new Requests().delete(9, 1, 1, 4));
         assertThat(replies).containsExactly("1: MIGRATING", "1: NOT_OWNER");
     }
@@ -110,40 +110,40 @@ class OwnershipTest {
      * and would apply it twice.
      */
     @Test
-    void aGroupThatForgotTheClientDoesNotDisownAWriteThatItMayHaveCarriedOut() {
-        haveCollection();
+    void expiredSessionTakesPrecedenceOverNotOwner() {
+        createCollection();
         apply(new Requests().delete(9, 1, 1, 4));
         apply(new Requests().timeAdvance(500, 1000));
         apply(new Requests().timeAdvance(500, 1000));
-        verdict = ErrorCode.NOT_OWNER;
+        ownershipResult = ErrorCode.NOT_OWNER;
         apply(new Requests().delete(9, 1, 1, 4));
-        apply(new Requests().knowing(index).delete(9, 2, 1, 4));
+        apply(new Requests().withKnownIndex(index).delete(9, 2, 1, 4));
         assertThat(replies).containsExactly("1: 0", "1: SESSION_EXPIRED", "2: NOT_OWNER");
     }
 
     @Test
-    void eachShardIsOwnedByTheGroupThatTheFirstTableNames() {
-        ShardCover all = ShardCover.NONE;
+    void shardOwnershipMatchesInitialTable() {
+        ShardCoverage combined = ShardCoverage.NONE;
         for (int groupId = 1; groupId <= 3; groupId++) {
             OwnedShards owned = new OwnedShards(groupId, TABLE);
-            assertThat(owned.answered().cover()).isEqualTo(ShardCover.of(TABLE, groupId));
+            assertThat(owned.readableShards().coverage()).isEqualTo(ShardCoverage.of(TABLE, groupId));
             for (long id = 0; id < 1000; id++) {
                 boolean isOwner = TABLE.groupOf(TABLE.shardOf(5, 0, id)) == groupId;
-                assertThat(owned.judge(5, 0, id)).isEqualTo(isOwner ? ErrorCode.OK : ErrorCode.NOT_OWNER);
+                assertThat(owned.checkOwnership(5, 0, id)).isEqualTo(isOwner ? ErrorCode.OK : ErrorCode.NOT_OWNER);
             }
-            all = new ShardCover(
-                    all.count() + owned.answered().cover().count(),
-                    all.hash() + owned.answered().cover().hash());
+            combined = new ShardCoverage(
+                    combined.count() + owned.readableShards().coverage().count(),
+                    combined.hash() + owned.readableShards().coverage().hash());
         }
-        ShardCover whole = ShardCover.NONE;
+        ShardCoverage expected = ShardCoverage.NONE;
         for (int shard = 0; shard < TABLE.shardCount(); shard++) {
-            whole = whole.with(shard);
+            expected = expected.with(shard);
         }
-        assertThat(all).isEqualTo(whole);
+        assertThat(combined).isEqualTo(expected);
     }
 
     @Test
-    void versionsOfALaterOwnerAreAboveThoseOfAnEarlierOneHoweverShortItsLog() {
+    void versionsIncreaseAcrossOwnersRegardlessOfLogIndex() {
         assertThat(OwnedShards.versionOf(ShardTable.FIRST_EPOCH, 17)).isEqualTo(17);
         long last = OwnedShards.versionOf(2, 1_000_000_000_000L);
         assertThat(OwnedShards.versionOf(3, 1)).isGreaterThan(last);
@@ -152,32 +152,32 @@ class OwnershipTest {
     }
 
     @Test
-    void whatAGroupOwnsSurvivesASnapshot() {
+    void shardOwnershipSurvivesSnapshot() {
         OwnedShards second = new OwnedShards(2, TABLE);
         OwnedShards loaded = new OwnedShards(1, TABLE);
         assertThat(loaded.hash()).isNotEqualTo(second.hash());
         loaded.load(second.save());
         assertThat(loaded.hash()).isEqualTo(second.hash());
-        assertThat(loaded.answered()).isEqualTo(second.answered());
+        assertThat(loaded.readableShards()).isEqualTo(second.readableShards());
         assertThat(loaded.save()).isEqualTo(second.save());
-        OwnedShards other = new OwnedShards(1, FirstTable.of(32, 3, List.of(1)));
+        OwnedShards other = new OwnedShards(1, InitialShardTable.of(32, 3, List.of(1)));
         assertThatThrownBy(() -> other.load(second.save())).hasMessageContaining("64 shards");
     }
 
     @Test
-    void theTableSurvivesASnapshotOfGroup0AndReachesTheRouter() {
-        ClusterState moved = new ClusterState(new ShardRouter(TABLE));
-        moved.install(TABLE.withOwner(0, 3));
+    void shardTableSurvivesSnapshotAndReachesRouter() {
+        ClusterState original = new ClusterState(new ShardRouter(TABLE));
+        original.install(TABLE.withOwner(0, 3));
         ShardRouter router = new ShardRouter(TABLE);
         ClusterState loaded = new ClusterState(router);
-        loaded.load(moved.save());
+        loaded.load(original.save());
         assertThat(router.table()).isEqualTo(TABLE.withOwner(0, 3));
-        assertThat(loaded.hash()).isEqualTo(moved.hash());
-        assertThat(loaded.save()).isEqualTo(moved.save());
+        assertThat(loaded.hash()).isEqualTo(original.hash());
+        assertThat(loaded.save()).isEqualTo(original.save());
     }
 
     @Test
-    void aNodeThatJoinsIsNamedInGroup0AndOneThatLeavesIsNot() {
+    void metadataMembersFollowNodeAdditionsAndRemovals() {
         ShardRouter router = new ShardRouter(TABLE);
         ClusterState cluster = new ClusterState(router);
         assertThat(cluster.changeNode(4, "host:4", false)).isEqualTo(ErrorCode.OK);

@@ -2,7 +2,7 @@ package io.grape.cluster.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.FrameCheck;
+import io.grape.codecs.FrameValidator;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.load.ShardLoad;
 import io.grape.shards.load.ShardLoad.Rates;
@@ -17,13 +17,13 @@ class ClusterLoadsTest {
     private static final int LEADER = 1;
     private static final long MS = 1_000_000;
 
-    private final ShardLoad[] counted = LoadSampler.nothing(SHARDS);
-    private final ShardLoad[] ofLeader = LoadSampler.nothing(SHARDS);
+    private final ShardLoad[] reporterLoads = LoadSampler.emptyLoads(SHARDS);
+    private final ShardLoad[] leaderLoads = LoadSampler.emptyLoads(SHARDS);
     private final List<byte[]> sent = new ArrayList<>();
     private int leader = LEADER;
-    private boolean isCut;
-    private final ClusterLoads teller = new ClusterLoads(2, SHARDS, () -> leader, () -> counted.clone());
-    private final ClusterLoads listener = new ClusterLoads(LEADER, SHARDS, () -> LEADER, () -> ofLeader.clone());
+    private boolean isPartitioned;
+    private final ClusterLoads reporter = new ClusterLoads(2, SHARDS, () -> leader, () -> reporterLoads.clone());
+    private final ClusterLoads aggregator = new ClusterLoads(LEADER, SHARDS, () -> LEADER, () -> leaderLoads.clone());
     private long nowNs = 1_000 * MS;
 
     private static ShardLoad load(int shard, double rate, long rows) {
@@ -31,109 +31,109 @@ class ClusterLoadsTest {
                 shard, 3, new Rates(rate, rate, rate, rate), new Rates(rate, 1, 2, rate), rows, 5, rows * 8);
     }
 
-    private boolean take(int nodeId, DirectBuffer message, int offset, int length) {
+    private boolean deliver(int nodeId, DirectBuffer message, int offset, int length) {
         assertThat(nodeId).isEqualTo(leader);
         byte[] copy = new byte[length];
         message.getBytes(offset, copy);
-        if (!isCut) {
+        if (!isPartitioned) {
             sent.add(copy);
             UnsafeBuffer frame = new UnsafeBuffer(copy);
-            assertThat(FrameCheck.check(frame, 0, length)).isEqualTo(ErrorCode.OK);
-            listener.heard(frame, 0, nowNs);
+            assertThat(FrameValidator.validate(frame, 0, length)).isEqualTo(ErrorCode.OK);
+            aggregator.onReport(frame, 0, nowNs);
         }
-        return !isCut;
+        return !isPartitioned;
     }
 
     /** Advances the clock, polls both nodes and returns the number of messages sent. */
-    private int turn(long laterMs) {
+    private int advance(long elapsedMs) {
         int before = sent.size();
-        nowNs += laterMs * MS;
-        teller.tell(this::take, nowNs);
-        listener.tell(this::take, nowNs);
+        nowNs += elapsedMs * MS;
+        reporter.sendReport(this::deliver, nowNs);
+        aggregator.sendReport(this::deliver, nowNs);
         return sent.size() - before;
     }
 
     @Test
-    void plansAreMadeFromTheSumsThatPeopleSee() {
-        ofLeader[7] = load(7, 10, 40);
-        counted[7] = load(7, 30, 41);
-        turn(100);
+    void plannerInputsMatchReportedTotals() {
+        leaderLoads[7] = load(7, 10, 40);
+        reporterLoads[7] = load(7, 30, 41);
+        advance(100);
         double[] cpuNs = new double[SHARDS];
-        long[] heldBytes = new long[SHARDS];
-        listener.forPlans(cpuNs, heldBytes);
-        assertThat(cpuNs[7]).isEqualTo(listener.all()[7].usual().cpuNs()).isEqualTo(40);
-        assertThat(heldBytes[7]).isEqualTo(listener.all()[7].heldBytes()).isEqualTo(41 * 8);
+        long[] storedBytes = new long[SHARDS];
+        aggregator.copyPlannerInputs(cpuNs, storedBytes);
+        assertThat(cpuNs[7]).isEqualTo(aggregator.all()[7].longTerm().cpuNs()).isEqualTo(40);
+        assertThat(storedBytes[7]).isEqualTo(aggregator.all()[7].storedBytes()).isEqualTo(41 * 8);
 
-        isCut = true;
-        turn(90_000);
-        listener.forPlans(cpuNs, heldBytes);
+        isPartitioned = true;
+        advance(90_000);
+        aggregator.copyPlannerInputs(cpuNs, storedBytes);
         assertThat(cpuNs[7]).as("old reports expire").isEqualTo(10);
     }
 
     @Test
-    void onlyWhatChangedLeavesAndIsAddedUp() {
-        ofLeader[7] = load(7, 10, 40);
-        counted[7] = load(7, 30, 41);
-        counted[9] = load(9, 1, 0);
-        assertThat(turn(100)).isEqualTo(1);
-        assertThat(turn(50)).as("at most ten reports per second").isZero();
-        assertThat(turn(100)).as("nothing changed").isZero();
-        ShardLoad sum = listener.all()[7];
-        assertThat(sum.now().reads()).isEqualTo(40);
-        assertThat(sum.now().writes()).as("a write applied on two replicas counts once").isEqualTo(30);
-        assertThat(sum.usual().cpuNs()).isEqualTo(40);
+    void onlyChangedLoadsAreReportedAndAggregated() {
+        leaderLoads[7] = load(7, 10, 40);
+        reporterLoads[7] = load(7, 30, 41);
+        reporterLoads[9] = load(9, 1, 0);
+        assertThat(advance(100)).isEqualTo(1);
+        assertThat(advance(50)).as("at most ten reports per second").isZero();
+        assertThat(advance(100)).as("nothing changed").isZero();
+        ShardLoad sum = aggregator.all()[7];
+        assertThat(sum.shortTerm().reads()).isEqualTo(40);
+        assertThat(sum.shortTerm().writes()).as("a write applied on two replicas counts once").isEqualTo(30);
+        assertThat(sum.longTerm().cpuNs()).isEqualTo(40);
         assertThat(sum.rows()).isEqualTo(41);
-        assertThat(listener.all()[9].groupId()).isEqualTo(3);
-        assertThat(listener.all()[8].isNone()).isTrue();
-        counted[7] = load(7, 31, 41);
-        assertThat(turn(100)).as("changed by less than a tenth").isZero();
-        counted[7] = load(7, 60, 41);
-        assertThat(turn(100)).isEqualTo(1);
-        assertThat(listener.all()[7].now().reads()).isEqualTo(70);
+        assertThat(aggregator.all()[9].groupId()).isEqualTo(3);
+        assertThat(aggregator.all()[8].isEmpty()).isTrue();
+        reporterLoads[7] = load(7, 31, 41);
+        assertThat(advance(100)).as("changed by less than a tenth").isZero();
+        reporterLoads[7] = load(7, 60, 41);
+        assertThat(advance(100)).isEqualTo(1);
+        assertThat(aggregator.all()[7].shortTerm().reads()).isEqualTo(70);
         assertThat(sent).allMatch(message -> message.length < 5_000);
     }
 
     @Test
-    void manyShardsLeaveInSeveralMessagesAndEachIsTold() {
+    void splitsLargeReportAcrossMessages() {
         for (int shard = 0; shard < SHARDS; shard++) {
-            counted[shard] = load(shard, shard + 1, 1);
+            reporterLoads[shard] = load(shard, shard + 1, 1);
         }
         int messages = 0;
         for (int i = 0; i < 6; i++) {
-            messages += turn(100);
+            messages += advance(100);
         }
         assertThat(messages).isEqualTo(4);
-        for (ShardLoad heard : listener.all()) {
-            assertThat(heard.now().reads()).isEqualTo(heard.shard() + 1);
+        for (ShardLoad received : aggregator.all()) {
+            assertThat(received.shortTerm().reads()).isEqualTo(received.shard() + 1);
         }
     }
 
     @Test
-    void whatIsLostIsToldAgainAndANewLeaderHearsEverything() {
-        counted[3] = load(3, 5, 9);
-        isCut = true;
-        turn(100);
-        isCut = false;
-        assertThat(turn(100)).as("retry after a failed send").isEqualTo(1);
-        assertThat(turn(30_000)).as("refresh after 30 seconds").isEqualTo(1);
+    void resendsAfterFailureRefreshIntervalAndLeaderChange() {
+        reporterLoads[3] = load(3, 5, 9);
+        isPartitioned = true;
+        advance(100);
+        isPartitioned = false;
+        assertThat(advance(100)).as("retry after a failed send").isEqualTo(1);
+        assertThat(advance(30_000)).as("refresh after 30 seconds").isEqualTo(1);
         leader = 4;
-        assertThat(turn(100)).as("report to the new leader").isEqualTo(1);
+        assertThat(advance(100)).as("report to the new leader").isEqualTo(1);
         leader = -1;
-        assertThat(turn(100)).isZero();
+        assertThat(advance(100)).isZero();
         leader = 2;
-        assertThat(turn(100)).as("the leader does not report to itself").isZero();
+        assertThat(advance(100)).as("the leader does not report to itself").isZero();
     }
 
     @Test
-    void aNodeThatIsSilentForLongCountsNoMore() {
-        counted[3] = load(3, 5, 9);
-        turn(100);
-        assertThat(listener.all()[3].isNone()).isFalse();
+    void reportsFromUnreachableNodeExpire() {
+        reporterLoads[3] = load(3, 5, 9);
+        advance(100);
+        assertThat(aggregator.all()[3].isEmpty()).isFalse();
         leader = -1;
-        turn(89_000);
-        assertThat(listener.all()[3].isNone()).isFalse();
-        turn(2_000);
-        assertThat(listener.all()[3].isNone()).isTrue();
+        advance(89_000);
+        assertThat(aggregator.all()[3].isEmpty()).isFalse();
+        advance(2_000);
+        assertThat(aggregator.all()[3].isEmpty()).isTrue();
         assertThat(ClusterLoads.none(4).all()).hasSize(4);
     }
 }

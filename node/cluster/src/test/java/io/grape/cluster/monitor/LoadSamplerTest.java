@@ -3,7 +3,7 @@ package io.grape.cluster.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.grape.shards.load.LoadMeasure;
+import io.grape.shards.load.LoadMetric;
 import io.grape.shards.load.ShardCounters;
 import io.grape.shards.load.ShardLoad;
 import io.grape.shards.migration.ContentDigest;
@@ -19,77 +19,77 @@ class LoadSamplerTest {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ShardCounters counters = new ShardCounters(4);
-    private final ShardContents held = new ShardContents(
+    private final ShardContents contents = new ShardContents(
             7, Map.of(0, new ContentDigest(30, 1, 1), 1, new ContentDigest(10, 2, 2)), Map.of(0, 300L, 1, 100L));
-    private final RowCounts counted = new RowCounts();
+    private final RowCounts rowCounts = new RowCounts();
 
     @Test
-    void readsWritesAndSearchesBecomeRatesAndShareOfTime() {
-        GroupLoads loads = new GroupLoads(1, 4, counters, () -> held, () -> counted, 0);
-        counters.wrote(1, 100);
-        counters.wrote(1, 100);
-        counters.read(0);
-        counters.searched(2);
-        loads.count();
+    void convertsCountersToRatesAndCpuShares() {
+        GroupLoads loads = new GroupLoads(1, 4, counters, () -> contents, () -> rowCounts, 0);
+        counters.recordWrite(1, 100);
+        counters.recordWrite(1, 100);
+        counters.recordRead(0);
+        counters.recordSearches(2);
+        loads.collectCounters();
         assertThat(loads.writeWork()).isEqualTo(202);
         // Two searches of forty rows, and one read.
         assertThat(loads.readWork()).isEqualTo(81);
         loads.sample(1000, 10, 2 * SECOND_NS);
-        assertThat(loads.shortRate(0, LoadMeasure.READS)).isEqualTo(1.5);
-        assertThat(loads.shortRate(1, LoadMeasure.READS)).isEqualTo(1);
-        assertThat(loads.shortRate(1, LoadMeasure.WRITES)).isEqualTo(1);
-        assertThat(loads.shortRate(1, LoadMeasure.BYTES)).isEqualTo(100);
-        assertThat(loads.shortRate(0, LoadMeasure.CPU_NS)).isEqualTo(61 * 1000 / 2.0);
-        assertThat(loads.longRate(1, LoadMeasure.CPU_NS)).isEqualTo((20 * 1000 + 202 * 10) / 2.0);
-        loads.count();
+        assertThat(loads.shortRate(0, LoadMetric.READS)).isEqualTo(1.5);
+        assertThat(loads.shortRate(1, LoadMetric.READS)).isEqualTo(1);
+        assertThat(loads.shortRate(1, LoadMetric.WRITES)).isEqualTo(1);
+        assertThat(loads.shortRate(1, LoadMetric.BYTES)).isEqualTo(100);
+        assertThat(loads.shortRate(0, LoadMetric.CPU_NS)).isEqualTo(61 * 1000 / 2.0);
+        assertThat(loads.longRate(1, LoadMetric.CPU_NS)).isEqualTo((20 * 1000 + 202 * 10) / 2.0);
+        loads.collectCounters();
         assertThat(loads.readWork() + loads.writeWork()).isZero();
     }
 
     @Test
-    void theTimeOfTheThreadsIsDividedAndNobodyIsChargedForNothing() {
-        GroupLoads loads = new GroupLoads(1, 4, counters, () -> held, () -> counted, 0);
-        Thread me = Thread.currentThread();
-        LoadSampler sampler = new LoadSampler(List.of(loads), List.of(), 4, () -> new LoadSampler.Workers(me, null));
+    void chargesCpuTimeOnlyToActiveShards() {
+        GroupLoads loads = new GroupLoads(1, 4, counters, () -> contents, () -> rowCounts, 0);
+        Thread currentThread = Thread.currentThread();
+        LoadSampler sampler = new LoadSampler(List.of(loads), List.of(), 4, () -> new LoadSampler.Workers(currentThread, null));
         sampler.sample(SECOND_NS);
         assertThat(cpuNs(sampler, 0) + cpuNs(sampler, 1) + cpuNs(sampler, 2)).isZero();
         assertThat(sampler.loads()[1].rows()).isEqualTo(10);
-        assertThat(sampler.loads()[1].heldBytes()).isEqualTo(100);
-        counters.read(3);
-        counters.wrote(2, 8);
-        long spun = 0;
+        assertThat(sampler.loads()[1].storedBytes()).isEqualTo(100);
+        counters.recordRead(3);
+        counters.recordWrite(2, 8);
+        long sink = 0;
         for (int i = 0; i < 5_000_000; i++) {
-            spun += Integer.toString(i).hashCode();
+            sink += Integer.toString(i).hashCode();
         }
         sampler.sample(2 * SECOND_NS);
-        assertThat(cpuNs(sampler, 3)).as("CPU time after busy loop (result %d)", spun).isPositive();
+        assertThat(cpuNs(sampler, 3)).as("CPU time after busy loop (result %d)", sink).isPositive();
         assertThat(cpuNs(sampler, 2)).isCloseTo(0, within(1e-9));
-        assertThat(sampler.loads()[2].now().writes()).isPositive();
+        assertThat(sampler.loads()[2].shortTerm().writes()).isPositive();
         assertThat(sampler.loads()[2].groupId()).isEqualTo(1);
     }
 
     @Test
-    void rowsAreThoseThatWereCountedLast() {
-        GroupLoads loads = new GroupLoads(1, 4, counters, () -> held, () -> counted, 0);
-        loads.count();
+    void usesLatestRowCounts() {
+        GroupLoads loads = new GroupLoads(1, 4, counters, () -> contents, () -> rowCounts, 0);
+        loads.collectCounters();
         assertThat(load(loads, 1).rows()).as("row count from the last consistency check").isEqualTo(10);
-        counted.begin(1);
-        Map.of(0, 29, 1, 12, 3, 1).forEach(counted::addLive);
-        Map.of(0, 4, 2, 3).forEach(counted::addDeleted);
-        counters.searched(1);
-        loads.count();
+        rowCounts.reset(1);
+        Map.of(0, 29, 1, 12, 3, 1).forEach(rowCounts::addLive);
+        Map.of(0, 4, 2, 3).forEach(rowCounts::addDeleted);
+        counters.recordSearches(1);
+        loads.collectCounters();
         assertThat(loads.readWork()).as("a search of 42 rows").isEqualTo(42);
         assertThat(load(loads, 1).rows()).isEqualTo(12);
         assertThat(load(loads, 0).deletedRows()).isEqualTo(4);
-        assertThat(load(loads, 2).isNone()).as("deleted rows still occupy space").isFalse();
+        assertThat(load(loads, 2).isEmpty()).as("deleted rows still occupy space").isFalse();
     }
 
     private static ShardLoad load(GroupLoads loads, int shard) {
-        ShardLoad[] all = LoadSampler.nothing(4);
+        ShardLoad[] all = LoadSampler.emptyLoads(4);
         loads.addTo(all);
         return all[shard];
     }
 
     private static double cpuNs(LoadSampler sampler, int shard) {
-        return sampler.loads()[shard].usual().cpuNs();
+        return sampler.loads()[shard].longTerm().cpuNs();
     }
 }

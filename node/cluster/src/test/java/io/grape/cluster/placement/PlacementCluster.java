@@ -10,7 +10,7 @@ import io.grape.raft.core.Role;
 import io.grape.raft.core.membership.Membership;
 import io.grape.shards.ShardTable;
 import io.grape.shards.replicas.GroupReplicas;
-import io.grape.shards.table.FirstTable;
+import io.grape.shards.table.InitialShardTable;
 import io.grape.store.request.Requests;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,40 +26,40 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A single-threaded test cluster with a simulated clock. Each {@link #turn} advances the clock by one millisecond. */
+/** A single-threaded test cluster with a simulated clock. Each {@link #tick} advances the clock by one millisecond. */
 final class PlacementCluster implements AutoCloseable {
     static final int SHARDS = 16;
 
     private static final long STEP_NS = 1_000_000;
-    private static final long PATIENCE_NS = 120_000_000_000L;
+    private static final long TIMEOUT_NS = 120_000_000_000L;
 
     private final Path directory;
-    private final List<Integer> founders;
-    private final PlacementRules rules;
-    private final ShardTable firstTable;
+    private final List<Integer> initialMembers;
+    private final PlacementPolicy policy;
+    private final ShardTable initialTable;
     private final boolean isAutomatic;
     private final Map<Integer, PlacementNode> running = new TreeMap<>();
-    private final Map<Integer, Integer> disks = new HashMap<>();
-    private final List<Sent> network = new ArrayList<>();
+    private final Map<Integer, Integer> storageGenerations = new HashMap<>();
+    private final List<Packet> network = new ArrayList<>();
     private final Requests requests = new Requests();
     private long nowNs = 1;
     private long incarnation;
     private long sequence;
 
-    private record Sent(int from, int to, byte[] message) {}
+    private record Packet(int from, int to, byte[] message) {}
 
-    PlacementCluster(Path directory, int founders, int groups, PlacementRules rules) {
-        this(directory, founders, groups, rules, false);
+    PlacementCluster(Path directory, int initialMembers, int groups, PlacementPolicy policy) {
+        this(directory, initialMembers, groups, policy, false);
     }
 
     /** Creates a cluster, optionally with automatic rebalancing. */
-    PlacementCluster(Path directory, int founders, int groups, PlacementRules rules, boolean isAutomatic) {
+    PlacementCluster(Path directory, int initialMembers, int groups, PlacementPolicy policy, boolean isAutomatic) {
         this.isAutomatic = isAutomatic;
         this.directory = directory;
-        this.founders = IntStream.rangeClosed(1, founders).boxed().toList();
-        this.rules = rules;
-        this.firstTable = FirstTable.of(SHARDS, groups, this.founders);
-        this.founders.forEach(this::start);
+        this.initialMembers = IntStream.rangeClosed(1, initialMembers).boxed().toList();
+        this.policy = policy;
+        this.initialTable = InitialShardTable.of(SHARDS, groups, this.initialMembers);
+        this.initialMembers.forEach(this::start);
     }
 
     boolean isAutomatic() {
@@ -67,7 +67,7 @@ final class PlacementCluster implements AutoCloseable {
     }
 
     void start(int nodeId) {
-        running.put(nodeId, new PlacementNode(nodeId, this, founders, rules));
+        running.put(nodeId, new PlacementNode(nodeId, this, initialMembers, policy));
     }
 
     void kill(int nodeId) {
@@ -77,25 +77,25 @@ final class PlacementCluster implements AutoCloseable {
         }
     }
 
-    boolean runs(int nodeId) {
+    boolean isRunning(int nodeId) {
         return running.containsKey(nodeId);
     }
 
     /** Gives the node an empty data directory and a new storage id for its next start. */
-    void replaceDisk(int nodeId) {
-        disks.merge(nodeId, 1, Integer::sum);
+    void replaceStorage(int nodeId) {
+        storageGenerations.merge(nodeId, 1, Integer::sum);
     }
 
-    long diskId(int nodeId) {
-        return nodeId + 1L + 1_000L * disks.getOrDefault(nodeId, 0);
+    long storageId(int nodeId) {
+        return nodeId + 1L + 1_000L * storageGenerations.getOrDefault(nodeId, 0);
     }
 
     Path directory(int nodeId) {
-        return directory.resolve("n" + diskId(nodeId));
+        return directory.resolve("n" + storageId(nodeId));
     }
 
-    ShardTable firstTable() {
-        return firstTable;
+    ShardTable initialTable() {
+        return initialTable;
     }
 
     long nowNs() {
@@ -109,15 +109,15 @@ final class PlacementCluster implements AutoCloseable {
     boolean send(int from, int to, DirectBuffer message, int offset, int length) {
         byte[] copy = new byte[length];
         message.getBytes(offset, copy);
-        network.add(new Sent(from, to, copy));
+        network.add(new Packet(from, to, copy));
         return true;
     }
 
-    void turn() throws Exception {
+    void tick() throws Exception {
         nowNs += STEP_NS;
-        List<Sent> now = new ArrayList<>(network);
+        List<Packet> inFlight = new ArrayList<>(network);
         network.clear();
-        for (Sent message : now) {
+        for (Packet message : inFlight) {
             PlacementNode to = running.get(message.to());
             if (to != null && running.containsKey(message.from())) {
                 assertThat(to.receive(new UnsafeBuffer(message.message()), message.message().length))
@@ -125,76 +125,76 @@ final class PlacementCluster implements AutoCloseable {
             }
         }
         for (PlacementNode node : running.values()) {
-            node.turn(nowNs);
+            node.tick(nowNs);
         }
     }
 
-    void run(String what, BooleanSupplier until) throws Exception {
-        long deadlineNs = nowNs + PATIENCE_NS;
-        while (!until.getAsBoolean()) {
-            assertThat(nowNs).as("timed out waiting for %s; %s", what, this).isLessThan(deadlineNs);
-            turn();
+    void runUntil(String description, BooleanSupplier condition) throws Exception {
+        long deadlineNs = nowNs + TIMEOUT_NS;
+        while (!condition.getAsBoolean()) {
+            assertThat(nowNs).as("timed out waiting for %s; %s", description, this).isLessThan(deadlineNs);
+            tick();
         }
     }
 
-    void pass(int milliseconds) throws Exception {
+    void advance(int milliseconds) throws Exception {
         for (int i = 0; i < milliseconds; i++) {
-            turn();
+            tick();
         }
     }
 
     /** Returns the node that leads a group, or -1. */
     int leader(int groupId) {
         return running.values().stream()
-                .filter(node -> leads(node.raft(groupId)))
+                .filter(node -> isReadyLeader(node.raft(groupId)))
                 .mapToInt(PlacementNode::nodeId)
                 .findFirst()
                 .orElse(-1);
     }
 
-    private static boolean leads(RaftGroup group) {
+    private static boolean isReadyLeader(RaftGroup group) {
         return group.role() == Role.LEADER && group.commitIndex() >= group.termStartIndex();
     }
 
-    PlacementNode at(int nodeId) {
+    PlacementNode node(int nodeId) {
         return Objects.requireNonNull(running.get(nodeId), "node " + nodeId + " is not running");
     }
 
     /** Waits for a metadata leader that has applied the entries of earlier terms, and returns it. */
-    PlacementNode decider() throws Exception {
-        run("a metadata leader", () -> {
+    PlacementNode metadataLeader() throws Exception {
+        runUntil("a metadata leader", () -> {
             int leader = leader(0);
-            return leader > 0 && at(leader).applied(0) >= at(leader).raft(0).termStartIndex();
+            return leader > 0 && node(leader).applied(0) >= node(leader).raft(0).termStartIndex();
         });
-        return at(leader(0));
+        return node(leader(0));
     }
 
-    GroupReplicas told(int groupId) throws Exception {
-        return Objects.requireNonNull(decider().cluster().replicas().of(groupId));
+    GroupReplicas placement(int groupId) throws Exception {
+        return Objects.requireNonNull(metadataLeader().cluster().replicas().group(groupId));
     }
 
     /** Retries a proposal until it is applied, since a leader change may drop it. */
-    void ask(String what, Wish wish, BooleanSupplier seen) throws Exception {
+    void proposeUntil(String description, Proposal proposal, BooleanSupplier isApplied) throws Exception {
         long nextNs = nowNs;
-        while (!seen.getAsBoolean()) {
+        while (!isApplied.getAsBoolean()) {
             if (nowNs >= nextNs) {
-                wish.propose(decider().commands());
+                proposal.propose(metadataLeader().commands());
                 nextNs = nowNs + 500 * STEP_NS;
             }
-            turn();
+            tick();
         }
-        assertThat(what).isNotEmpty();
+        assertThat(description).isNotEmpty();
     }
 
     /** Proposes a placement command. */
-    interface Wish {
+    interface Proposal {
         void propose(PlacementCommands commands) throws Exception;
     }
 
     /** Adds a node, or removes it if the endpoint is empty. */
     void changeNode(int nodeId, String endpoint, boolean isForced) throws Exception {
-        boolean joins = !endpoint.isEmpty();
-        while (decider().cluster().nodes().contains(nodeId) != joins) {
+        boolean isAddition = !endpoint.isEmpty();
+        while (metadataLeader().cluster().nodes().contains(nodeId) != isAddition) {
             ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
             ChangeNodeEncoder change = new ChangeNodeEncoder()
                     .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -207,8 +207,8 @@ final class PlacementCluster implements AutoCloseable {
                     .nodeId(nodeId)
                     .isForced(isForced ? BooleanType.TRUE : BooleanType.FALSE)
                     .endpoint(endpoint);
-            decider().propose(0, buffer, MessageHeaderEncoder.ENCODED_LENGTH + change.encodedLength());
-            pass(300);
+            metadataLeader().propose(0, buffer, MessageHeaderEncoder.ENCODED_LENGTH + change.encodedLength());
+            advance(300);
         }
     }
 
@@ -219,8 +219,8 @@ final class PlacementCluster implements AutoCloseable {
     List<Integer> voters(int groupId) {
         int leader = leader(groupId);
         List<Integer> voters = new ArrayList<>();
-        if (leader > 0 && !at(leader).raft(groupId).isMembershipChanging()) {
-            Membership members = at(leader).raft(groupId).membership();
+        if (leader > 0 && !node(leader).raft(groupId).isMembershipChanging()) {
+            Membership members = node(leader).raft(groupId).membership();
             for (int i = 0; i < members.incomingCount(); i++) {
                 voters.add(members.incoming(i));
             }
@@ -229,34 +229,34 @@ final class PlacementCluster implements AutoCloseable {
     }
 
     /** Asserts that the group commits a new entry and applies it on every running voter. */
-    void assertWorks(int groupId) throws Exception {
-        run("a leader of group " + groupId, () -> leader(groupId) > 0);
-        PlacementNode leader = at(leader(groupId));
+    void assertCommits(int groupId) throws Exception {
+        runUntil("a leader of group " + groupId, () -> leader(groupId) > 0);
+        PlacementNode leader = node(leader(groupId));
         long before = leader.applied(groupId);
         requests.timeAdvance(1, 1_000_000);
         leader.propose(groupId, requests.buffer(), requests.length());
-        run(
+        runUntil(
                 "group " + groupId + " to commit",
-                () -> voters(groupId).stream().filter(this::runs).allMatch(node -> at(node).applied(groupId) > before));
+                () -> voters(groupId).stream().filter(this::isRunning).allMatch(node -> node(node).applied(groupId) > before));
     }
 
     /** Returns whether every group's reported membership matches its target. */
     boolean isSettled() {
         int leader = leader(0);
-        return leader > 0 && at(leader).cluster().replicas().groups().stream().allMatch(GroupReplicas::isSettled);
+        return leader > 0 && node(leader).cluster().replicas().groups().stream().allMatch(GroupReplicas::isConverged);
     }
 
     /** Asserts that all running members have the same metadata state at the same applied index. */
-    void assertSameRecord() throws Exception {
-        PlacementNode decider = decider();
-        run(
+    void assertMetadataConverges() throws Exception {
+        PlacementNode metadataLeader = metadataLeader();
+        runUntil(
                 "all members to apply the metadata log",
                 () -> running.values().stream()
-                        .filter(node -> decider.raft(0).membership().isMember(node.nodeId()))
-                        .allMatch(node -> node.applied(0) == decider.applied(0)));
+                        .filter(node -> metadataLeader.raft(0).membership().isMember(node.nodeId()))
+                        .allMatch(node -> node.applied(0) == metadataLeader.applied(0)));
         TreeSet<Long> hashes = new TreeSet<>();
         running.values().stream()
-                .filter(node -> decider.raft(0).membership().isMember(node.nodeId()))
+                .filter(node -> metadataLeader.raft(0).membership().isMember(node.nodeId()))
                 .forEach(node -> hashes.add(node.cluster().hash()));
         assertThat(hashes).hasSize(1);
     }
@@ -269,7 +269,7 @@ final class PlacementCluster implements AutoCloseable {
                     .append(node.nodeId())
                     .append(": ")
                     .append(node.cluster().replicas());
-            for (int groupId = 0; groupId <= rules.maxGroups(); groupId++) {
+            for (int groupId = 0; groupId <= policy.maxGroups(); groupId++) {
                 RaftGroup raft = node.raft(groupId);
                 text.append("\n  group ").append(groupId).append(' ').append(raft.role());
                 text.append(" term ").append(raft.term()).append(' ').append(raft.membership());

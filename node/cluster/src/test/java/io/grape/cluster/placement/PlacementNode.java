@@ -1,24 +1,24 @@
 package io.grape.cluster.placement;
 
 import com.lmax.disruptor.Sequence;
-import io.grape.cluster.InboundDuty;
-import io.grape.cluster.Proposals;
-import io.grape.cluster.metadata.CatalogSpreader;
+import io.grape.cluster.PeriodicTask;
+import io.grape.cluster.Proposer;
+import io.grape.cluster.metadata.CatalogPropagator;
 import io.grape.cluster.metadata.ClusterState;
-import io.grape.cluster.metadata.MemberKeeper;
-import io.grape.cluster.migration.HandoffDuty;
-import io.grape.cluster.migration.HandoffMeter;
-import io.grape.cluster.rebalance.ClusterFigures;
-import io.grape.cluster.rebalance.RebalanceDuty;
+import io.grape.cluster.metadata.MetadataMembershipReconciler;
+import io.grape.cluster.migration.MigrationDriver;
+import io.grape.cluster.migration.MigrationMeter;
+import io.grape.cluster.rebalance.ClusterStats;
+import io.grape.cluster.rebalance.RebalanceController;
 import io.grape.cluster.rebalance.RebalanceSettings;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.HandoffViewDecoder;
+import io.grape.codecs.sbe.MigrationReportDecoder;
 import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PlacementAction;
 import io.grape.codecs.sbe.PlacementCommandDecoder;
-import io.grape.raft.core.Formation;
-import io.grape.raft.core.NodeLife;
+import io.grape.raft.core.BootstrapPolicy;
+import io.grape.raft.core.NodeIncarnation;
 import io.grape.raft.core.RaftConfig;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftLimits;
@@ -37,12 +37,12 @@ import io.grape.raft.pipeline.PipelinePorts;
 import io.grape.raft.pipeline.RequestSink;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
-import io.grape.shards.migration.HandoffLimits;
+import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.planner.PlannerLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.group.OwnedShards;
-import io.grape.store.state.NoStore;
+import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * duty cycle.
  */
 final class PlacementNode {
-    private static final ApplyAgent.Turn TURN = ApplyAgent.Turn.of(64);
+    private static final ApplyAgent.Budget APPLY_LIMITS = ApplyAgent.Budget.of(64);
 
     private static final long NO_SESSION = -1;
     private static final RaftTiming TIMING = new RaftTiming(100_000_000, 10_000_000, 10_000_000, 4);
@@ -69,112 +69,112 @@ final class PlacementNode {
     private final List<Sequence> applied = new ArrayList<>();
     private final List<Agent> agents = new ArrayList<>();
     private final ConsensusAgent consensus;
-    private final List<InboundDuty> duties = new ArrayList<>();
-    private final HandoffDuty handoffs;
+    private final List<PeriodicTask> tasks = new ArrayList<>();
+    private final MigrationDriver migrationDriver;
     private long nowNs;
-    private @Nullable Runnable askedAhead;
+    private @Nullable Runnable beforePlanHook;
     private final ClusterState cluster;
     private final PlacementCommands commands;
 
-    PlacementNode(int nodeId, PlacementCluster net, List<Integer> founders, PlacementRules rules) {
+    PlacementNode(int nodeId, PlacementCluster testCluster, List<Integer> initialMembers, PlacementPolicy policy) {
         this.nodeId = nodeId;
-        ShardTable first = net.firstTable();
-        ShardRouter router = new ShardRouter(first);
+        ShardTable initialTable = testCluster.initialTable();
+        ShardRouter router = new ShardRouter(initialTable);
         this.cluster = new ClusterState(router);
-        this.journal = Journal.open(JournalConfig.defaults(net.directory(nodeId), nodeId, 0)
+        this.journal = Journal.open(JournalConfig.defaults(testCluster.directory(nodeId), nodeId, 0)
                 .withSizes(1 << 18, 1 << 16, 1 << 15)
                 .withSyncPolicy(SyncPolicy.NONE, 1)
                 .withMinFreeAndSalt(0, 7));
-        NodeLife life = new NodeLife(
-                net.diskId(nodeId), Incarnation.of(net.nextIncarnation(), nodeId), Formation.ALL_MEMBERS, false);
-        int formed = first.groupCount() - 1;
-        for (int groupId = 0; groupId <= rules.maxGroups(); groupId++) {
-            boolean isVoter = groupId <= formed && founders.contains(nodeId);
-            rafts.add(raft(groupId, isVoter ? founders : List.of(), life, net.nowNs()));
+        NodeIncarnation incarnation = new NodeIncarnation(
+                testCluster.storageId(nodeId), Incarnation.of(testCluster.nextIncarnation(), nodeId), BootstrapPolicy.ALL_MEMBERS, false);
+        int initialGroups = initialTable.groupCount() - 1;
+        for (int groupId = 0; groupId <= policy.maxGroups(); groupId++) {
+            boolean isVoter = groupId <= initialGroups && initialMembers.contains(nodeId);
+            rafts.add(raft(groupId, isVoter ? initialMembers : List.of(), incarnation, testCluster.nowNs()));
             states.add(new StateMachine(
-                    NoStore::create,
+                    PlaceholderStore::create,
                     new NoReplies(),
                     100,
                     8,
-                    groupId == HostedGroups.METADATA ? cluster : new OwnedShards(groupId, first)));
+                    groupId == HostedGroups.METADATA ? cluster : new OwnedShards(groupId, initialTable)));
             applied.add(new Sequence(0));
         }
         GroupTable table = GroupTable.of(journal, rafts, applied);
         PipelinePorts ports = new PipelinePorts(
-                (to, message, offset, length) -> net.send(nodeId, to, message, offset, length),
+                (to, message, offset, length) -> testCluster.send(nodeId, to, message, offset, length),
                 new NoRequests(),
-                net::nowNs);
+                testCluster::nowNs);
         consensus =
                 new ConsensusAgent(table, journal, inbound, journal::writtenPosition, ports, PipelineConfig.defaults());
         List<HostedGroup> hosted = new ArrayList<>();
         agents.add(consensus);
         for (int slot = 0; slot < rafts.size(); slot++) {
-            Sequence done = applied.get(slot);
+            Sequence appliedIndex = applied.get(slot);
             hosted.add(new HostedGroup(
-                    slot, states.get(slot), done::get, table.at(slot).status()));
-            agents.add(new ApplyAgent(table.at(slot).log(), table.at(slot).published(), done, states.get(slot), TURN));
+                    slot, states.get(slot), appliedIndex::get, table.at(slot).status()));
+            agents.add(new ApplyAgent(table.at(slot).log(), table.at(slot).published(), appliedIndex, states.get(slot), APPLY_LIMITS));
         }
-        Proposals local =
+        Proposer local =
                 (groupId, command, length) -> inbound.offerProposal(groupId, NO_SESSION, 0, command, 0, length);
         RaftGroup metadata = rafts.getFirst();
-        Proposals anywhere = new MetadataProposals(metadata, local, ports.peers());
+        Proposer metadataProposer = new MetadataProposer(metadata, local, ports.peers());
         commands = new PlacementCommands(local);
         HostedGroups groups = new HostedGroups(hosted, router, nodeId);
-        handoffs =
-                new HandoffDuty(groups, cluster, local, HandoffLimits.DEFAULT, HandoffMeter.unlimited(), ports.peers());
-        duties.add(new CatalogSpreader(groups, cluster, local));
-        duties.add(handoffs);
-        duties.add(new RebalanceDuty(
+        migrationDriver =
+                new MigrationDriver(groups, cluster, local, MigrationLimits.DEFAULT, MigrationMeter.unlimited(), ports.peers());
+        tasks.add(new CatalogPropagator(groups, cluster, local));
+        tasks.add(migrationDriver);
+        tasks.add(new RebalanceController(
                 groups,
                 cluster,
-                handoffs::request,
+                migrationDriver::request,
                 local,
-                ClusterFigures.none(first.shardCount()),
-                new RebalanceSettings(PlannerLimits.DEFAULT, net.isAutomatic())));
-        agents.add(new MemberKeeper(List.of(metadata), cluster, consensus::touch, net::nowNs));
-        Proposals planned = (groupId, command, length) -> {
-            askAheadOf(command);
+                ClusterStats.none(initialTable.shardCount()),
+                new RebalanceSettings(PlannerLimits.DEFAULT, testCluster.isAutomatic())));
+        agents.add(new MetadataMembershipReconciler(List.of(metadata), cluster, consensus::touch, testCluster::nowNs));
+        Proposer hookedProposer = (groupId, command, length) -> {
+            runHookIfAssignment(command);
             return local.offer(groupId, command, length);
         };
-        agents.add(new PlacementDuty(metadata, hosted.getFirst(), cluster, planned, rules, net::nowNs));
-        agents.add(new ReplicaKeeper(
+        agents.add(new PlacementController(metadata, hosted.getFirst(), cluster, hookedProposer, policy, testCluster::nowNs));
+        agents.add(new ReplicaReconciler(
                 rafts.subList(1, rafts.size()),
                 cluster,
-                new DiskOfNode(metadata, hosted.getFirst().appliedIndex()),
-                anywhere,
+                new StorageIdentityCheck(metadata, hosted.getFirst().appliedIndex()),
+                metadataProposer,
                 consensus.placement(),
                 consensus::touch,
-                net::nowNs));
+                testCluster::nowNs));
     }
 
     /** Runs a hook once, just before the placement controller proposes its next assignment. */
-    void aheadOfNextPlan(Runnable ask) {
-        askedAhead = ask;
+    void runBeforeNextPlan(Runnable hook) {
+        beforePlanHook = hook;
     }
 
-    private void askAheadOf(DirectBuffer command) {
-        Runnable ask = askedAhead;
-        boolean isWish = new PlacementCommandDecoder()
+    private void runHookIfAssignment(DirectBuffer command) {
+        Runnable hook = beforePlanHook;
+        boolean isAssignment = new PlacementCommandDecoder()
                         .wrapAndApplyHeader(command, 0, new MessageHeaderDecoder())
                         .action()
-                == PlacementAction.WANT;
-        if (ask != null && isWish) {
-            askedAhead = null;
-            ask.run();
+                == PlacementAction.ASSIGN;
+        if (hook != null && isAssignment) {
+            beforePlanHook = null;
+            hook.run();
         }
     }
 
-    private RaftGroup raft(int groupId, List<Integer> voters, NodeLife life, long startNs) {
+    private RaftGroup raft(int groupId, List<Integer> voters, NodeIncarnation incarnation, long startNs) {
         GroupLog log = journal.group(groupId);
         RaftConfig config =
-                new RaftConfig(groupId, nodeId, voters, TIMING, RaftLimits.DEFAULT, nodeId * 31L + groupId, life);
+                new RaftConfig(groupId, nodeId, voters, TIMING, RaftLimits.DEFAULT, nodeId * 31L + groupId, incarnation);
         return new RaftGroup(config, log, log.hardState(), startNs);
     }
 
-    void turn(long now) throws Exception {
+    void tick(long now) throws Exception {
         nowNs = now;
-        for (InboundDuty duty : duties) {
-            duty.doWork(nowNs);
+        for (PeriodicTask task : tasks) {
+            task.doWork(nowNs);
         }
         for (Agent agent : agents) {
             agent.doWork();
@@ -183,8 +183,8 @@ final class PlacementNode {
 
     boolean receive(DirectBuffer message, int length) {
         int template = new MessageHeaderDecoder().wrap(message, 0).templateId();
-        if (template == HandoffViewDecoder.TEMPLATE_ID || template == ImportChunkDecoder.TEMPLATE_ID) {
-            return handoffs.onPeerFrame(template, message, 0, length, nowNs);
+        if (template == MigrationReportDecoder.TEMPLATE_ID || template == ImportChunkDecoder.TEMPLATE_ID) {
+            return migrationDriver.onPeerFrame(template, message, 0, length, nowNs);
         }
         return template == PlacementCommandDecoder.TEMPLATE_ID
                 ? inbound.offerProposal(HostedGroups.METADATA, NO_SESSION, 0, message, 0, length)
@@ -226,15 +226,15 @@ final class PlacementNode {
         public void written(long sessionId, long correlationId, long index, int changed, boolean duplicate) {}
 
         @Override
-        public void refused(long sessionId, long correlationId, ErrorCode code) {}
+        public void rejected(long sessionId, long correlationId, ErrorCode code) {}
     }
 
     private static final class NoRequests implements RequestSink {
         @Override
-        public void refused(long sessionId, long correlationId, int reason, int leaderNodeId) {}
+        public void onRejected(long sessionId, long correlationId, int reason, int leaderNodeId) {}
 
         @Override
-        public boolean readReady(int groupId, DirectBuffer body, int offset, int length) {
+        public boolean onReadReady(int groupId, DirectBuffer body, int offset, int length) {
             return true;
         }
     }

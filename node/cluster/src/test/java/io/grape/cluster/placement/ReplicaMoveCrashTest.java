@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.membership.Membership;
 import io.grape.shards.replicas.GroupReplicas;
-import io.grape.shards.replicas.PlacementPlan;
+import io.grape.shards.replicas.ReplicaPlanner;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +17,7 @@ class ReplicaMoveCrashTest {
     private static final int GROUP = 1;
     private static final int FROM = 1;
     private static final int TO = 4;
-    private static final PlacementRules RULES = new PlacementRules(3, false, 1, 0, 100_000_000);
+    private static final PlacementPolicy POLICY = new PlacementPolicy(3, false, 1, 0, 100_000_000);
 
     @TempDir
     private Path directory;
@@ -62,44 +62,44 @@ class ReplicaMoveCrashTest {
         "REPORTED, GROUP_LEADER",
         "REPORTED, METADATA_LEADER"
     })
-    void theMoveEndsAndTheGroupWorks(Step step, Victim victim) throws Exception {
-        try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, RULES)) {
+    void moveCompletesAndGroupCommitsAfterCrash(Step step, Victim victim) throws Exception {
+        try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, POLICY)) {
             cluster.changeNode(TO, "host:4", false);
             cluster.start(TO);
-            cluster.run("node 4 to become a metadata voter", () -> cluster.voters(0).contains(TO));
-            cluster.run("the initial placement to settle", cluster::isSettled);
-            GroupReplicas before = cluster.told(GROUP);
-            List<Integer> wanted = List.of(2, 3, TO);
-            PlacementPlan.Want want = new PlacementPlan.Want(GROUP, before.configurationIndex(), wanted);
-            cluster.ask(
+            cluster.runUntil("node 4 to become a metadata voter", () -> cluster.voters(0).contains(TO));
+            cluster.runUntil("the initial placement to settle", cluster::isSettled);
+            GroupReplicas before = cluster.placement(GROUP);
+            List<Integer> targetNodes = List.of(2, 3, TO);
+            ReplicaPlanner.Assignment assignment = new ReplicaPlanner.Assignment(GROUP, before.configurationIndex(), targetNodes);
+            cluster.proposeUntil(
                     "the move",
-                    commands -> commands.want(want, true),
-                    () -> wantedBy(cluster).equals(wanted));
-            cluster.run(step.toString(), () -> step(cluster).compareTo(step) >= 0);
+                    commands -> commands.assign(assignment, true),
+                    () -> assignedNodes(cluster).equals(targetNodes));
+            cluster.runUntil(step.toString(), () -> step(cluster).compareTo(step) >= 0);
             int killed = victim(cluster, victim);
             cluster.kill(killed);
-            cluster.pass(700);
+            cluster.advance(700);
             if (victim == Victim.SOURCE && step != Step.REPORTED) {
                 // The move must complete without the source node.
-                cluster.run("the move without its source", () -> isDone(cluster, wanted));
+                cluster.runUntil("the move without its source", () -> isDone(cluster, targetNodes));
             }
             cluster.start(killed);
-            cluster.run("the move", () -> isDone(cluster, wanted));
-            cluster.assertWorks(GROUP);
-            cluster.assertSameRecord();
-            assertThat(cluster.told(GROUP).isPinned()).isTrue();
+            cluster.runUntil("the move", () -> isDone(cluster, targetNodes));
+            cluster.assertCommits(GROUP);
+            cluster.assertMetadataConverges();
+            assertThat(cluster.placement(GROUP).isPinned()).isTrue();
         }
     }
 
-    private static List<Integer> wantedBy(PlacementCluster cluster) {
+    private static List<Integer> assignedNodes(PlacementCluster cluster) {
         int leader = cluster.leader(0);
-        GroupReplicas told =
-                leader < 0 ? null : cluster.at(leader).cluster().replicas().of(GROUP);
-        return told == null ? List.of() : told.wanted();
+        GroupReplicas placement =
+                leader < 0 ? null : cluster.node(leader).cluster().replicas().group(GROUP);
+        return placement == null ? List.of() : placement.desiredVoters();
     }
 
-    private static boolean isDone(PlacementCluster cluster, List<Integer> wanted) {
-        return cluster.isSettled() && cluster.voters(GROUP).equals(wanted);
+    private static boolean isDone(PlacementCluster cluster, List<Integer> targetNodes) {
+        return cluster.isSettled() && cluster.voters(GROUP).equals(targetNodes);
     }
 
     private static int victim(PlacementCluster cluster, Victim victim) throws Exception {
@@ -107,10 +107,10 @@ class ReplicaMoveCrashTest {
             case SOURCE -> FROM;
             case TARGET -> TO;
             case GROUP_LEADER -> {
-                cluster.run("a leader to kill", () -> cluster.leader(GROUP) > 0);
+                cluster.runUntil("a leader to kill", () -> cluster.leader(GROUP) > 0);
                 yield cluster.leader(GROUP);
             }
-            case METADATA_LEADER -> cluster.decider().nodeId();
+            case METADATA_LEADER -> cluster.metadataLeader().nodeId();
         };
     }
 
@@ -119,7 +119,7 @@ class ReplicaMoveCrashTest {
         if (leader < 0) {
             return Step.WANTED;
         }
-        RaftGroup group = cluster.at(leader).raft(GROUP);
+        RaftGroup group = cluster.node(leader).raft(GROUP);
         Membership members = group.membership();
         if (members.isJoint()) {
             return Step.JOINT;
@@ -127,7 +127,7 @@ class ReplicaMoveCrashTest {
         if (members.isIncoming(TO)) {
             return cluster.isSettled() ? Step.REPORTED : Step.MOVED;
         }
-        boolean learns = members.isMember(TO);
-        return learns && group.mayVote(TO) ? Step.CAUGHT_UP : learns ? Step.LEARNER : Step.WANTED;
+        boolean isLearner = members.isMember(TO);
+        return isLearner && group.isPromotable(TO) ? Step.CAUGHT_UP : isLearner ? Step.LEARNER : Step.WANTED;
     }
 }

@@ -1,6 +1,6 @@
 package io.grape.node.config;
 
-import io.grape.transport.driver.DriverThreads;
+import io.grape.transport.driver.DriverThreadingMode;
 import io.grape.transport.driver.IdleMode;
 import java.util.List;
 import java.util.Map;
@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param directory the driver's directory, or null to let an embedded driver choose one
  * @param idle idle strategy of the node's threads and the embedded driver
  * @param threads threading mode of the embedded driver: auto, poller, shared or dedicated
- * @param processors maps names from {@link #BOUND_THREADS} to the CPU to which each thread is pinned
+ * @param processors maps names from {@link #PINNABLE_THREADS} to the CPU to which each thread is pinned
  */
 public record AeronSettings(
         boolean external, @Nullable String directory, IdleMode idle, String threads, Map<String, Integer> processors) {
     /** The threads on the request path, which may be pinned to a CPU. */
-    public static final List<String> BOUND_THREADS = List.of("pipeline", "sync", "apply", "query");
+    public static final List<String> PINNABLE_THREADS = List.of("pipeline", "sync", "apply", "query");
 
     /** Selects the threading mode from the number of processors. */
     public static final String AUTO = "auto";
@@ -36,8 +36,8 @@ public record AeronSettings(
         driverThreads(threads);
         processors = Map.copyOf(processors);
         processors.forEach((thread, processor) -> {
-            if (!BOUND_THREADS.contains(thread)) {
-                throw NodeConfig.invalid("threads.processors: '" + thread + "' is not one of " + BOUND_THREADS);
+            if (!PINNABLE_THREADS.contains(thread)) {
+                throw NodeConfig.invalid("threads.processors: '" + thread + "' is not one of " + PINNABLE_THREADS);
             }
             if (processor < 0) {
                 throw NodeConfig.invalid("threads.processors: " + processor + " is not a valid CPU number");
@@ -45,12 +45,12 @@ public record AeronSettings(
         });
     }
 
-    private static DriverThreads driverThreads(String name) {
-        return DriverThreads.of(name, Runtime.getRuntime().availableProcessors());
+    private static DriverThreadingMode driverThreads(String name) {
+        return DriverThreadingMode.of(name, Runtime.getRuntime().availableProcessors());
     }
 
     /** Resolves the embedded driver's threading mode for this machine. */
-    public DriverThreads driverThreads() {
+    public DriverThreadingMode driverThreads() {
         return driverThreads(threads);
     }
 

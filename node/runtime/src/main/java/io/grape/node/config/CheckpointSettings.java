@@ -19,9 +19,9 @@ public record CheckpointSettings(
         int trailingMib,
         int sendMibPerSecond,
         int sendStreams) {
-    private static final int MOST_STREAMS = 64;
-    private static final int USUAL_TRAILING_MIB = 64;
-    private static final int USUAL_STREAMS = 2;
+    private static final int MAX_SEND_STREAMS = 64;
+    private static final int DEFAULT_TRAILING_MIB = 64;
+    private static final int DEFAULT_SEND_STREAMS = 2;
 
     /** Validates the settings. */
     public CheckpointSettings {
@@ -32,8 +32,8 @@ public record CheckpointSettings(
         if (trailingMib < 0) {
             throw NodeConfig.invalid("checkpoint.trailing-mib must be at least 0, not " + trailingMib);
         }
-        if (sendStreams < 1 || sendStreams > MOST_STREAMS) {
-            throw NodeConfig.invalid("checkpoint.send-streams must be between 1 and " + MOST_STREAMS + ", but is " + sendStreams);
+        if (sendStreams < 1 || sendStreams > MAX_SEND_STREAMS) {
+            throw NodeConfig.invalid("checkpoint.send-streams must be between 1 and " + MAX_SEND_STREAMS + ", but is " + sendStreams);
         }
     }
 
@@ -45,9 +45,9 @@ public record CheckpointSettings(
                 journalMib,
                 intervalSeconds,
                 trailingEntries,
-                USUAL_TRAILING_MIB,
+                DEFAULT_TRAILING_MIB,
                 sendMibPerSecond,
-                USUAL_STREAMS);
+                DEFAULT_SEND_STREAMS);
     }
 
     /**

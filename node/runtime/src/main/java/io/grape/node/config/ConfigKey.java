@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param section the top-level YAML section
  * @param name the key's name within the section
- * @param kind the human-readable type or unit
- * @param meaning a description without a final full stop
+ * @param type the human-readable type or unit
+ * @param description a description without a final full stop
  * @param value extracts the key's value from a configuration, or null if it is unset
  */
 public record ConfigKey(
-        String section, String name, String kind, String meaning, Function<NodeConfig, @Nullable Object> value) {
+        String section, String name, String type, String description, Function<NodeConfig, @Nullable Object> value) {
     private static final String ENVIRONMENT_PREFIX = "GRAPE_";
 
     /** Returns the dotted name, for example {@code raft.heartbeat-ms}. */
@@ -23,7 +23,7 @@ public record ConfigKey(
     }
 
     /** Returns the environment variable that overrides this key, for example {@code GRAPE_RAFT_HEARTBEAT_MS}. */
-    public String variable() {
+    public String environmentVariable() {
         return variablePrefix(section) + name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 

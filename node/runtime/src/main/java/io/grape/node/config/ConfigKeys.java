@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigKeys {
     private static final String MIB = "MiB";
-    private static final String COUNT = "integer";
+    private static final String INTEGER = "integer";
     private static final String FILE = "path, relative to the configuration file";
 
     /** All keys, in documentation order. */
     public static final List<ConfigKey> ALL = List.of(
             new ConfigKey(
-                    "node", "id", COUNT, "Unique id of this node within the cluster, from 0 to 32767", NodeConfig::nodeId),
+                    "node", "id", INTEGER, "Unique id of this node within the cluster, from 0 to 32767", NodeConfig::nodeId),
             new ConfigKey(
                     "cluster",
                     "members",
@@ -42,19 +42,19 @@ public final class ConfigKeys {
             new ConfigKey(
                     "cluster",
                     "groups",
-                    COUNT,
+                    INTEGER,
                     "Number of data groups, fixed at bootstrap; 0 creates one per node, " + "including nodes that join later",
                     config -> config.groups().groups()),
             new ConfigKey(
                     "cluster",
                     "replicas",
-                    COUNT,
+                    INTEGER,
                     "Replication factor, from 1 to 9; 0 replicates to every node, up to nine",
                     config -> config.groups().placement().replicas()),
             new ConfigKey(
                     "cluster",
                     "max-groups",
-                    COUNT,
+                    INTEGER,
                     "Maximum number of data groups when cluster.groups is 0, from 1 to 64; " + "must match on all nodes",
                     config -> config.groups().placement().maxGroups()),
             new ConfigKey(
@@ -92,7 +92,7 @@ public final class ConfigKeys {
                     "interval-ms",
                     "ms",
                     "Interval between journal syncs under the async policy",
-                    config -> config.timing().forceIntervalMs()),
+                    config -> config.timing().syncIntervalMs()),
             new ConfigKey(
                     "raft",
                     "heartbeat-ms",
@@ -108,7 +108,7 @@ public final class ConfigKeys {
             new ConfigKey(
                     "raft",
                     "election-priority",
-                    COUNT,
+                    INTEGER,
                     "Leadership preference, from 0 to 100; lower values delay this node's candidacy",
                     config -> config.timing().electionPriority()),
             new ConfigKey(
@@ -138,7 +138,7 @@ public final class ConfigKeys {
             new ConfigKey(
                     "checkpoint",
                     "entries",
-                    COUNT,
+                    INTEGER,
                     "Take a checkpoint after this many applied entries",
                     config -> config.journal().checkpoint().entries()),
             new ConfigKey(
@@ -156,7 +156,7 @@ public final class ConfigKeys {
             new ConfigKey(
                     "checkpoint",
                     "trailing-entries",
-                    COUNT,
+                    INTEGER,
                     "Log entries retained before a checkpoint for lagging followers",
                     config -> config.journal().checkpoint().trailingEntries()),
             new ConfigKey(
@@ -174,7 +174,7 @@ public final class ConfigKeys {
             new ConfigKey(
                     "checkpoint",
                     "send-streams",
-                    COUNT,
+                    INTEGER,
                     "Maximum concurrent outgoing snapshots of a node, across all groups",
                     config -> config.journal().checkpoint().sendStreams()),
             new ConfigKey(
@@ -214,37 +214,37 @@ public final class ConfigKeys {
             new ConfigKey(
                     "limits",
                     "max-batch-points",
-                    COUNT,
+                    INTEGER,
                     "Maximum points per upsert, delete or get",
                     config -> config.limits().maxBatchPoints()),
             new ConfigKey(
                     "limits",
                     "max-k",
-                    COUNT,
+                    INTEGER,
                     "Maximum results per search",
                     config -> config.limits().maxK()),
             new ConfigKey(
                     "limits",
                     "max-dimension",
-                    COUNT,
+                    INTEGER,
                     "Maximum dimension of a new collection, up to " + NodeLimits.MAX_DIMENSION,
                     config -> config.limits().maxDimension()),
             new ConfigKey(
                     "limits",
                     "max-collections",
-                    COUNT,
+                    INTEGER,
                     "Maximum number of collections; the leader's value is replicated to its group",
                     config -> config.limits().maxCollections()),
             new ConfigKey(
                     "limits",
                     "max-sessions",
-                    COUNT,
+                    INTEGER,
                     "Maximum number of open client sessions",
                     config -> config.limits().maxSessions()),
             new ConfigKey(
                     "limits",
                     "max-clients",
-                    COUNT,
+                    INTEGER,
                     "Maximum clients tracked for write deduplication; " + "the leader's value is replicated to its group",
                     config -> config.limits().maxClients()),
             new ConfigKey(
@@ -280,7 +280,7 @@ public final class ConfigKeys {
             new ConfigKey(
                     "index",
                     "min-rows",
-                    COUNT,
+                    INTEGER,
                     "Minimum number of points before a collection is indexed",
                     config -> config.index().minRows()),
             new ConfigKey(
@@ -288,11 +288,11 @@ public final class ConfigKeys {
                     "max-unindexed-mib",
                     MIB,
                     "Maximum size of unindexed vectors; further writes are back-pressured",
-                    config -> config.index().maxTailMib()),
+                    config -> config.index().maxUnindexedMib()),
             new ConfigKey(
                     "index",
                     "builders",
-                    COUNT,
+                    INTEGER,
                     "Number of indexing threads; with more than one, " + "approximate results may differ between replicas",
                     config -> config.index().builders()),
             new ConfigKey(
@@ -300,13 +300,13 @@ public final class ConfigKeys {
                     "bulk-unindexed-mib",
                     MIB,
                     "Indexing backlog, per collection and group, that a bulk load may defer " + "while there are no searches; 0 indexes immediately",
-                    config -> config.index().tails().deferredMib()),
+                    config -> config.index().backlogLimits().deferredMib()),
             new ConfigKey(
                     "index",
                     "search-unindexed-kib",
                     "KiB",
                     "Indexing backlog, per collection and group, allowed while searches are running; " + "at twice this size, bulk writes are throttled to below the indexing rate",
-                    config -> config.index().tails().searchedKib()),
+                    config -> config.index().backlogLimits().duringSearchKib()),
             new ConfigKey(
                     
                     "rebalance", "automatic",
@@ -324,7 +324,7 @@ public final class ConfigKeys {
                     "consistency-check", "interval-s",
                     "s",
                     "Interval between consistency checks of each group's replicas; 0 disables them",
-                    config -> config.operation().balance().digestSeconds()),
+                    config -> config.operation().balance().consistencyCheckSeconds()),
             new ConfigKey(
                     "http",
                     "enabled",
@@ -364,7 +364,7 @@ public final class ConfigKeys {
             new ConfigKey(
                     
                     "security", "failures-per-s",
-                    COUNT,
+                    INTEGER,
                     "Maximum authentication failures per second that receive a response; the rest are dropped",
                     config -> config.operation().security().failuresPerSecond()),
             new ConfigKey(
@@ -378,7 +378,7 @@ public final class ConfigKeys {
                     "http", "require-auth",
                     "true or false",
                     "Require an API key from security.keys-file (Authorization: Bearer KEY) " + "for all HTTP endpoints except health probes",
-                    config -> config.operation().security().pagesNeedKey()));
+                    config -> config.operation().security().httpRequiresAuth()));
 
     private ConfigKeys() {}
 
@@ -397,7 +397,7 @@ public final class ConfigKeys {
 
     private static Map<String, List<Integer>> zones(NodeConfig config) {
         Map<String, List<Integer>> zones = new TreeMap<>();
-        for (NodeSpec node : new TreeMap<>(config.groups().placement().special()).values()) {
+        for (NodeSpec node : new TreeMap<>(config.groups().placement().nodeSpecs()).values()) {
             if (!node.zone().isEmpty()) {
                 zones.computeIfAbsent(node.zone(), _ -> new ArrayList<>()).add(node.nodeId());
             }
@@ -407,7 +407,7 @@ public final class ConfigKeys {
 
     private static Map<Integer, Double> weights(NodeConfig config) {
         Map<Integer, Double> weights = new TreeMap<>();
-        for (NodeSpec node : config.groups().placement().special().values()) {
+        for (NodeSpec node : config.groups().placement().nodeSpecs().values()) {
             if (node.weight() != 1) {
                 weights.put(node.nodeId(), node.weight());
             }
@@ -418,10 +418,10 @@ public final class ConfigKeys {
     private static List<Map<String, Object>> members(NodeConfig config) {
         return config.members().stream()
                 .map(member -> {
-                    Map<String, Object> shown = new LinkedHashMap<>();
-                    shown.put("id", member.nodeId());
-                    shown.put("endpoint", member.endpoint());
-                    return shown;
+                    Map<String, Object> fields = new LinkedHashMap<>();
+                    fields.put("id", member.nodeId());
+                    fields.put("endpoint", member.endpoint());
+                    return fields;
                 })
                 .toList();
     }

@@ -24,12 +24,12 @@ public final class ConfigPrinter {
                 if (key.section().equals(section)) {
                     Object value = key.value().apply(config);
                     out.append("  # ")
-                            .append(key.meaning())
+                            .append(key.description())
                             .append(" (")
-                            .append(key.kind())
+                            .append(key.type())
                             .append(")\n");
                     out.append(value == null ? "  # " : "  ").append(key.name()).append(':');
-                    out.append(value == null ? "" : " " + text(value)).append('\n');
+                    out.append(value == null ? "" : " " + formatValue(value)).append('\n');
                 }
             }
         }
@@ -37,7 +37,7 @@ public final class ConfigPrinter {
     }
 
     /** Returns a value as YAML on one line. */
-    public static String text(@Nullable Object value) {
+    public static String formatValue(@Nullable Object value) {
         String dumped = value == null ? "" : DUMP.dumpToString(value);
         return String.join(
                 " ", Arrays.stream(dumped.split("\\R")).map(String::strip).toList());

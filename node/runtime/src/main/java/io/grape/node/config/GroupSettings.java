@@ -8,12 +8,12 @@ import io.grape.shards.ShardTable;
  * nodes.
  *
  * @param shards number of shards, a power of two
- * @param groups number of data groups, or {@link #ONE_A_MEMBER}
+ * @param groups number of data groups, or {@link #ONE_PER_NODE}
  * @param placement replica placement settings
  */
 public record GroupSettings(int shards, int groups, PlacementSettings placement) {
     /** Creates one data group per initial member, and another for each node that joins. */
-    public static final int ONE_A_MEMBER = 0;
+    public static final int ONE_PER_NODE = 0;
 
     /** Validates the settings. */
     public GroupSettings {
@@ -34,12 +34,12 @@ public record GroupSettings(int shards, int groups, PlacementSettings placement)
     }
 
     /** Returns whether a data group is created for each joining node. */
-    public boolean grows() {
-        return groups == ONE_A_MEMBER;
+    public boolean isOnePerNode() {
+        return groups == ONE_PER_NODE;
     }
 
     /** Returns the defaults: 1024 shards and one group per node. */
     public static GroupSettings defaults() {
-        return new GroupSettings(ShardTable.DEFAULT_SHARD_COUNT, ONE_A_MEMBER);
+        return new GroupSettings(ShardTable.DEFAULT_SHARD_COUNT, ONE_PER_NODE);
     }
 }

@@ -80,7 +80,7 @@ public record NodeConfig(
     }
 
     /** Returns the ids of the initial cluster members in ascending order. */
-    public List<Integer> founders() {
+    public List<Integer> initialMembers() {
         return members.stream()
                 .filter(member -> !member.joining())
                 .map(MemberConfig::nodeId)
@@ -115,21 +115,21 @@ public record NodeConfig(
     }
 
     /** Returns a copy with the given operational settings. */
-    public NodeConfig with(OperationSettings other) {
+    public NodeConfig withOperation(OperationSettings settings) {
         return new NodeConfig(
-                nodeId, members, dataDirectory, syncPolicy, timing, journal, aeron, limits, groups, index, other);
+                nodeId, members, dataDirectory, syncPolicy, timing, journal, aeron, limits, groups, index, settings);
     }
 
     /** Returns a copy with the given index settings. */
-    public NodeConfig withIndex(IndexSettings other) {
+    public NodeConfig withIndex(IndexSettings settings) {
         return new NodeConfig(
-                nodeId, members, dataDirectory, syncPolicy, timing, journal, aeron, limits, groups, other, operation);
+                nodeId, members, dataDirectory, syncPolicy, timing, journal, aeron, limits, groups, settings, operation);
     }
 
     /** Returns the number of data groups at bootstrap. */
     public int groupCount() {
-        return groups.groups() == GroupSettings.ONE_A_MEMBER
-                ? Math.min(founders().size(), groups.shards())
+        return groups.groups() == GroupSettings.ONE_PER_NODE
+                ? Math.min(initialMembers().size(), groups.shards())
                 : groups.groups();
     }
 
@@ -138,8 +138,8 @@ public record NodeConfig(
      * later.
      */
     public int groupCapacity() {
-        int most = Math.min(groups.placement().maxGroups(), groups.shards());
-        return groups.grows() ? Math.max(groupCount(), most) : groupCount();
+        int maxGroups = Math.min(groups.placement().maxGroups(), groups.shards());
+        return groups.isOnePerNode() ? Math.max(groupCount(), maxGroups) : groupCount();
     }
 
     /** Returns this node's endpoint. */
@@ -166,7 +166,7 @@ public record NodeConfig(
     /** Returns a group's initial voters; empty if this node joins an existing cluster or the group is created later. */
     public List<Integer> voters(int groupId) {
         boolean isInitialGroup = groupId <= groupCount();
-        return !founders().contains(nodeId) || !isInitialGroup ? List.of() : founders();
+        return !initialMembers().contains(nodeId) || !isInitialGroup ? List.of() : initialMembers();
     }
 
     /** Returns the timeouts for the Raft core. */

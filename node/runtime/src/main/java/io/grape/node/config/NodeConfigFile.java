@@ -41,11 +41,11 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  */
 public final class NodeConfigFile {
     private final Map<String, Map<String, @Nullable Object>> root;
-    private final Path base;
+    private final Path baseDirectory;
 
-    private NodeConfigFile(Map<String, Map<String, @Nullable Object>> root, Path base) {
+    private NodeConfigFile(Map<String, Map<String, @Nullable Object>> root, Path baseDirectory) {
         this.root = root;
-        this.base = base;
+        this.baseDirectory = baseDirectory;
     }
 
     /**
@@ -82,23 +82,23 @@ public final class NodeConfigFile {
         sections.put("data", new HashMap<>(Map.of("directory", dataDirectory.toString())));
         sections.put(
                 "cluster", new HashMap<>(Map.of("members", List.of(Map.of("id", 0, "endpoint", "localhost:" + port)))));
-        override(sections, environment);
+        applyEnvironment(sections, environment);
         return new NodeConfigFile(sections, Path.of("")).build();
     }
 
     /** Parses a YAML configuration. */
-    public static NodeConfig parse(String yaml, Path base) {
-        return parse(yaml, base, Map.of());
+    public static NodeConfig parse(String yaml, Path baseDirectory) {
+        return parse(yaml, baseDirectory, Map.of());
     }
 
     /**
      * Parses a YAML configuration and applies environment overrides.
      *
-     * @param base directory against which relative paths are resolved
+     * @param baseDirectory directory against which relative paths are resolved
      * @param environment variables; those that start with {@code GRAPE_} and a section name must match a key
      */
-    public static NodeConfig parse(String yaml, Path base, Map<String, String> environment) {
-        Object tree = yaml(yaml, "the configuration");
+    public static NodeConfig parse(String yaml, Path baseDirectory, Map<String, String> environment) {
+        Object tree = parseYaml(yaml, "the configuration");
         if (!(tree instanceof Map<?, ?> map)) {
             throw NodeConfig.invalid("the configuration must be a map with sections from " + ConfigKeys.sections());
         }
@@ -114,16 +114,16 @@ public final class NodeConfigFile {
             values.forEach((key, value) -> copied.put(String.valueOf(key), value));
             sections.put(name, copied);
         }
-        override(sections, environment);
-        return new NodeConfigFile(sections, base).build();
+        applyEnvironment(sections, environment);
+        return new NodeConfigFile(sections, baseDirectory).build();
     }
 
-    private static @Nullable Object yaml(String text, String what) {
+    private static @Nullable Object parseYaml(String text, String source) {
         try {
             return new Load(LoadSettings.builder().setAllowDuplicateKeys(false).build()).loadFromString(text);
         } catch (YamlEngineException ex) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, what + ": not valid YAML: " + ex.getMessage(), ex);
+                    ErrorCode.INVALID_CONFIGURATION, source + ": not valid YAML: " + ex.getMessage(), ex);
         }
     }
 
@@ -131,24 +131,24 @@ public final class NodeConfigFile {
         for (Object key : map.keySet()) {
             String name = String.valueOf(key);
             if (!known.contains(name)) {
-                throw NodeConfig.invalid(prefix + name + ": unknown key; did you mean " + prefix + NearestName.of(name, known) + "? Valid keys: " + known);
+                throw NodeConfig.invalid(prefix + name + ": unknown key; did you mean " + prefix + NameSuggester.closest(name, known) + "? Valid keys: " + known);
             }
         }
     }
 
-    private static void override(Map<String, Map<String, @Nullable Object>> sections, Map<String, String> environment) {
+    private static void applyEnvironment(Map<String, Map<String, @Nullable Object>> sections, Map<String, String> environment) {
         Map<String, ConfigKey> byVariable = new HashMap<>();
-        ConfigKeys.ALL.forEach(key -> byVariable.put(key.variable(), key));
+        ConfigKeys.ALL.forEach(key -> byVariable.put(key.environmentVariable(), key));
         for (Map.Entry<String, String> variable : environment.entrySet()) {
             String name = variable.getKey();
             ConfigKey key = byVariable.get(name);
             if (key != null) {
-                Object value = yaml(variable.getValue(), name);
+                Object value = parseYaml(variable.getValue(), name);
                 sections.computeIfAbsent(key.section(), _ -> new HashMap<>()).put(key.name(), value);
             } else if (ConfigKeys.sections().stream()
                     .anyMatch(section -> name.startsWith(ConfigKey.variablePrefix(section)))) {
                 throw NodeConfig.invalid(
-                        name + ": unknown variable; did you mean " + NearestName.of(name, byVariable.keySet()) + "?");
+                        name + ": unknown variable; did you mean " + NameSuggester.closest(name, byVariable.keySet()) + "?");
             }
         }
     }
@@ -162,12 +162,12 @@ public final class NodeConfigFile {
         return new NodeConfig(
                 nodeId,
                 members(nodeId),
-                base.resolve(String.valueOf(orElse(value("data", "directory"), "grape-data-" + nodeId))),
-                policy(),
+                baseDirectory.resolve(String.valueOf(orElse(value("data", "directory"), "grape-data-" + nodeId))),
+                syncPolicy(),
                 new NodeTiming(
                         integer("raft", "heartbeat-ms", timing.heartbeatMs()),
                         integer("raft", "election-timeout-ms", timing.electionTimeoutMs()),
-                        integer("sync", "interval-ms", timing.forceIntervalMs()),
+                        integer("sync", "interval-ms", timing.syncIntervalMs()),
                         integer("clients", "expiry-ms", timing.clientExpiryMs()),
                         integer("raft", "election-priority", timing.electionPriority()),
                         integer("raft", "commit-delay-ms", timing.commitDelayMs()),
@@ -185,7 +185,7 @@ public final class NodeConfigFile {
                 limits(limits),
                 new GroupSettings(
                         integer("cluster", "shards", GroupSettings.defaults().shards()),
-                        integer("cluster", "groups", GroupSettings.ONE_A_MEMBER),
+                        integer("cluster", "groups", GroupSettings.ONE_PER_NODE),
                         placement(PlacementSettings.defaults())),
                 index(IndexSettings.defaults()),
                 new OperationSettings(http(), security(), balance()));
@@ -193,14 +193,14 @@ public final class NodeConfigFile {
 
     private Map<String, Integer> processors() {
         Map<String, Integer> processors = new HashMap<>();
-        if (!(orElse(value("threads", "processors"), Map.of()) instanceof Map<?, ?> listed)) {
+        if (!(orElse(value("threads", "processors"), Map.of()) instanceof Map<?, ?> configured)) {
             throw NodeConfig.invalid("threads.processors: must be a map of thread names to CPU numbers");
         }
-        for (Map.Entry<?, ?> bound : listed.entrySet()) {
-            if (!(bound.getValue() instanceof Integer processor)) {
-                throw NodeConfig.invalid("threads.processors: " + bound.getValue() + " is not a valid CPU number");
+        for (Map.Entry<?, ?> entry : configured.entrySet()) {
+            if (!(entry.getValue() instanceof Integer processor)) {
+                throw NodeConfig.invalid("threads.processors: " + entry.getValue() + " is not a valid CPU number");
             }
-            processors.put(String.valueOf(bound.getKey()), processor);
+            processors.put(String.valueOf(entry.getKey()), processor);
         }
         return processors;
     }
@@ -210,15 +210,15 @@ public final class NodeConfigFile {
                 integer("cluster", "replicas", defaults.replicas()),
                 integer("cluster", "max-groups", defaults.maxGroups()),
                 integer("cluster", "replace-after-s", defaults.replaceAfterSeconds()),
-                special(zones(), weights()));
+                nodeSpecs(zones(), weights()));
     }
 
     private Map<Integer, String> zones() {
         Map<Integer, String> zones = new HashMap<>();
-        if (!(orElse(value("cluster", "zones"), Map.of()) instanceof Map<?, ?> listed)) {
+        if (!(orElse(value("cluster", "zones"), Map.of()) instanceof Map<?, ?> configured)) {
             throw NodeConfig.invalid("cluster.zones: must be a map of zone names to lists of node ids");
         }
-        for (Map.Entry<?, ?> zone : listed.entrySet()) {
+        for (Map.Entry<?, ?> zone : configured.entrySet()) {
             if (!(zone.getValue() instanceof List<?> nodes)) {
                 throw NodeConfig.invalid("cluster.zones: " + zone.getKey() + " must be a list of node ids");
             }
@@ -233,10 +233,10 @@ public final class NodeConfigFile {
 
     private Map<Integer, Double> weights() {
         Map<Integer, Double> weights = new HashMap<>();
-        if (!(orElse(value("cluster", "weights"), Map.of()) instanceof Map<?, ?> listed)) {
+        if (!(orElse(value("cluster", "weights"), Map.of()) instanceof Map<?, ?> configured)) {
             throw NodeConfig.invalid("cluster.weights: must be a map of node ids to weights");
         }
-        for (Map.Entry<?, ?> weight : listed.entrySet()) {
+        for (Map.Entry<?, ?> weight : configured.entrySet()) {
             if (!(weight.getKey() instanceof Integer id)
                     || !(weight.getValue() instanceof Number number)
                     || !(number.doubleValue() > 0)
@@ -249,23 +249,23 @@ public final class NodeConfigFile {
     }
 
     /** Merges zones and weights, omitting nodes that have the default for both. */
-    private static Map<Integer, NodeSpec> special(Map<Integer, String> zones, Map<Integer, Double> weights) {
-        Map<Integer, NodeSpec> special = new HashMap<>();
-        zones.forEach((id, zone) -> special.put(id, new NodeSpec(id, weights.getOrDefault(id, 1.0), zone)));
-        weights.forEach((id, weight) -> special.putIfAbsent(id, new NodeSpec(id, weight, "")));
-        special.values().removeIf(node -> node.equals(NodeSpec.of(node.nodeId())));
-        return special;
+    private static Map<Integer, NodeSpec> nodeSpecs(Map<Integer, String> zones, Map<Integer, Double> weights) {
+        Map<Integer, NodeSpec> specs = new HashMap<>();
+        zones.forEach((id, zone) -> specs.put(id, new NodeSpec(id, weights.getOrDefault(id, 1.0), zone)));
+        weights.forEach((id, weight) -> specs.putIfAbsent(id, new NodeSpec(id, weight, "")));
+        specs.values().removeIf(node -> node.equals(NodeSpec.of(node.nodeId())));
+        return specs;
     }
 
     private IndexSettings index(IndexSettings defaults) {
         return new IndexSettings(
                 flag("index", "enabled", defaults.enabled()),
                 integer("index", "min-rows", defaults.minRows()),
-                integer("index", "max-unindexed-mib", defaults.maxTailMib()),
+                integer("index", "max-unindexed-mib", defaults.maxUnindexedMib()),
                 integer("index", "builders", defaults.builders()),
-                new IndexSettings.Tails(
-                        integer("index", "bulk-unindexed-mib", defaults.tails().deferredMib()),
-                        integer("index", "search-unindexed-kib", defaults.tails().searchedKib())));
+                new IndexSettings.BacklogLimits(
+                        integer("index", "bulk-unindexed-mib", defaults.backlogLimits().deferredMib()),
+                        integer("index", "search-unindexed-kib", defaults.backlogLimits().duringSearchKib())));
     }
 
     private HttpSettings http() {
@@ -283,7 +283,7 @@ public final class NodeConfigFile {
         return new BalanceSettings(
                 flag("rebalance", "automatic", defaults.automatic()),
                 integer("rebalance", "mib-per-s", defaults.mibPerSecond()),
-                integer("consistency-check", "interval-s", defaults.digestSeconds()));
+                integer("consistency-check", "interval-s", defaults.consistencyCheckSeconds()));
     }
 
     private SecuritySettings security() {
@@ -291,7 +291,7 @@ public final class NodeConfigFile {
                 file("security", "keys-file"),
                 integer("security", "failures-per-s", SecuritySettings.none().failuresPerSecond()),
                 file("security", "cluster-secret-file"),
-                flag("http", "require-auth", SecuritySettings.none().pagesNeedKey()));
+                flag("http", "require-auth", SecuritySettings.none().httpRequiresAuth()));
     }
 
     private boolean flag(String section, String key, boolean defaultValue) {
@@ -303,8 +303,8 @@ public final class NodeConfigFile {
     }
 
     private @Nullable Path file(String section, String key) {
-        Object named = value(section, key);
-        return named == null ? null : base.resolve(String.valueOf(named));
+        Object path = value(section, key);
+        return path == null ? null : baseDirectory.resolve(String.valueOf(path));
     }
 
     private CheckpointSettings checkpoint(CheckpointSettings defaults) {
@@ -341,7 +341,7 @@ public final class NodeConfigFile {
         return (long) integer("limits", key, (int) (defaultBytes >> 20)) << 20;
     }
 
-    private SyncPolicy policy() {
+    private SyncPolicy syncPolicy() {
         String name = String.valueOf(orElse(value("sync", "policy"), "force"));
         for (SyncPolicy policy : SyncPolicy.values()) {
             if (policy.name().toLowerCase(Locale.ROOT).equals(name)) {
@@ -352,11 +352,11 @@ public final class NodeConfigFile {
     }
 
     private List<MemberConfig> members(int nodeId) {
-        Object listed = value("cluster", "members");
-        if (listed == null) {
+        Object configured = value("cluster", "members");
+        if (configured == null) {
             return List.of(new MemberConfig(nodeId, "localhost:" + NodeConfig.DEFAULT_PORT));
         }
-        if (!(listed instanceof List<?> list)) {
+        if (!(configured instanceof List<?> list)) {
             throw NodeConfig.invalid("cluster.members: must be a list of {id, endpoint}");
         }
         List<MemberConfig> members = new ArrayList<>();

@@ -7,7 +7,7 @@ import io.grape.raft.core.RaftTiming;
  *
  * @param heartbeatMs interval between leader heartbeats
  * @param electionTimeoutMs a follower starts an election after one to two times this long without leader contact
- * @param forceIntervalMs interval between journal syncs under the {@code async} policy
+ * @param syncIntervalMs interval between journal syncs under the {@code async} policy
  * @param clientExpiryMs replicated log time without a write after which a client's deduplication state is discarded;
  *     the leader's value applies
  * @param electionPriority leadership preference, from 0 to 100; lower values delay this node's candidacy
@@ -19,7 +19,7 @@ import io.grape.raft.core.RaftTiming;
 public record NodeTiming(
         int heartbeatMs,
         int electionTimeoutMs,
-        int forceIntervalMs,
+        int syncIntervalMs,
         int clientExpiryMs,
         int electionPriority,
         int commitDelayMs,
@@ -30,7 +30,7 @@ public record NodeTiming(
 
     /** Validates the settings. */
     public NodeTiming {
-        if (heartbeatMs < 1 || forceIntervalMs < 1) {
+        if (heartbeatMs < 1 || syncIntervalMs < 1) {
             throw NodeConfig.invalid("raft.heartbeat-ms and sync.interval-ms must be at least 1");
         }
         if (clientExpiryMs < MIN_CLIENT_EXPIRY_MS) {
@@ -43,8 +43,8 @@ public record NodeTiming(
             throw NodeConfig.invalid(
                     "raft.commit-delay-ms must be between 0 and raft.heartbeat-ms (" + heartbeatMs + "), but is " + commitDelayMs);
         }
-        if (leasePercent < 0 || leasePercent > RaftTiming.LONGEST_LEASE_PERCENT) {
-            throw NodeConfig.invalid("raft.lease-percent must be between 0 and " + RaftTiming.LONGEST_LEASE_PERCENT + " to leave a margin for clock drift, but is " + leasePercent);
+        if (leasePercent < 0 || leasePercent > RaftTiming.MAX_LEASE_PERCENT) {
+            throw NodeConfig.invalid("raft.lease-percent must be between 0 and " + RaftTiming.MAX_LEASE_PERCENT + " to leave a margin for clock drift, but is " + leasePercent);
         }
         if (electionTimeoutMs < 4 * heartbeatMs) {
             throw NodeConfig.invalid("raft.election-timeout-ms must be at least four times raft.heartbeat-ms (" + heartbeatMs + ") to tolerate lost heartbeats, but is " + electionTimeoutMs);
@@ -52,11 +52,11 @@ public record NodeTiming(
     }
 
     /** Uses the highest election priority, the default commit delay and no leases. */
-    public NodeTiming(int heartbeatMs, int electionTimeoutMs, int forceIntervalMs, int clientExpiryMs) {
+    public NodeTiming(int heartbeatMs, int electionTimeoutMs, int syncIntervalMs, int clientExpiryMs) {
         this(
                 heartbeatMs,
                 electionTimeoutMs,
-                forceIntervalMs,
+                syncIntervalMs,
                 clientExpiryMs,
                 RaftTiming.HIGHEST_PRIORITY,
                 DEFAULT_COMMIT_DELAY_MS,
@@ -64,8 +64,8 @@ public record NodeTiming(
     }
 
     /** Uses a client expiry of one hour and the defaults for the remaining settings. */
-    public NodeTiming(int heartbeatMs, int electionTimeoutMs, int forceIntervalMs) {
-        this(heartbeatMs, electionTimeoutMs, forceIntervalMs, DEFAULT_CLIENT_EXPIRY_MS);
+    public NodeTiming(int heartbeatMs, int electionTimeoutMs, int syncIntervalMs) {
+        this(heartbeatMs, electionTimeoutMs, syncIntervalMs, DEFAULT_CLIENT_EXPIRY_MS);
     }
 
     /** Returns defaults suited to a small, shared machine, where Aeron may need 200 ms to recover from tail loss. */

@@ -23,6 +23,6 @@ public record OperationSettings(HttpSettings http, SecuritySettings security, Ba
 
     /** Returns the defaults for an embedded node, which has no HTTP server. */
     public static OperationSettings embedded() {
-        return new OperationSettings(HttpSettings.none());
+        return new OperationSettings(HttpSettings.disabled());
     }
 }

@@ -16,17 +16,17 @@ class ConfigurationPageTest {
     private static final String END = "<!-- end -->\n";
 
     @Test
-    void thePageListsEveryKeyWithItsDefault() throws IOException {
-        NodeConfig usual = NodeConfigFile.parse("{}", Path.of(""));
+    void pageListsEveryKeyWithItsDefault() throws IOException {
+        NodeConfig defaults = NodeConfigFile.parse("{}", Path.of(""));
         StringBuilder table = new StringBuilder("| Key | Default | Type or unit | Description |\n|---|---|---|---|\n");
         for (ConfigKey key : ConfigKeys.ALL) {
-            Object value = key.value().apply(usual);
+            Object value = key.value().apply(defaults);
             table.append("| `%s` | %s | %s | %s |\n"
                     .formatted(
                             key.fullName(),
-                            value == null ? "none" : "`" + ConfigPrinter.text(value) + "`",
-                            key.kind(),
-                            key.meaning()));
+                            value == null ? "none" : "`" + ConfigPrinter.formatValue(value) + "`",
+                            key.type(),
+                            key.description()));
         }
         String page = Files.readString(PAGE);
         int from = page.indexOf(BEGIN) + BEGIN.length();

@@ -51,7 +51,7 @@ class NodeConfigFileTest {
     }
 
     @Test
-    void whatIsNotSaidHasItsDefault() {
+    void omittedKeysUseDefaults() {
         NodeConfig config = NodeConfigFile.parse("node: {id: 3}", BASE);
         assertThat(config.members()).containsExactly(new MemberConfig(3, "localhost:9410"));
         assertThat(config.syncPolicy()).isEqualTo(SyncPolicy.FORCE);
@@ -101,15 +101,15 @@ class NodeConfigFileTest {
                     security: {failures-per-s: 0}                            | security.failures-per-s
                     node: {id: 1, id: 2}                                     | not valid YAML
                     """)
-    void refusesWithTheNameOfTheKey(String yaml, String text) {
+    void rejectsInvalidConfigurationAndNamesKey(String yaml, String expectedMessage) {
         assertThatThrownBy(() -> NodeConfigFile.parse(yaml, BASE))
                 .isInstanceOfSatisfying(
                         GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION))
-                .hasMessageContaining(text);
+                .hasMessageContaining(expectedMessage);
     }
 
     @Test
-    void takesARelativeDirectoryFromWhereTheFileLies() throws Exception {
+    void resolvesRelativeDataDirectoryAgainstFileLocation() throws Exception {
         Path file = Files.writeString(directory.resolve("node.yaml"), "data: {directory: mine}");
         assertThat(NodeConfigFile.load(file).dataDirectory()).isEqualTo(directory.resolve("mine"));
         assertThatThrownBy(() -> NodeConfigFile.load(directory.resolve("absent.yaml")))
@@ -118,7 +118,7 @@ class NodeConfigFileTest {
     }
 
     @Test
-    void theEnvironmentOverridesTheFile() {
+    void environmentOverridesFile() {
         Map<String, String> environment = Map.of(
                 "GRAPE_RAFT_HEARTBEAT_MS", "25",
                 "GRAPE_HTTP_ENABLED", "false",
@@ -134,17 +134,17 @@ class NodeConfigFileTest {
     }
 
     @Test
-    void aVariableThatIsAlmostAKeyIsRefused() {
+    void rejectsMisspelledEnvironmentVariable() {
         assertThatThrownBy(() -> NodeConfigFile.parse("{}", BASE, Map.of("GRAPE_RAFT_HEARTBEAT", "25")))
                 .isInstanceOf(GrapeException.class)
                 .hasMessageContaining("did you mean GRAPE_RAFT_HEARTBEAT_MS?");
     }
 
     @Test
-    void nodesMayHaveAZoneAndAWeight() {
+    void parsesZonesAndWeights() {
         NodeConfig config = NodeConfigFile.parse(
                 "cluster: {zones: {east: [0, 2], west: [1]}, weights: {2: 0.5, 3: 4, 5: 1}}", Path.of(""));
-        assertThat(config.groups().placement().special().values())
+        assertThat(config.groups().placement().nodeSpecs().values())
                 .containsExactlyInAnyOrder(
                         new NodeSpec(0, 1, "east"),
                         new NodeSpec(1, 1, "west"),
@@ -153,7 +153,7 @@ class NodeConfigFileTest {
     }
 
     @Test
-    void whatIsPrintedReadsBackAsTheSame() {
+    void printedConfigurationRoundTrips() {
         NodeConfig config = NodeConfigFile.parse("""
                 node:    {id: 1}
                 cluster: {members: [{id: 0, endpoint: "localhost:9410"}, {id: 1, endpoint: "[::1]:9411"}], zones: {a: [1], b: [0]}, weights: {1: 2.5, 7: 3}}
@@ -165,12 +165,12 @@ class NodeConfigFileTest {
                 security: {keys-file: keys, failures-per-s: 3}
                 """, BASE);
         assertThat(NodeConfigFile.parse(ConfigPrinter.print(config), BASE)).isEqualTo(config);
-        NodeConfig usual = NodeConfigFile.parse("{}", BASE);
-        assertThat(NodeConfigFile.parse(ConfigPrinter.print(usual), BASE)).isEqualTo(usual);
+        NodeConfig defaults = NodeConfigFile.parse("{}", BASE);
+        assertThat(NodeConfigFile.parse(ConfigPrinter.print(defaults), BASE)).isEqualTo(defaults);
     }
 
     @Test
-    void aSingleNodeHearsTheEnvironmentToo() {
+    void singleNodeAppliesEnvironmentOverrides() {
         NodeConfig config = NodeConfigFile.single(directory, 9999, Map.of("GRAPE_LIMITS_MAX_K", "7"));
         assertThat(config.endpoint()).isEqualTo("localhost:9999");
         assertThat(config.dataDirectory()).isEqualTo(directory);
@@ -178,7 +178,7 @@ class NodeConfigFileTest {
     }
 
     @Test
-    void aSingleNodeNeedsNothing() {
+    void singleNodeHasUsableDefaults() {
         NodeConfig config = NodeConfig.single(directory, NodeConfig.DEFAULT_PORT);
         assertThat(config.endpoint()).isEqualTo("localhost:9410");
         assertThat(config.memberIds()).containsExactly(0);

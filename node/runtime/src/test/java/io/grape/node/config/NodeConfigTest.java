@@ -26,7 +26,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void whatTheFileSaysOfConsensusReachesTheCore() throws IOException {
+    void raftSettingsArePassedToCore() throws IOException {
         RaftTiming timing =
                 timingOf("raft: {heartbeat-ms: 20, election-timeout-ms: 300, election-priority: 30, lease-percent: 80,"
                         + " commit-delay-ms: 5}");
@@ -38,7 +38,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void byDefaultNobodyHoldsBackAndNobodyReadsByLease() throws IOException {
+    void defaultsHaveNoElectionDelayOrLease() throws IOException {
         RaftTiming timing = timingOf("node: {id: 0}");
         assertThat(timing.electionDelayNs()).isZero();
         assertThat(timing.leaseNs()).isZero();
@@ -46,16 +46,16 @@ class NodeConfigTest {
 
     @ParameterizedTest
     @CsvSource({"50, 400, 100", "50, 300, 75", "50, 200, 50", "50, 5000, 100"})
-    void aNodeThatRestsSpeaksFourTimesATimeoutWithinOneAndTwoHeartbeats(int heartbeatMs, int timeoutMs, int everyMs)
+    void livenessIntervalIsQuarterTimeoutClampedToOneOrTwoHeartbeats(int heartbeatMs, int timeoutMs, int expectedIntervalMs)
             throws IOException {
         RaftTiming timing =
                 timingOf("raft: {heartbeat-ms: %d, election-timeout-ms: %d}".formatted(heartbeatMs, timeoutMs));
 
-        assertThat(timing.livenessIntervalNs()).isEqualTo(everyMs * MS);
+        assertThat(timing.livenessIntervalNs()).isEqualTo(expectedIntervalMs * MS);
     }
 
     @Test
-    void noTwoGroupsComeToTheirCheckpointsTogether() {
+    void checkpointsAreStaggeredAcrossGroups() {
         NodeConfig config = NodeConfig.single(directory, 9);
         List<CheckpointPolicy> policies = IntStream.rangeClosed(1, 1024)
                 .mapToObj(config::checkpointPolicy)

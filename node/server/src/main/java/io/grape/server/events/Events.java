@@ -14,28 +14,28 @@ public final class Events {
     public static final long SLOW_REQUEST_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** Minimum duration of a journal sync that is reported as slow. */
-    static final long SLOW_FORCE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    static final long SLOW_SYNC_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private Events() {}
 
     /** Records a change of a group's leader or term. */
-    public static void leadership(int group, long term, int leader, boolean here) {
+    public static void leadership(int group, long term, int leader, boolean isLocal) {
         if (FlightRecorder.isInitialized()) {
-            LeadershipEvent.record(group, term, leader, here);
+            LeadershipEvent.record(group, term, leader, isLocal);
         }
     }
 
     /** Records a journal sync if it was slow. */
-    public static void force(long durationNs) {
-        if (durationNs >= SLOW_FORCE_NS && FlightRecorder.isInitialized()) {
-            SlowForceEvent.record(durationNs);
+    public static void journalSync(long durationNs) {
+        if (durationNs >= SLOW_SYNC_NS && FlightRecorder.isInitialized()) {
+            SlowSyncEvent.record(durationNs);
         }
     }
 
     /** Records a slow request. */
-    public static void slowRequest(String kind, boolean refused, long durationNs) {
+    public static void slowRequest(String kind, boolean rejected, long durationNs) {
         if (FlightRecorder.isInitialized()) {
-            SlowRequestEvent.record(kind, refused, durationNs);
+            SlowRequestEvent.record(kind, rejected, durationNs);
         }
     }
 

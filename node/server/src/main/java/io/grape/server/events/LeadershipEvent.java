@@ -26,17 +26,17 @@ final class LeadershipEvent extends Event {
     private final int leader;
 
     @Label("Local node is leader")
-    private final boolean here;
+    private final boolean local;
 
-    private LeadershipEvent(int group, long term, int leader, boolean here) {
+    private LeadershipEvent(int group, long term, int leader, boolean local) {
         this.group = group;
         this.term = term;
         this.leader = leader;
-        this.here = here;
+        this.local = local;
     }
 
     /** Commits the event. Called on the pipeline thread. */
-    static void record(int group, long term, int leader, boolean here) {
-        new LeadershipEvent(group, term, leader, here).commit();
+    static void record(int group, long term, int leader, boolean local) {
+        new LeadershipEvent(group, term, leader, local).commit();
     }
 }

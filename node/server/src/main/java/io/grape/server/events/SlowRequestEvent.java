@@ -21,20 +21,20 @@ final class SlowRequestEvent extends Event {
     private final String kind;
 
     @Label("Rejected")
-    private final boolean refused;
+    private final boolean rejected;
 
     @Label("Latency")
     @Timespan(Timespan.NANOSECONDS)
-    private final long took;
+    private final long latency;
 
-    private SlowRequestEvent(String kind, boolean refused, long took) {
+    private SlowRequestEvent(String kind, boolean rejected, long latency) {
         this.kind = kind;
-        this.refused = refused;
-        this.took = took;
+        this.rejected = rejected;
+        this.latency = latency;
     }
 
     /** Commits the event on the thread that sent the response. */
-    static void record(String kind, boolean refused, long durationNs) {
-        new SlowRequestEvent(kind, refused, durationNs).commit();
+    static void record(String kind, boolean rejected, long durationNs) {
+        new SlowRequestEvent(kind, rejected, durationNs).commit();
     }
 }

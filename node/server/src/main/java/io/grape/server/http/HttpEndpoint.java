@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpEndpoint implements AutoCloseable {
     /** The available paths, as listed in 404 responses. */
-    static final String PAGES = "/metrics, /metrics/shards, /livez, /readyz, /startupz, /cluster/health, /shards, "
+    static final String PATHS = "/metrics, /metrics/shards, /livez, /readyz, /startupz, /cluster/health, /shards, "
             + "/shards/{id} and /migrations";
 
     private static final int BACKLOG = 64;
 
     private final HttpServer server;
-    private final ExecutorService threads;
+    private final ExecutorService executor;
     private final boolean isSecure;
 
     /**
@@ -44,18 +44,18 @@ public final class HttpEndpoint implements AutoCloseable {
      * @param health state reported by the probes
      * @param registry Prometheus metrics
      * @param shards supplies the local view of the shards, or null during startup
-     * @param keys authenticates all requests except probes; null disables authentication
+     * @param authenticator authenticates all requests except probes; null disables authentication
      */
-    public record Served(
+    public record Context(
             int nodeId,
             NodeHealth health,
             PrometheusRegistry registry,
             Supplier<@Nullable ShardView> shards,
-            @Nullable Authenticator keys) {}
+            @Nullable Authenticator authenticator) {}
 
-    private HttpEndpoint(HttpServer server, ExecutorService threads, boolean isSecure) {
+    private HttpEndpoint(HttpServer server, ExecutorService executor, boolean isSecure) {
         this.server = server;
-        this.threads = threads;
+        this.executor = executor;
         this.isSecure = isSecure;
     }
 
@@ -63,54 +63,54 @@ public final class HttpEndpoint implements AutoCloseable {
      * Binds and starts the server.
      *
      * @param port the node's port number, used if the settings specify none
-     * @param served the data sources
+     * @param context the data sources
      * @throws GrapeException with {@code PORT_IN_USE} if the port cannot be bound, or {@code INVALID_CONFIGURATION}
      *     if the host or key store is unusable
      */
-    public static HttpEndpoint open(HttpSettings settings, int port, Served served) {
+    public static HttpEndpoint open(HttpSettings settings, int port, Context context) {
         limitConnections();
         InetSocketAddress address = new InetSocketAddress(
-                settings.host(), settings.port() == HttpSettings.PORT_OF_NODE ? port : settings.port());
+                settings.host(), settings.port() == HttpSettings.USE_NODE_PORT ? port : settings.port());
         HttpServer server = bind(settings, address);
         // Use platform threads: on virtual threads the JDK's writer repeatedly regrows its buffer, allocating about 24
         // MB per scrape.
-        ExecutorService threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform()
+        ExecutorService executor = Executors.newThreadPerTaskExecutor(Thread.ofPlatform()
                 .daemon()
-                .name("grape-" + served.nodeId() + "-http-", 1)
+                .name("grape-" + context.nodeId() + "-http-", 1)
                 .factory());
-        server.setExecutor(threads);
-        addPages(server, served);
+        server.setExecutor(executor);
+        addPages(server, context);
         server.start();
-        return new HttpEndpoint(server, threads, settings.isSecure());
+        return new HttpEndpoint(server, executor, settings.isSecure());
     }
 
-    private static void addPages(HttpServer server, Served served) {
-        Pages pages = new Pages(served.nodeId(), served.health(), served.shards());
-        MetricsPage metrics = new MetricsPage(served.registry());
-        HttpHandler noOther = new JsonPage("/metrics/shards", pages::busiest);
-        Authenticator keys = served.keys();
-        Filter turn = new TurnFilter();
-        List<Filter> filters = keys == null ? List.of(turn) : List.of(new KeyFilter(keys), turn);
+    private static void addPages(HttpServer server, Context context) {
+        StatusPages pages = new StatusPages(context.nodeId(), context.health(), context.shards());
+        MetricsPage metrics = new MetricsPage(context.registry());
+        HttpHandler shardMetrics = new JsonPage("/metrics/shards", pages::busiestShards);
+        Authenticator authenticator = context.authenticator();
+        Filter concurrencyLimit = new ConcurrencyLimitFilter();
+        List<Filter> filters = authenticator == null ? List.of(concurrencyLimit) : List.of(new ApiKeyFilter(authenticator), concurrencyLimit);
         server.createContext(
                         "/metrics",
-                        exchange -> (exchange.getRequestURI().getPath().equals("/metrics") ? metrics : noOther)
+                        exchange -> (exchange.getRequestURI().getPath().equals("/metrics") ? metrics : shardMetrics)
                                 .handle(exchange))
                 .getFilters()
                 .addAll(filters);
         // Probes bypass authentication and the concurrency limit: supervisors have no API key, and probes expose
         // little.
-        page(server, "/livez", pages::live, List.of());
-        page(server, "/readyz", pages::ready, List.of());
-        page(server, "/startupz", pages::started, List.of());
-        page(server, "/cluster/health", pages::cluster, filters);
-        page(server, "/shards", pages::shards, filters);
-        page(server, "/shards/", pages::shard, filters);
-        page(server, "/migrations", pages::migrations, filters);
+        addPage(server, "/livez", pages::liveness, List.of());
+        addPage(server, "/readyz", pages::readiness, List.of());
+        addPage(server, "/startupz", pages::startup, List.of());
+        addPage(server, "/cluster/health", pages::cluster, filters);
+        addPage(server, "/shards", pages::shards, filters);
+        addPage(server, "/shards/", pages::shard, filters);
+        addPage(server, "/migrations", pages::migrations, filters);
         // Any other path returns 404 with a list of the valid paths.
-        page(server, "/", (rest, query, json) -> Pages.unknown(json), filters);
+        addPage(server, "/", (subPath, query, json) -> StatusPages.notFound(json), filters);
     }
 
-    private static void page(HttpServer server, String path, JsonPage.Content content, List<Filter> filters) {
+    private static void addPage(HttpServer server, String path, JsonPage.Renderer content, List<Filter> filters) {
         server.createContext(path, new JsonPage(path, content)).getFilters().addAll(filters);
     }
 
@@ -124,10 +124,10 @@ public final class HttpEndpoint implements AutoCloseable {
                 return HttpServer.create(address, BACKLOG);
             }
             // Load the certificate before binding, so that a failure does not leak the port.
-            HttpsConfigurator certificate = new HttpsConfigurator(KeyStores.context(settings));
-            HttpsServer secure = HttpsServer.create(address, BACKLOG);
-            secure.setHttpsConfigurator(certificate);
-            return secure;
+            HttpsConfigurator configurator = new HttpsConfigurator(KeyStores.createSslContext(settings));
+            HttpsServer httpsServer = HttpsServer.create(address, BACKLOG);
+            httpsServer.setHttpsConfigurator(configurator);
+            return httpsServer;
         } catch (BindException ex) {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
@@ -148,13 +148,13 @@ public final class HttpEndpoint implements AutoCloseable {
      * precedence.
      */
     private static void limitConnections() {
-        setUnlessSet("jdk.httpserver.maxConnections", "256");
-        setUnlessSet("sun.net.httpserver.maxIdleConnections", "32");
-        setUnlessSet("sun.net.httpserver.maxReqTime", "10");
-        setUnlessSet("sun.net.httpserver.maxRspTime", "30");
+        setIfAbsent("jdk.httpserver.maxConnections", "256");
+        setIfAbsent("sun.net.httpserver.maxIdleConnections", "32");
+        setIfAbsent("sun.net.httpserver.maxReqTime", "10");
+        setIfAbsent("sun.net.httpserver.maxRspTime", "30");
     }
 
-    private static void setUnlessSet(String property, String value) {
+    private static void setIfAbsent(String property, String value) {
         if (System.getProperty(property) == null) {
             System.setProperty(property, value);
         }
@@ -164,13 +164,13 @@ public final class HttpEndpoint implements AutoCloseable {
     public String url() {
         InetSocketAddress address = server.getAddress();
         String host = address.getAddress().getHostAddress();
-        String shown = host.indexOf(':') >= 0 ? "[" + host + "]" : host;
-        return (isSecure ? "https://" : "http://") + shown + ":" + address.getPort();
+        String urlHost = host.indexOf(':') >= 0 ? "[" + host + "]" : host;
+        return (isSecure ? "https://" : "http://") + urlHost + ":" + address.getPort();
     }
 
     @Override
     public void close() {
         server.stop(0);
-        threads.shutdownNow();
+        executor.shutdownNow();
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param enabled whether to start the server
  * @param host bind address; loopback by default
- * @param port TCP port, {@link #PORT_OF_NODE}, or 0 for an ephemeral port
+ * @param port TCP port, {@link #USE_NODE_PORT}, or 0 for an ephemeral port
  * @param keyStore PKCS #12 file with the certificate and private key, or null for plain HTTP
  * @param passwordFile file whose first line is the key store password
  */
@@ -21,14 +21,14 @@ public record HttpSettings(
         @Nullable Path keyStore,
         @Nullable Path passwordFile) {
     /** Selects the TCP port with the same number as the node's UDP port. */
-    public static final int PORT_OF_NODE = -1;
+    public static final int USE_NODE_PORT = -1;
 
     /** The default bind address. */
     public static final String LOOPBACK = "127.0.0.1";
 
     /** Validates the settings. */
     public HttpSettings {
-        if (port < PORT_OF_NODE || port > 65_535) {
+        if (port < USE_NODE_PORT || port > 65_535) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "http.port must be between 0 and 65535, but was " + port);
         }
         if (host.isBlank()) {
@@ -41,12 +41,12 @@ public record HttpSettings(
 
     /** Returns settings for plain HTTP on loopback, using the node's port number. */
     public static HttpSettings defaults() {
-        return new HttpSettings(true, LOOPBACK, PORT_OF_NODE, null, null);
+        return new HttpSettings(true, LOOPBACK, USE_NODE_PORT, null, null);
     }
 
     /** Returns settings that disable the server, for embedded nodes. */
-    public static HttpSettings none() {
-        return new HttpSettings(false, LOOPBACK, PORT_OF_NODE, null, null);
+    public static HttpSettings disabled() {
+        return new HttpSettings(false, LOOPBACK, USE_NODE_PORT, null, null);
     }
 
     /** Returns whether TLS is enabled. */

@@ -22,7 +22,7 @@ final class JsonPage implements HttpHandler {
     static final int OK = 200;
     static final int NOT_FOUND = 404;
     static final int METHOD_NOT_ALLOWED = 405;
-    static final int FAILED = 500;
+    static final int INTERNAL_SERVER_ERROR = 500;
     static final int UNAVAILABLE = 503;
 
     private static final Logger LOG = LoggerFactory.getLogger(JsonPage.class);
@@ -30,24 +30,24 @@ final class JsonPage implements HttpHandler {
     private static final int NO_BODY = -1;
 
     private final String path;
-    private final Content content;
+    private final Renderer renderer;
 
     /** Renders a response body. */
     @FunctionalInterface
-    interface Content {
+    interface Renderer {
         /**
          * Writes one JSON value.
          *
-         * @param rest the part of the request path after the page's path
+         * @param subPath the part of the request path after the page's path
          * @param query the query string, or an empty string
          * @return the HTTP status code
          */
-        int write(String rest, String query, JsonGenerator json);
+        int write(String subPath, String query, JsonGenerator json);
     }
 
-    JsonPage(String path, Content content) {
+    JsonPage(String path, Renderer renderer) {
         this.path = path;
-        this.content = content;
+        this.renderer = renderer;
     }
 
     @Override
@@ -59,9 +59,9 @@ final class JsonPage implements HttpHandler {
                 exchange.sendResponseHeaders(METHOD_NOT_ALLOWED, NO_BODY);
                 return;
             }
-            String asked = exchange.getRequestURI().getPath();
+            String requestPath = exchange.getRequestURI().getPath();
             ByteArrayOutputStream body = new ByteArrayOutputStream(1024);
-            int status = page(asked, query(exchange), body);
+            int status = render(requestPath, query(exchange), body);
             exchange.getResponseHeaders().set("Content-Type", "application/json; charset=utf-8");
             exchange.getResponseHeaders().set("Cache-Control", "no-store");
             if (method.equals("HEAD")) {
@@ -73,19 +73,19 @@ final class JsonPage implements HttpHandler {
         }
     }
 
-    private int page(String asked, String query, ByteArrayOutputStream body) {
-        boolean isMine = path.endsWith("/") ? asked.startsWith(path) : asked.equals(path);
-        if (!isMine) {
-            error(body, "not found; available paths: " + HttpEndpoint.PAGES);
+    private int render(String requestPath, String query, ByteArrayOutputStream body) {
+        boolean matches = path.endsWith("/") ? requestPath.startsWith(path) : requestPath.equals(path);
+        if (!matches) {
+            writeError(body, "not found; available paths: " + HttpEndpoint.PATHS);
             return NOT_FOUND;
         }
         try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), body)) {
-            return content.write(asked.substring(path.length()), query, json);
-        } catch (RuntimeException defect) {
-            LOG.error("HTTP request failed: path={} code={}", asked, ErrorCode.INTERNAL, defect);
+            return renderer.write(requestPath.substring(path.length()), query, json);
+        } catch (RuntimeException e) {
+            LOG.error("HTTP request failed: path={} code={}", requestPath, ErrorCode.INTERNAL, e);
             body.reset();
-            error(body, "internal error; see the node's log for details");
-            return FAILED;
+            writeError(body, "internal error; see the node's log for details");
+            return INTERNAL_SERVER_ERROR;
         }
     }
 
@@ -94,7 +94,7 @@ final class JsonPage implements HttpHandler {
         return query == null ? "" : query;
     }
 
-    private static void error(ByteArrayOutputStream body, String text) {
+    private static void writeError(ByteArrayOutputStream body, String text) {
         try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), body)) {
             json.writeStartObject();
             json.writeStringProperty("error", text);
@@ -103,7 +103,7 @@ final class JsonPage implements HttpHandler {
     }
 
     /** Writes a property whose value is an array of strings. */
-    static void strings(JsonGenerator json, String name, List<String> values) {
+    static void writeStringArray(JsonGenerator json, String name, List<String> values) {
         json.writeArrayPropertyStart(name);
         values.forEach(json::writeString);
         json.writeEndArray();

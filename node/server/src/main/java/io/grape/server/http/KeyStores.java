@@ -23,17 +23,17 @@ final class KeyStores {
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the key store is unusable; the message never
      *     includes the password
      */
-    static SSLContext context(HttpSettings settings) {
+    static SSLContext createSslContext(HttpSettings settings) {
         Path file = Objects.requireNonNull(settings.keyStore());
         Path passwordFile = Objects.requireNonNull(settings.passwordFile());
-        char[] password = password(passwordFile);
+        char[] password = readPassword(passwordFile);
         try (InputStream in = Files.newInputStream(file)) {
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(in, password);
-            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(store, password);
+            KeyManagerFactory keyManagers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keyManagers.init(store, password);
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys.getKeyManagers(), null, null);
+            context.init(keyManagers.getKeyManagers(), null, null);
             return context;
         } catch (IOException | GeneralSecurityException ex) {
             throw new GrapeException(
@@ -46,7 +46,7 @@ final class KeyStores {
         }
     }
 
-    private static char[] password(Path file) {
+    private static char[] readPassword(Path file) {
         try {
             return Files.readString(file).lines().findFirst().orElse("").toCharArray();
         } catch (IOException ex) {

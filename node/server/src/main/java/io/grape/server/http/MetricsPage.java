@@ -41,18 +41,18 @@ final class MetricsPage implements HttpHandler {
     }
 
     synchronized MetricsHandler handler() {
-        MetricsHandler made = handler;
-        if (made == null) {
+        MetricsHandler current = handler;
+        if (current == null) {
             registerJvm();
-            made = new MetricsHandler(PrometheusProperties.get(), registry);
-            handler = made;
+            current = new MetricsHandler(PrometheusProperties.get(), registry);
+            handler = current;
         }
-        return made;
+        return current;
     }
 
     /** Avoids {@code JvmMetrics}, which retains every registry forever and would leak closed nodes. */
     private void registerJvm() {
-        JvmThreadsMetrics.builder().register(withoutDeadlocks());
+        JvmThreadsMetrics.builder().register(withoutDeadlockMetrics());
         JvmBufferPoolMetrics.builder().register(registry);
         JvmClassLoadingMetrics.builder().register(registry);
         JvmCompilationMetrics.builder().register(registry);
@@ -65,7 +65,7 @@ final class MetricsPage implements HttpHandler {
     }
 
     /** Filters out the deadlock metrics, which require two stop-the-world pauses per scrape. */
-    private PrometheusRegistry withoutDeadlocks() {
+    private PrometheusRegistry withoutDeadlockMetrics() {
         return new PrometheusRegistry() {
             @Override
             public void register(Collector collector) {

@@ -20,7 +20,7 @@ public final class NodeHealth {
     /** Maximum apply lag of a ready replica. With more lag, reads would be stale or delayed. */
     public static final long MAX_LAG_ENTRIES = 10_000;
 
-    private static final int MOST_NAMED = 5;
+    private static final int MAX_LISTED_GROUPS = 5;
 
     private final Supplier<@Nullable Throwable> failure;
     private volatile @Nullable Supplier<List<GroupView>> groups;
@@ -32,19 +32,19 @@ public final class NodeHealth {
     }
 
     /** Marks startup as complete and sets the source of the local groups. */
-    public void started(Supplier<List<GroupView>> running) {
-        groups = running;
+    public void markStarted(Supplier<List<GroupView>> groupSupplier) {
+        groups = groupSupplier;
     }
 
     /** Marks the node as not ready because it is shutting down. */
-    public void stopping() {
+    public void markStopping() {
         stopping = true;
     }
 
     /** Returns the local groups, or an empty list during startup. */
     public List<GroupView> groups() {
-        Supplier<List<GroupView>> running = groups;
-        return running == null ? List.of() : running.get();
+        Supplier<List<GroupView>> groupSupplier = groups;
+        return groupSupplier == null ? List.of() : groupSupplier.get();
     }
 
     boolean hasStarted() {
@@ -52,41 +52,41 @@ public final class NodeHealth {
     }
 
     /** Returns the reasons why the node is not live, or an empty list if it is. */
-    List<String> againstLife() {
-        Throwable failed = failure.get();
-        return failed == null ? List.of() : List.of("a thread failed: " + failed);
+    List<String> livenessFailures() {
+        Throwable cause = failure.get();
+        return cause == null ? List.of() : List.of("a thread failed: " + cause);
     }
 
     /** Returns the reasons why the node is not ready, or an empty list if it is. */
-    public List<String> againstReadiness() {
-        List<String> reasons = new ArrayList<>(againstLife());
+    public List<String> readinessFailures() {
+        List<String> reasons = new ArrayList<>(livenessFailures());
         if (!hasStarted()) {
             reasons.add("the node is starting");
         }
         if (stopping) {
             reasons.add("the node is stopping");
         }
-        List<GroupView> all = groups();
-        name(
+        List<GroupView> localGroups = groups();
+        addGroupReasons(
                 reasons,
                 "no known leader for group ",
-                all.stream().filter(group -> !group.hasLeader()).toList());
-        name(
+                localGroups.stream().filter(group -> !group.hasLeader()).toList());
+        addGroupReasons(
                 reasons,
                 "apply lag exceeds " + MAX_LAG_ENTRIES + " entries for group ",
-                all.stream().filter(group -> group.applyLag() > MAX_LAG_ENTRIES).toList());
+                localGroups.stream().filter(group -> group.applyLag() > MAX_LAG_ENTRIES).toList());
         return reasons;
     }
 
     /** Returns whether the node is ready to serve requests. */
     public boolean isReady() {
-        return againstReadiness().isEmpty();
+        return readinessFailures().isEmpty();
     }
 
-    private static void name(List<String> reasons, String what, List<GroupView> groups) {
-        groups.stream().limit(MOST_NAMED).forEach(group -> reasons.add(what + group.groupId()));
-        if (groups.size() > MOST_NAMED) {
-            reasons.add(what + "... (" + (groups.size() - MOST_NAMED) + " more)");
+    private static void addGroupReasons(List<String> reasons, String prefix, List<GroupView> groups) {
+        groups.stream().limit(MAX_LISTED_GROUPS).forEach(group -> reasons.add(prefix + group.groupId()));
+        if (groups.size() > MAX_LISTED_GROUPS) {
+            reasons.add(prefix + "... (" + (groups.size() - MAX_LISTED_GROUPS) + " more)");
         }
     }
 }

@@ -1,18 +1,18 @@
 package io.grape.server.ingress;
 
-import io.grape.cluster.InboundDuty;
+import io.grape.cluster.PeriodicTask;
 import io.grape.cluster.monitor.ClusterLoads;
-import io.grape.cluster.monitor.PeerWatch;
-import io.grape.codecs.FrameCheck;
+import io.grape.cluster.monitor.PeerHealthMonitor;
+import io.grape.codecs.FrameValidator;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.HandoffViewDecoder;
+import io.grape.codecs.sbe.MigrationReportDecoder;
 import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PlacementCommandDecoder;
 import io.grape.codecs.sbe.ShardLoadsDecoder;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.InboundRing;
-import io.grape.server.metrics.Lookups;
+import io.grape.server.metrics.RoutingMetrics;
 import io.grape.server.session.SessionManager;
 import io.grape.store.group.HostedGroups;
 import io.grape.transport.MessageHandler;
@@ -33,17 +33,17 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class InboundAgent implements Agent {
     /** Maximum fragments per duty cycle. Over a network, one vector may span several fragments. */
-    private static final int RAFT_LIMIT = 512;
+    private static final int RAFT_FRAGMENT_LIMIT = 512;
 
-    private static final int INGRESS_LIMIT = 256;
+    private static final int INGRESS_FRAGMENT_LIMIT = 256;
 
     private final NodeStreams transport;
     private final InboundRing ring;
-    private final RequestGate gate;
+    private final RequestDispatcher dispatcher;
     private final SessionManager sessions;
-    private final InboundDuty[] duties;
-    private final PeerWatch peers;
-    private final HandoffFrames handoffs;
+    private final PeriodicTask[] tasks;
+    private final PeerHealthMonitor peers;
+    private final MigrationFrameHandler migrations;
     private final ClusterLoads loads;
     private final NanoClock clock;
     private final int maxMessageLength;
@@ -52,37 +52,37 @@ public final class InboundAgent implements Agent {
     private final MessageHandler onIngress = this::onIngress;
 
     private long nowNs;
-    private volatile long malformed;
-    private volatile long ringFull;
+    private volatile long malformedFrames;
+    private volatile long ringFullCount;
 
     /** Receives shard migration messages from peers. */
     @FunctionalInterface
-    interface HandoffFrames {
+    interface MigrationFrameHandler {
         /** Discards all messages, for nodes that do not migrate shards. */
-        HandoffFrames NONE = (templateId, message, offset, length, nowNs) -> true;
+        MigrationFrameHandler NONE = (templateId, message, offset, length, nowNs) -> true;
 
-        /** See {@link io.grape.cluster.migration.HandoffDuty#onPeerFrame}. */
+        /** See {@link io.grape.cluster.migration.MigrationDriver#onPeerFrame}. */
         boolean onPeerFrame(int templateId, DirectBuffer message, int offset, int length, long nowNs);
     }
 
     InboundAgent(
             NodeStreams transport,
             InboundRing ring,
-            RequestGate gate,
+            RequestDispatcher dispatcher,
             SessionManager sessions,
-            List<InboundDuty> duties, PeerWatch peers, HandoffFrames handoffs, ClusterLoads loads,
+            List<PeriodicTask> tasks, PeerHealthMonitor peers, MigrationFrameHandler migrations, ClusterLoads loads,
             NanoClock clock,
-            RequestScope scope) {
+            IngressContext context) {
         this.transport = transport;
         this.ring = ring;
-        this.gate = gate;
+        this.dispatcher = dispatcher;
         this.sessions = sessions;
-        this.duties = duties.toArray(InboundDuty[]::new);
+        this.tasks = tasks.toArray(PeriodicTask[]::new);
         this.peers = peers;
-        this.handoffs = handoffs;
+        this.migrations = migrations;
         this.loads = loads;
         this.clock = clock;
-        this.maxMessageLength = scope.limits().maxMessageLength();
+        this.maxMessageLength = context.limits().maxMessageLength();
     }
 
     @Override
@@ -92,10 +92,10 @@ public final class InboundAgent implements Agent {
         // Run the transport first, so that data it reads from the sockets is processed in this duty cycle. The
         // resulting messages are sent in the next.
         int work = transport.doSendWork();
-        work += transport.pollRaft(onRaft, RAFT_LIMIT);
-        work += transport.pollIngress(onIngress, INGRESS_LIMIT);
-        for (InboundDuty duty : duties) {
-            work += duty.doWork(nowNs);
+        work += transport.pollRaft(onRaft, RAFT_FRAGMENT_LIMIT);
+        work += transport.pollIngress(onIngress, INGRESS_FRAGMENT_LIMIT);
+        for (PeriodicTask task : tasks) {
+            work += task.doWork(nowNs);
         }
         return work + sessions.doWork(nowNs);
     }
@@ -107,27 +107,27 @@ public final class InboundAgent implements Agent {
     @HotPath
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private boolean onRaft(DirectBuffer message, int offset, int length, int aeronSessionId) {
-        if (FrameCheck.check(message, offset, length) != ErrorCode.OK || length > ring.maxLength()) {
-            malformed++;
+        if (FrameValidator.validate(message, offset, length) != ErrorCode.OK || length > ring.maxLength()) {
+            malformedFrames++;
             return true;
         }
-        peers.heard(message, offset, nowNs);
+        peers.onFrame(message, offset, nowNs);
         int templateId = header.wrap(message, offset).templateId();
-        boolean taken = switch (templateId) {
+        boolean accepted = switch (templateId) {
             case PlacementCommandDecoder.TEMPLATE_ID ->
                 ring.offerProposal(HostedGroups.METADATA, Ingress.NO_SESSION, 0, message, offset, length);
-            case HandoffViewDecoder.TEMPLATE_ID, ImportChunkDecoder.TEMPLATE_ID ->
-                handoffs.onPeerFrame(templateId, message, offset, length, nowNs);
+            case MigrationReportDecoder.TEMPLATE_ID, ImportChunkDecoder.TEMPLATE_ID ->
+                migrations.onPeerFrame(templateId, message, offset, length, nowNs);
             case ShardLoadsDecoder.TEMPLATE_ID -> {
-                loads.heard(message, offset, nowNs);
+                loads.onReport(message, offset, nowNs);
                 yield true;
             }
             default -> ring.offerRaft(message, offset, length);
         };
-        if (!taken) {
-            ringFull++;
+        if (!accepted) {
+            ringFullCount++;
         }
-        return taken;
+        return accepted;
     }
 
     /**
@@ -137,52 +137,52 @@ public final class InboundAgent implements Agent {
      */
     @HotPath
     public boolean onChunk(DirectBuffer message, int offset, int length) {
-        peers.heard(message, offset, nowNs);
+        peers.onFrame(message, offset, nowNs);
         return header.wrap(message, offset).templateId() == ImportChunkDecoder.TEMPLATE_ID
-                ? handoffs.onPeerFrame(ImportChunkDecoder.TEMPLATE_ID, message, offset, length, nowNs)
+                ? migrations.onPeerFrame(ImportChunkDecoder.TEMPLATE_ID, message, offset, length, nowNs)
                 : ring.offerRaft(message, offset, length);
     }
 
     @HotPath
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private boolean onIngress(DirectBuffer message, int offset, int length, int aeronSessionId) {
-        ErrorCode code = FrameCheck.check(message, offset, length);
+        ErrorCode code = FrameValidator.validate(message, offset, length);
         if (code == ErrorCode.OK && length > maxMessageLength) {
             code = ErrorCode.MESSAGE_TOO_LARGE;
         }
         if (code == ErrorCode.OK) {
-            gate.onFrame(message, offset, length, nowNs);
+            dispatcher.onFrame(message, offset, length, nowNs);
         } else {
-            malformed++;
-            gate.onBadFrame(message, offset, length, code);
+            malformedFrames++;
+            dispatcher.onInvalidFrame(message, offset, length, code);
         }
         return true;
     }
 
     /** Returns the number of frames rejected before decoding. Thread-safe. */
-    public long malformed() {
-        return malformed;
+    public long malformedFrames() {
+        return malformedFrames;
     }
 
     /** Returns the routing outcome counters for sharded requests. Thread-safe. */
-    public Lookups lookups() {
-        return gate.lookups();
+    public RoutingMetrics routingMetrics() {
+        return dispatcher.routingMetrics();
     }
 
     /** Returns the number of client reads of points, collections and changes. Ingress thread only. */
     @HotPath
     public long reads() {
-        return gate.reads();
+        return dispatcher.reads();
     }
 
     /** Returns the number of frames received for unknown sessions. Thread-safe. */
     public long unknownSessions() {
-        return gate.unknownSessions();
+        return dispatcher.unknownSessions();
     }
 
     /** Returns how often a Raft frame was deferred because the ring was full. Thread-safe. */
-    public long ringFull() {
-        return ringFull;
+    public long ringFullCount() {
+        return ringFullCount;
     }
 
     @Override

@@ -1,22 +1,22 @@
 package io.grape.server.ingress;
 
 import io.grape.cluster.AdminRequests;
-import io.grape.cluster.InboundDuty;
-import io.grape.cluster.Proposals;
-import io.grape.cluster.metadata.CatalogSpreader;
+import io.grape.cluster.PeriodicTask;
+import io.grape.cluster.Proposer;
+import io.grape.cluster.metadata.CatalogPropagator;
 import io.grape.cluster.metadata.ClusterState;
-import io.grape.cluster.migration.HandoffDuty;
-import io.grape.cluster.migration.ShardMoves;
-import io.grape.cluster.monitor.Upkeep;
-import io.grape.cluster.rebalance.RebalanceDesk;
-import io.grape.cluster.rebalance.RebalanceDuty;
+import io.grape.cluster.migration.MigrationDriver;
+import io.grape.cluster.migration.MigrationRequester;
+import io.grape.cluster.monitor.ClusterMonitor;
+import io.grape.cluster.rebalance.RebalanceRequestHandler;
+import io.grape.cluster.rebalance.RebalanceController;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.InboundRing;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
-import io.grape.shards.migration.HandoffLimits;
-import io.grape.store.digest.DigestDuty;
+import io.grape.shards.migration.MigrationLimits;
+import io.grape.store.digest.ConsistencyCheckTask;
 import io.grape.store.digest.GroupDigests;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
@@ -35,7 +35,7 @@ import org.agrona.concurrent.NanoClock;
  * @param replies publisher owned by the ingress thread
  * @param groups the groups hosted on this node
  * @param clock monotonic clock
- * @param scope limits and services for request handling
+ * @param context limits and services for request handling
  */
 public record Ingress(
         NodeStreams transport,
@@ -44,7 +44,7 @@ public record Ingress(
         ReplyPublisher replies,
         HostedGroups groups,
         NanoClock clock,
-        RequestScope scope) {
+        IngressContext context) {
     /** The session id of internal proposals, which need no response. */
     static final long NO_SESSION = -1;
 
@@ -52,13 +52,13 @@ public record Ingress(
      * Creates the agent with the given tasks and the built-in ones: replicated clocks and limits, catalog propagation
      * and shard migration.
      */
-    public InboundAgent agent(InboundDuty... others) {
-        return agent(HandoffLimits.DEFAULT, (nodeId, message, offset, length) -> false, others);
+    public InboundAgent createAgent(PeriodicTask... extraTasks) {
+        return createAgent(MigrationLimits.DEFAULT, (nodeId, message, offset, length) -> false, extraTasks);
     }
 
     /** Creates the agent with custom migration limits and a connection to the peers. */
-    public InboundAgent agent(HandoffLimits limits, PeerSender network, InboundDuty... others) {
-        return agent(AdminRequests.NONE, limits, network, others);
+    public InboundAgent createAgent(MigrationLimits limits, PeerSender network, PeriodicTask... extraTasks) {
+        return createAgent(AdminRequests.NONE, limits, network, extraTasks);
     }
 
     /**
@@ -68,66 +68,66 @@ public record Ingress(
      * @param limits shard migration limits
      * @param network sends messages to peers
      */
-    public InboundAgent agent(AdminRequests admin, HandoffLimits limits, PeerSender network, InboundDuty... others) {
-        Proposals proposals = Proposals.into(ring);
-        List<InboundDuty> duties = new ArrayList<>(List.of(others));
-        List<InboundDuty> ofGroups = new ArrayList<>();
-        StateLimits wanted =
-                new StateLimits(scope.limits().maxClients(), scope.limits().maxCollections());
+    public InboundAgent createAgent(AdminRequests admin, MigrationLimits limits, PeerSender network, PeriodicTask... extraTasks) {
+        Proposer proposals = Proposer.into(ring);
+        List<PeriodicTask> tasks = new ArrayList<>(List.of(extraTasks));
+        List<PeriodicTask> groupTasks = new ArrayList<>();
+        StateLimits stateLimits =
+                new StateLimits(context.limits().maxClients(), context.limits().maxCollections());
         long originNs = clock.nanoTime();
         for (HostedGroup group : groups.all()) {
-            ofGroups.add(clockOf(group, proposals, originNs));
-            ofGroups.add(new LimitsDuty(group, wanted, proposals));
+            groupTasks.add(newReplicatedClock(group, proposals, originNs));
+            groupTasks.add(new LimitsReconciler(group, stateLimits, proposals));
         }
-        Upkeep upkeep = scope.upkeep().apply(groups.router());
-        duties.add(upkeep.peers()::doWork);
-        upkeep.digests().forEach(digests -> addDigests(ofGroups, digests, upkeep.digestNs(), proposals));
-        duties.add(new DutiesInTurn(ofGroups));
-        duties.add(admin::doWork);
-        duties.add(nowNs -> upkeep.loads().tell(network, nowNs));
-        InboundAgent.HandoffFrames frames = InboundAgent.HandoffFrames.NONE;
-        RequestGate.Operators operators = new RequestGate.Operators(ShardMoves.NONE, RebalanceDesk.NONE, admin);
+        ClusterMonitor monitors = context.monitorFactory().apply(groups.router());
+        tasks.add(monitors.peers()::doWork);
+        monitors.digests().forEach(digests -> addConsistencyCheck(groupTasks, digests, monitors.consistencyCheckIntervalNs(), proposals));
+        tasks.add(new RoundRobinTasks(groupTasks));
+        tasks.add(admin::doWork);
+        tasks.add(nowNs -> monitors.loads().sendReport(network, nowNs));
+        InboundAgent.MigrationFrameHandler migrationFrames = InboundAgent.MigrationFrameHandler.NONE;
+        RequestDispatcher.AdminHandlers adminHandlers = new RequestDispatcher.AdminHandlers(MigrationRequester.NONE, RebalanceRequestHandler.NONE, admin);
         if (groups.metadata().state().commands() instanceof ClusterState cluster) {
-            duties.add(new CatalogSpreader(groups, cluster, proposals));
-            HandoffLimits fitting = limits.withMaxCopyBytes(upkeep.rebalance().mostBytes());
-            HandoffDuty handoffs = new HandoffDuty(groups, cluster, proposals, fitting, upkeep.handoffs(), network);
-            duties.add(handoffs);
-            frames = handoffs::onPeerFrame;
-            RebalanceDuty rebalance =
-                    new RebalanceDuty(groups, cluster, handoffs::request, proposals, upkeep, upkeep.rebalance());
-            duties.add(rebalance);
-            operators = new RequestGate.Operators(handoffs::request, rebalance, admin);
+            tasks.add(new CatalogPropagator(groups, cluster, proposals));
+            MigrationLimits effectiveLimits = limits.withMaxCopyBytes(monitors.rebalance().maxInFlightBytes());
+            MigrationDriver migrations = new MigrationDriver(groups, cluster, proposals, effectiveLimits, monitors.migrations(), network);
+            tasks.add(migrations);
+            migrationFrames = migrations::onPeerFrame;
+            RebalanceController rebalance =
+                    new RebalanceController(groups, cluster, migrations::request, proposals, monitors, monitors.rebalance());
+            tasks.add(rebalance);
+            adminHandlers = new RequestDispatcher.AdminHandlers(migrations::request, rebalance, admin);
         }
-        RequestGate gate = new RequestGate(sessions, replies, ring, groups, scope, operators);
+        RequestDispatcher dispatcher = new RequestDispatcher(sessions, replies, ring, groups, context, adminHandlers);
         return new InboundAgent(
                 transport,
                 ring,
-                gate,
+                dispatcher,
                 sessions,
-                duties, upkeep.peers(), frames, upkeep.loads(),
+                tasks, monitors.peers(), migrationFrames, monitors.loads(),
                 clock,
-                scope);
+                context);
     }
 
-    private void addDigests(List<InboundDuty> duties, GroupDigests digests, long intervalNs, Proposals proposals) {
+    private void addConsistencyCheck(List<PeriodicTask> tasks, GroupDigests digests, long intervalNs, Proposer proposals) {
         HostedGroup group = groups.get(digests.groupId());
         if (group != null && intervalNs > 0) {
-            DigestDuty duty = new DigestDuty(
+            ConsistencyCheckTask task = new ConsistencyCheckTask(
                     digests,
                     group.status()::isLeader,
                     (command, length) -> proposals.offer(group.groupId(), command, length),
                     intervalNs);
-            duties.add(duty::doWork);
+            tasks.add(task::doWork);
         }
     }
 
-    private InboundDuty clockOf(HostedGroup group, Proposals proposals, long originNs) {
+    private PeriodicTask newReplicatedClock(HostedGroup group, Proposer proposals, long originNs) {
         GroupStatus status = group.status();
         return new ReplicatedClock(
-                () -> status.isLeader() ? status.term() : ReplicatedClock.NOT_LEADING,
+                () -> status.isLeader() ? status.term() : ReplicatedClock.NOT_LEADER,
                 group.state()::clientCount,
                 (command, length) -> proposals.offer(group.groupId(), command, length),
-                scope.clientExpiryMs(),
+                context.clientExpiryMs(),
                 originNs);
     }
 }

@@ -1,7 +1,7 @@
 package io.grape.server.ingress;
 
-import io.grape.cluster.migration.ShardMoves;
-import io.grape.cluster.rebalance.RebalanceDesk;
+import io.grape.cluster.migration.MigrationRequester;
+import io.grape.cluster.rebalance.RebalanceRequestHandler;
 import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
@@ -16,10 +16,10 @@ final class InlineHandlers {
     private InlineHandlers() {}
 
     /** Creates the handlers for the ingress thread. */
-    static HandlerRegistry<InlineHandler> create(IntFunction<ChangeReader> changes, RequestGate.Operators controllers, ReplyPublisher replies) {
+    static HandlerRegistry<InlineHandler> create(IntFunction<ChangeReader> changes, RequestDispatcher.AdminHandlers controllers, ReplyPublisher replies) {
         return HandlerRegistry.<InlineHandler>builder(Operation.Kind.INLINE)
                 .add(Operation.READ_CHANGES, readChanges(changes, replies))
-                .add(Operation.MOVE_SHARD, moveShard(controllers.moves(), replies))
+                .add(Operation.MOVE_SHARD, moveShard(controllers.migrations(), replies))
                 .add(Operation.REBALANCE, rebalance(controllers.rebalance(), replies))
                 .add(Operation.CHANGE_PLACEMENT, (request, group) -> controllers.admin().changePlacement(request))
                 .add(Operation.PLACEMENT_QUERY, (request, group) -> controllers.admin().queryPlacement(request))
@@ -31,13 +31,13 @@ final class InlineHandlers {
         return (request, group) -> changes.apply(group.groupId()).read(request.decode(decoder), replies);
     }
 
-    private static InlineHandler rebalance(RebalanceDesk controller, ReplyPublisher replies) {
+    private static InlineHandler rebalance(RebalanceRequestHandler controller, ReplyPublisher replies) {
         RebalanceRequestDecoder decoder = new RebalanceRequestDecoder();
-        return (request, group) -> controller.answer(request.decode(decoder), replies);
+        return (request, group) -> controller.handle(request.decode(decoder), replies);
     }
 
     /** Replies once the metadata group has accepted the request. The shard table shows when the migration is complete. */
-    private static InlineHandler moveShard(ShardMoves moves, ReplyPublisher replies) {
+    private static InlineHandler moveShard(MigrationRequester moves, ReplyPublisher replies) {
         MoveShardDecoder move = new MoveShardDecoder();
         return (request, group) -> {
             long sessionId = request.sessionId();
@@ -47,7 +47,7 @@ final class InlineHandlers {
                 if (code == ErrorCode.OK) {
                     replies.written(sessionId, correlationId, 0, 1, false);
                 } else {
-                    replies.refused(sessionId, correlationId, code);
+                    replies.rejected(sessionId, correlationId, code);
                 }
             });
         };

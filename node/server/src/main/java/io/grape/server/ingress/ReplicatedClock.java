@@ -1,6 +1,6 @@
 package io.grape.server.ingress;
 
-import io.grape.cluster.InboundDuty;
+import io.grape.cluster.PeriodicTask;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.TimeAdvanceEncoder;
 import io.grape.platform.HotPath;
@@ -24,12 +24,12 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>Confined to the ingress thread. Does not allocate.
  */
-final class ReplicatedClock implements InboundDuty {
+final class ReplicatedClock implements PeriodicTask {
     /** Sets the clock's resolution: a client expires at most one tick early. */
-    private static final int STEPS_PER_EXPIRY = 16;
+    private static final int TICKS_PER_EXPIRY = 16;
 
     /** Used instead of a term while this node is not the leader. */
-    static final long NOT_LEADING = -1;
+    static final long NOT_LEADER = -1;
 
     /** Accepts commands for the group's log. */
     @FunctionalInterface
@@ -39,7 +39,7 @@ final class ReplicatedClock implements InboundDuty {
         boolean offer(DirectBuffer command, int length);
     }
 
-    private final LongSupplier leadingTerm;
+    private final LongSupplier leaderTerm;
     private final IntSupplier clientCount;
     private final Proposals proposals;
     private final int expiryMs;
@@ -49,24 +49,24 @@ final class ReplicatedClock implements InboundDuty {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final TimeAdvanceEncoder advance = new TimeAdvanceEncoder();
 
-    private long countedTerm = NOT_LEADING;
-    private long countedFromNs;
-    private long dueNs;
+    private long currentTerm = NOT_LEADER;
+    private long intervalStartNs;
+    private long nextTickNs;
 
     /**
-     * @param leadingTerm supplies the current term if this node is the leader, otherwise {@link #NOT_LEADING}
+     * @param leaderTerm supplies the current term if this node is the leader, otherwise {@link #NOT_LEADER}
      * @param clientCount supplies the number of clients in the deduplication table
      * @param proposals receives the ticks
      * @param expiryMs idle time after which a client's deduplication state expires
      * @param originNs the time to which ticks are aligned
      */
     ReplicatedClock(
-            LongSupplier leadingTerm, IntSupplier clientCount, Proposals proposals, int expiryMs, long originNs) {
-        this.leadingTerm = leadingTerm;
+            LongSupplier leaderTerm, IntSupplier clientCount, Proposals proposals, int expiryMs, long originNs) {
+        this.leaderTerm = leaderTerm;
         this.clientCount = clientCount;
         this.proposals = proposals;
         this.expiryMs = expiryMs;
-        this.intervalNs = TimeUnit.MILLISECONDS.toNanos(expiryMs / STEPS_PER_EXPIRY);
+        this.intervalNs = TimeUnit.MILLISECONDS.toNanos(expiryMs / TICKS_PER_EXPIRY);
         this.originNs = originNs;
     }
 
@@ -74,29 +74,29 @@ final class ReplicatedClock implements InboundDuty {
     @Override
     @HotPath
     public int doWork(long nowNs) {
-        long term = clientCount.getAsInt() == 0 ? NOT_LEADING : leadingTerm.getAsLong();
-        if (term != countedTerm) {
-            countedTerm = term;
-            countFrom(nowNs);
+        long term = clientCount.getAsInt() == 0 ? NOT_LEADER : leaderTerm.getAsLong();
+        if (term != currentTerm) {
+            currentTerm = term;
+            startInterval(nowNs);
             return 0;
         }
-        if (term == NOT_LEADING || nowNs - dueNs < 0) {
+        if (term == NOT_LEADER || nowNs - nextTickNs < 0) {
             return 0;
         }
         advance.wrapAndApplyHeader(buffer, 0, header)
-                .elapsedMs(TimeUnit.NANOSECONDS.toMillis(nowNs - countedFromNs))
+                .elapsedMs(TimeUnit.NANOSECONDS.toMillis(nowNs - intervalStartNs))
                 .expiryMs(expiryMs);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + advance.encodedLength();
         if (proposals.offer(buffer, length)) {
-            countFrom(nowNs);
+            startInterval(nowNs);
             return 1;
         }
         return 0;
     }
 
     @HotPath
-    private void countFrom(long nowNs) {
-        countedFromNs = nowNs;
-        dueNs = nowNs + intervalNs - Math.floorMod(nowNs - originNs, intervalNs);
+    private void startInterval(long nowNs) {
+        intervalStartNs = nowNs;
+        nextTickNs = nowNs + intervalNs - Math.floorMod(nowNs - originNs, intervalNs);
     }
 }

@@ -25,11 +25,11 @@ import org.agrona.concurrent.NanoClock;
  * 9422   grape N sessions         open client sessions
  * </pre>
  *
- * <p>Updates at most ten times per second, for at most {@value #MOST_GROUPS} groups. Not thread-safe.
+ * <p>Updates at most ten times per second, for at most {@value #MAX_GROUPS} groups. Not thread-safe.
  */
 public final class AeronCounters implements Agent {
     /** Maximum number of groups with counters, to avoid exhausting the driver's counters file. */
-    public static final int MOST_GROUPS = 64;
+    public static final int MAX_GROUPS = 64;
 
     static final int LEADER = 9410;
     static final int TERM = 9411;
@@ -43,23 +43,23 @@ public final class AeronCounters implements Agent {
 
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final LongSupplier[] figures;
+    private final LongSupplier[] sources;
     private final LongConsumer[] counters;
     private final NanoClock clock;
-    private long nextNs;
+    private long nextUpdateNs;
 
     /** Allocates media driver counters. */
     @FunctionalInterface
-    public interface Maker {
+    public interface CounterFactory {
         /** Allocates a counter and returns its setter. */
-        LongConsumer make(int typeId, String label);
+        LongConsumer create(int typeId, String label);
     }
 
-    private AeronCounters(List<LongSupplier> figures, List<LongConsumer> counters, NanoClock clock) {
-        this.figures = figures.toArray(LongSupplier[]::new);
+    private AeronCounters(List<LongSupplier> sources, List<LongConsumer> counters, NanoClock clock) {
+        this.sources = sources.toArray(LongSupplier[]::new);
         this.counters = counters.toArray(LongConsumer[]::new);
         this.clock = clock;
-        this.nextNs = clock.nanoTime();
+        this.nextUpdateNs = clock.nanoTime();
     }
 
     /**
@@ -75,33 +75,33 @@ public final class AeronCounters implements Agent {
             List<GroupView> groups,
             LongSupplier batches,
             LongSupplier sessions,
-            Maker maker,
+            CounterFactory factory,
             NanoClock clock) {
-        List<LongSupplier> figures = new ArrayList<>();
+        List<LongSupplier> sources = new ArrayList<>();
         List<LongConsumer> counters = new ArrayList<>();
         String node = "grape " + nodeId;
-        for (GroupView group : groups.subList(0, Math.min(MOST_GROUPS, groups.size()))) {
+        for (GroupView group : groups.subList(0, Math.min(MAX_GROUPS, groups.size()))) {
             String name = node + " group " + group.groupId();
-            counters.add(maker.make(LEADER, name + " leader"));
-            figures.add(group::leaderNodeId);
-            counters.add(maker.make(TERM, name + " term"));
-            figures.add(group::term);
-            counters.add(maker.make(LAST, name + " last"));
-            figures.add(group::lastIndex);
-            counters.add(maker.make(DURABLE, name + " durable"));
-            figures.add(() -> group.status().durableIndex());
-            counters.add(maker.make(COMMIT, name + " commit"));
-            figures.add(group::commitIndex);
-            counters.add(maker.make(APPLIED, name + " applied"));
-            figures.add(group::applied);
+            counters.add(factory.create(LEADER, name + " leader"));
+            sources.add(group::leaderNodeId);
+            counters.add(factory.create(TERM, name + " term"));
+            sources.add(group::term);
+            counters.add(factory.create(LAST, name + " last"));
+            sources.add(group::lastIndex);
+            counters.add(factory.create(DURABLE, name + " durable"));
+            sources.add(() -> group.status().durableIndex());
+            counters.add(factory.create(COMMIT, name + " commit"));
+            sources.add(group::commitIndex);
+            counters.add(factory.create(APPLIED, name + " applied"));
+            sources.add(group::applied);
         }
-        counters.add(maker.make(BATCHES, node + " batches"));
-        figures.add(batches);
-        counters.add(maker.make(IN_FLIGHT, node + " in flight"));
-        figures.add(() -> inFlight(groups));
-        counters.add(maker.make(SESSIONS, node + " sessions"));
-        figures.add(sessions);
-        return new AeronCounters(figures, counters, clock);
+        counters.add(factory.create(BATCHES, node + " batches"));
+        sources.add(batches);
+        counters.add(factory.create(IN_FLIGHT, node + " in flight"));
+        sources.add(() -> inFlight(groups));
+        counters.add(factory.create(SESSIONS, node + " sessions"));
+        sources.add(sessions);
+        return new AeronCounters(sources, counters, clock);
     }
 
     private static long inFlight(List<GroupView> groups) {
@@ -117,12 +117,12 @@ public final class AeronCounters implements Agent {
     @HotPath
     public int doWork() {
         long nowNs = clock.nanoTime();
-        if (nowNs - nextNs < 0) {
+        if (nowNs - nextUpdateNs < 0) {
             return 0;
         }
-        nextNs = nowNs + INTERVAL_NS;
-        for (int i = 0; i < figures.length; i++) {
-            counters[i].accept(figures[i].getAsLong());
+        nextUpdateNs = nowNs + INTERVAL_NS;
+        for (int i = 0; i < sources.length; i++) {
+            counters[i].accept(sources[i].getAsLong());
         }
         // Report no work, so that counter updates do not keep the thread from idling.
         return 0;

@@ -18,9 +18,9 @@ public final class CheckpointMetrics {
     }
 
     /** Registers the checkpoint and snapshot metrics. */
-    public void register(Registrar registrar) {
-        counter(registrar, "grape_checkpoints_total", "Checkpoints completed.", CheckpointCounters::taken);
-        counter(
+    public void register(MetricRegistrar registrar) {
+        sumCounter(registrar, "grape_checkpoints_total", "Checkpoints completed.", CheckpointCounters::completed);
+        sumCounter(
                 registrar,
                 "grape_checkpoints_failed_total",
                 "Checkpoints that could not be written.",
@@ -28,81 +28,81 @@ public final class CheckpointMetrics {
         registrar.gauge(
                 "grape_checkpoint_last_duration_seconds",
                 "Time from capture to durability of the latest checkpoint; maximum across groups.",
-                () -> greatest(CheckpointCounters::lastDurationNs) / NS_PER_S);
+                () -> maxOverGroups(CheckpointCounters::lastDurationNs) / NS_PER_S);
         registrar.gauge(
                 "grape_checkpoint_max_stall_seconds",
                 "Longest pause in applying entries caused by a checkpoint.",
-                () -> greatest(CheckpointCounters::maxStallNs) / NS_PER_S);
+                () -> maxOverGroups(CheckpointCounters::maxStallNs) / NS_PER_S);
         registrar.gauge(
                 "grape_checkpoint_age_seconds",
                 "Time since the latest checkpoint completed, or 0 if there is none; maximum across groups.",
-                () -> greatest(counters -> counters.ageNs(SystemNanoClock.INSTANCE.nanoTime())) / NS_PER_S);
-        registrar.level(
+                () -> maxOverGroups(counters -> counters.ageNs(SystemNanoClock.INSTANCE.nanoTime())) / NS_PER_S);
+        registrar.longGauge(
                 "grape_checkpoint_entries_behind",
                 "Entries applied since the latest checkpoint, which a restart would replay; maximum across groups.",
                 this::entriesBehind);
         registerSnapshots(registrar);
     }
 
-    private void registerSnapshots(Registrar registrar) {
-        counter(
+    private void registerSnapshots(MetricRegistrar registrar) {
+        sumCounter(
                 registrar,
                 "grape_snapshots_installed_total",
                 "Snapshots installed.",
                 CheckpointCounters::installed);
-        counter(
+        sumCounter(
                 registrar,
                 "grape_snapshot_received_bytes_total",
                 "Snapshot bytes received intact.",
                 CheckpointCounters::receivedBytes);
-        counter(
+        sumCounter(
                 registrar,
                 "grape_snapshot_sent_bytes_total",
                 "Snapshot bytes sent to followers.",
                 CheckpointCounters::sentBytes);
-        counter(
+        sumCounter(
                 registrar,
                 "grape_snapshot_skipped_bytes_total",
                 "Snapshot bytes skipped because they were already present locally.",
                 CheckpointCounters::skippedBytes);
-        counter(
+        sumCounter(
                 registrar,
                 "grape_snapshot_rejected_blocks_total",
                 "Snapshot blocks rejected because of a checksum mismatch.",
                 CheckpointCounters::rejectedBlocks);
-        counter(
+        sumCounter(
                 registrar,
                 "grape_snapshot_throttled_total",
                 "Snapshot chunks delayed by the rate limit.",
                 CheckpointCounters::throttled);
-        level(
+        sumGauge(
                 registrar,
                 "grape_snapshot_incoming_bytes",
                 "Bytes stored so far for incoming snapshots.",
                 CheckpointCounters::incomingBytes);
-        level(
+        sumGauge(
                 registrar,
                 "grape_snapshot_incoming_total_bytes",
                 "Total size of incoming snapshots, or 0 if there are none.",
                 CheckpointCounters::incomingTotalBytes);
-        level(
+        sumGauge(
                 registrar,
                 "grape_snapshot_streams",
                 "Outgoing snapshot transfers in progress; limited by checkpoint.send-streams.",
-                CheckpointCounters::sending);
-        level(
+                CheckpointCounters::activeStreams);
+        sumGauge(
                 registrar,
                 "grape_groups_under_repair",
                 "Local replicas that are recovering corrupt data from peers and cannot vote until repaired.",
                 counters -> counters.isUnderRepair() ? 1 : 0);
     }
 
-    private void level(Registrar registrar, String name, String help, ToLongFunction<CheckpointCounters> figure) {
-        registrar.level(
+    private void sumGauge(MetricRegistrar registrar, String name, String help, ToLongFunction<CheckpointCounters> extractor) {
+        registrar.longGauge(
                 name,
                 help,
                 () -> groups.get().stream()
-                        .mapToLong(group -> figure.applyAsLong(group.checkpoints()))
+                        .mapToLong(group -> extractor.applyAsLong(group.checkpoints()))
                         .sum());
     }
 
@@ -114,19 +114,19 @@ public final class CheckpointMetrics {
                 .orElse(0);
     }
 
-    private double greatest(ToLongFunction<CheckpointCounters> figure) {
+    private double maxOverGroups(ToLongFunction<CheckpointCounters> extractor) {
         return (double) groups.get().stream()
-                .mapToLong(group -> figure.applyAsLong(group.checkpoints()))
+                .mapToLong(group -> extractor.applyAsLong(group.checkpoints()))
                 .max()
                 .orElse(0);
     }
 
-    private void counter(Registrar registrar, String name, String help, ToLongFunction<CheckpointCounters> figure) {
+    private void sumCounter(MetricRegistrar registrar, String name, String help, ToLongFunction<CheckpointCounters> extractor) {
         registrar.counter(
                 name,
                 help,
                 () -> groups.get().stream()
-                        .mapToLong(group -> figure.applyAsLong(group.checkpoints()))
+                        .mapToLong(group -> extractor.applyAsLong(group.checkpoints()))
                         .sum());
     }
 }

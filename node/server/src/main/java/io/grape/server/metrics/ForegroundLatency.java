@@ -8,7 +8,7 @@ public final class ForegroundLatency implements RequestLatency {
     private static final double P99 = 99;
 
     private final RequestMetrics requests;
-    private Histogram before = LatencyRecorder.newHistogram();
+    private Histogram baseline = LatencyRecorder.newHistogram();
     private Histogram total = LatencyRecorder.newHistogram();
     private Histogram interval = LatencyRecorder.newHistogram();
 
@@ -20,16 +20,16 @@ public final class ForegroundLatency implements RequestLatency {
     @Override
     public void sample() {
         total.reset();
-        requests.addAnswered(total);
+        requests.addSuccessLatencies(total);
         interval.reset();
         interval.add(total);
-        interval.subtract(before);
+        interval.subtract(baseline);
     }
 
     @Override
     public void startInterval() {
-        Histogram spare = before;
-        before = total;
+        Histogram spare = baseline;
+        baseline = total;
         total = spare;
     }
 

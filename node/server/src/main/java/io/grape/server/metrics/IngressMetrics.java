@@ -6,31 +6,31 @@ import java.util.function.LongSupplier;
  * Metrics for client sessions and rejected inbound traffic.
  *
  * @param sessions open sessions
- * @param refusedSessions rejected connection attempts
+ * @param rejectedSessions rejected connection attempts
  * @param failedAuthentications connection attempts with invalid credentials
  * @param unknownSessions frames for unknown sessions
  * @param malformed frames that could not be decoded
  * @param ringFull peer frames deferred because the pipeline's ring was full
  * @param oversized messages that exceeded the maximum length
  * @param unauthenticatedPeers messages from unauthenticated peers
- * @param refusedProofs failed peer authentication attempts
- * @param lookups routing outcomes of sharded requests
+ * @param peerAuthFailures failed peer authentication attempts
+ * @param routing routing outcomes of sharded requests
  */
 public record IngressMetrics(
         LongSupplier sessions,
-        LongSupplier refusedSessions,
+        LongSupplier rejectedSessions,
         LongSupplier failedAuthentications,
         LongSupplier unknownSessions,
         LongSupplier malformed,
         LongSupplier ringFull,
         LongSupplier oversized,
         LongSupplier unauthenticatedPeers,
-        LongSupplier refusedProofs,
-        Lookups lookups) {
+        LongSupplier peerAuthFailures,
+        RoutingMetrics routing) {
     /** Registers the ingress metrics. */
-    public void register(Registrar registrar) {
-        registrar.level("grape_sessions", "Open client sessions.", sessions);
-        registrar.counter("grape_sessions_rejected_total", "Client connection attempts rejected because a session could not be opened.", refusedSessions);
+    public void register(MetricRegistrar registrar) {
+        registrar.longGauge("grape_sessions", "Open client sessions.", sessions);
+        registrar.counter("grape_sessions_rejected_total", "Client connection attempts rejected because a session could not be opened.", rejectedSessions);
         registrar.counter(
                 "grape_authentication_failures_total", "Client connection attempts with missing or invalid credentials.", failedAuthentications);
         registrar.counter(
@@ -43,7 +43,7 @@ public record IngressMetrics(
                 "grape_peer_unauthenticated_total",
                 "Messages from peers that have not authenticated with the cluster secret.",
                 unauthenticatedPeers);
-        registrar.counter("grape_peer_auth_failures_total", "Failed peer authentication attempts.", refusedProofs);
-        lookups.register(registrar);
+        registrar.counter("grape_peer_auth_failures_total", "Failed peer authentication attempts.", peerAuthFailures);
+        routing.register(registrar);
     }
 }

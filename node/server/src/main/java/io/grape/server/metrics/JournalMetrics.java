@@ -1,6 +1,6 @@
 package io.grape.server.metrics;
 
-import io.grape.server.metrics.LatencyFamily.Labelled;
+import io.grape.server.metrics.LatencyCollector.LabelledRecorder;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
@@ -23,18 +23,18 @@ public final class JournalMetrics {
     }
 
     /** Registers the journal and pipeline metrics. */
-    public void register(Registrar registrar) {
-        registrar.gauges(
+    public void register(MetricRegistrar registrar) {
+        registrar.labelledGauge(
                 "grape_sync_policy",
                 "Always 1; the label gives the active sync policy.",
                 "policy",
                 sink -> sink.put(syncPolicy, 1));
-        registrar.latencies(
+        registrar.latencyHistogram(
                 "grape_journal_sync_seconds",
                 "Journal fsync latency.",
                 List.of(PIPELINE),
                 () -> journals.stream()
-                        .map(view -> new Labelled(label(view), view.forces()))
+                        .map(view -> new LabelledRecorder(label(view), view.syncLatency()))
                         .toList());
         counter(
                 registrar,
@@ -75,7 +75,7 @@ public final class JournalMetrics {
         registerPipelines(registrar);
     }
 
-    private void registerPipelines(Registrar registrar) {
+    private void registerPipelines(MetricRegistrar registrar) {
         counter(
                 registrar,
                 "grape_proposals_total",
@@ -85,22 +85,22 @@ public final class JournalMetrics {
                 registrar,
                 "grape_proposals_rejected_total",
                 "Proposals rejected by the Raft layer.",
-                view -> view.pipeline().refusedProposals());
+                view -> view.pipeline().rejectedProposals());
         counter(
                 registrar,
                 "grape_reads_rejected_total",
                 "Reads rejected by the Raft layer.",
-                view -> view.pipeline().refusedReads());
+                view -> view.pipeline().rejectedReads());
         counter(
                 registrar,
                 "grape_peer_send_failures_total",
                 "Messages that could not be sent to a peer; Raft retransmits them.",
-                view -> view.pipeline().unsent());
+                view -> view.pipeline().sendFailures());
         counter(
                 registrar,
                 "grape_raft_fast_failovers_total",
                 "Leader failures detected from a closed port before the election timeout.",
-                view -> view.pipeline().stoppedLeaders());
+                view -> view.pipeline().fastFailovers());
         counter(
                 registrar,
                 "grape_peer_unknown_group_total",
@@ -113,22 +113,22 @@ public final class JournalMetrics {
                 view -> view.pipeline().malformedFrames());
     }
 
-    private void counter(Registrar registrar, String name, String help, ToLongFunction<JournalView> figure) {
-        registrar.counters(
+    private void counter(MetricRegistrar registrar, String name, String help, ToLongFunction<JournalView> extractor) {
+        registrar.labelledCounter(
                 name,
                 help,
                 PIPELINE,
                 sink -> journals.forEach(
-                        view -> sink.put(Integer.toString(view.pipelineId()), (double) figure.applyAsLong(view))));
+                        view -> sink.put(Integer.toString(view.pipelineId()), (double) extractor.applyAsLong(view))));
     }
 
-    private void gauge(Registrar registrar, String name, String help, ToDoubleFunction<JournalView> figure) {
-        registrar.gauges(
+    private void gauge(MetricRegistrar registrar, String name, String help, ToDoubleFunction<JournalView> extractor) {
+        registrar.labelledGauge(
                 name,
                 help,
                 PIPELINE,
                 sink -> journals.forEach(
-                        view -> sink.put(Integer.toString(view.pipelineId()), figure.applyAsDouble(view))));
+                        view -> sink.put(Integer.toString(view.pipelineId()), extractor.applyAsDouble(view))));
     }
 
     private static Labels label(JournalView view) {

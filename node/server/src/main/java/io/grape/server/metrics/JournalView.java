@@ -9,6 +9,6 @@ import io.grape.raft.pipeline.PipelineCounters;
  * @param pipelineId index of the pipeline on this node
  * @param journal journal counters
  * @param pipeline consensus agent counters
- * @param forces journal sync latencies
+ * @param syncLatency journal sync latencies
  */
-public record JournalView(int pipelineId, JournalCounters journal, PipelineCounters pipeline, LatencyRecorder forces) {}
+public record JournalView(int pipelineId, JournalCounters journal, PipelineCounters pipeline, LatencyRecorder syncLatency) {}

@@ -14,31 +14,31 @@ import org.jspecify.annotations.Nullable;
 public final class LatencyRecorder {
     static final long LOWEST_NS = 1_000;
     static final long HIGHEST_NS = 64_000_000_000L;
-    static final int DIGITS = 2;
+    static final int SIGNIFICANT_DIGITS = 2;
 
-    private final SingleWriterRecorder recorder = new SingleWriterRecorder(LOWEST_NS, HIGHEST_NS, DIGITS);
+    private final SingleWriterRecorder recorder = new SingleWriterRecorder(LOWEST_NS, HIGHEST_NS, SIGNIFICANT_DIGITS);
     private final Histogram total = newHistogram();
     private @Nullable Histogram interval;
     private volatile long sumNs;
 
     static Histogram newHistogram() {
-        return new Histogram(LOWEST_NS, HIGHEST_NS, DIGITS);
+        return new Histogram(LOWEST_NS, HIGHEST_NS, SIGNIFICANT_DIGITS);
     }
 
     /** Records a duration. Writer thread only. */
     @HotPath
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     public void record(long durationNs) {
-        long known = Math.max(0, durationNs);
-        recorder.recordValue(Math.min(known, HIGHEST_NS));
-        sumNs += known;
+        long nonNegativeNs = Math.max(0, durationNs);
+        recorder.recordValue(Math.min(nonNegativeNs, HIGHEST_NS));
+        sumNs += nonNegativeNs;
     }
 
     /** Adds all samples recorded so far to a histogram. Thread-safe. */
-    synchronized void addTo(Histogram sum) {
+    synchronized void addTo(Histogram target) {
         interval = recorder.getIntervalHistogram(interval);
         total.add(interval);
-        sum.add(total);
+        target.add(total);
     }
 
     /** Returns the sum of all recorded durations. Thread-safe. */

@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
  */
 public record NodeMetrics(int nodeId, String version, BooleanSupplier isReady) {
     /** Registers the node metrics. */
-    public void register(Registrar registrar) {
+    public void register(MetricRegistrar registrar) {
         registrar.info(
                 "grape_node_info",
                 "Always 1; the labels give the node id and Grape version.",

@@ -2,7 +2,7 @@ package io.grape.server.metrics;
 
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.ReadySlots;
-import io.grape.server.metrics.LatencyFamily.Labelled;
+import io.grape.server.metrics.LatencyCollector.LabelledRecorder;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import org.agrona.concurrent.Agent;
@@ -19,15 +19,15 @@ import org.agrona.concurrent.NanoClock;
  * <p>Confined to the pipeline thread. Does not allocate.
  */
 public final class ProgressTimer implements Agent {
-    private static final int MARKS = 256;
+    private static final int MAX_PENDING_SAMPLES = 256;
 
-    private final Source[] sources;
+    private final GroupState[] states;
     private final ReadySlots visited;
     private final NanoClock clock;
-    private final LatencyRecorder commits = new LatencyRecorder();
-    private final LatencyRecorder applies = new LatencyRecorder();
+    private final LatencyRecorder commitLatency = new LatencyRecorder();
+    private final LatencyRecorder applyLatency = new LatencyRecorder();
 
-    private volatile long elected;
+    private volatile long electionsWon;
     private volatile long leaderChanges;
     private volatile long termChanges;
 
@@ -35,22 +35,22 @@ public final class ProgressTimer implements Agent {
     @FunctionalInterface
     public interface Listener {
         /** Called when a group's leader or term changes. {@code leaderNodeId} is -1 if there is no leader. */
-        void onLeadership(int groupId, long term, int leaderNodeId, boolean isHere);
+        void onLeadershipChange(int groupId, long term, int leaderNodeId, boolean isLocal);
     }
 
     /** A group's ring of pending samples and its last observed leadership state. */
-    private static final class Source {
+    private static final class GroupState {
         private final GroupProgress group;
-        private final long[] indexes = new long[MARKS];
-        private final long[] times = new long[MARKS];
-        private long marked;
-        private long committed;
-        private long done;
+        private final long[] indexes = new long[MAX_PENDING_SAMPLES];
+        private final long[] startTimesNs = new long[MAX_PENDING_SAMPLES];
+        private long sampledCount;
+        private long committedCount;
+        private long appliedCount;
         private long term;
         private int leaderNodeId = -1;
-        private boolean leads;
+        private boolean isLeader;
 
-        Source(GroupProgress group) {
+        GroupState(GroupProgress group) {
             this.group = group;
         }
     }
@@ -64,25 +64,25 @@ public final class ProgressTimer implements Agent {
      * @param listener notified of leadership changes
      */
     public ProgressTimer(List<? extends GroupProgress> groups, ReadySlots visited, NanoClock clock, Listener listener) {
-        this.sources = groups.stream().map(Source::new).toArray(Source[]::new);
+        this.states = groups.stream().map(GroupState::new).toArray(GroupState[]::new);
         this.visited = visited;
         this.clock = clock;
         this.listener = listener;
     }
 
     /** Registers the latency and leadership metrics. */
-    public void register(Registrar registrar) {
-        registrar.latencies(
+    public void register(MetricRegistrar registrar) {
+        registrar.latencyHistogram(
                 "grape_commit_seconds",
                 "Time from append to commit on the leader, sampled once per duty cycle.",
                 List.of(),
-                () -> List.of(new Labelled(Labels.EMPTY, commits)));
-        registrar.latencies(
+                () -> List.of(new LabelledRecorder(Labels.EMPTY, commitLatency)));
+        registrar.latencyHistogram(
                 "grape_apply_seconds",
                 "Time from append to apply on the leader, sampled once per duty cycle.",
                 List.of(),
-                () -> List.of(new Labelled(Labels.EMPTY, applies)));
-        registrar.counter("grape_raft_elections_won_total", "Elections won by this node.", () -> elected);
+                () -> List.of(new LabelledRecorder(Labels.EMPTY, applyLatency)));
+        registrar.counter("grape_raft_elections_won_total", "Elections won by this node.", () -> electionsWon);
         registrar.counter(
                 "grape_raft_leader_changes_total",
                 "Leader changes observed across all groups, including loss of the leader.",
@@ -96,10 +96,10 @@ public final class ProgressTimer implements Agent {
     public int doWork() {
         long nowNs = clock.nanoTime();
         for (int slot = visited.takeFrom(0); slot != ReadySlots.NONE; slot = visited.takeFrom(slot + 1)) {
-            Source source = sources[slot];
-            look(source, nowNs);
+            GroupState state = states[slot];
+            poll(state, nowNs);
             // Poll again: progress on the apply thread does not mark the group as visited.
-            if (source.done < source.committed) {
+            if (state.appliedCount < state.committedCount) {
                 visited.add(slot);
             }
         }
@@ -107,64 +107,64 @@ public final class ProgressTimer implements Agent {
     }
 
     @HotPath
-    private void look(Source source, long nowNs) {
-        boolean leads = source.group.isLeader();
-        long term = source.group.term();
-        int leaderNodeId = source.group.leaderNodeId();
-        if (leads != source.leads || term != source.term || leaderNodeId != source.leaderNodeId) {
-            onLeadership(source, leads, term, leaderNodeId);
+    private void poll(GroupState state, long nowNs) {
+        boolean isLeader = state.group.isLeader();
+        long term = state.group.term();
+        int leaderNodeId = state.group.leaderNodeId();
+        if (isLeader != state.isLeader || term != state.term || leaderNodeId != state.leaderNodeId) {
+            onLeadershipChange(state, isLeader, term, leaderNodeId);
         }
-        if (leads) {
-            mark(source, nowNs);
-        }
-    }
-
-    @HotPath
-    private void mark(Source source, long nowNs) {
-        long last = source.group.lastIndex();
-        long newest = source.marked == 0 ? 0 : source.indexes[at(source.marked - 1)];
-        if (last > newest && source.marked - source.done < MARKS) {
-            source.indexes[at(source.marked)] = last;
-            source.times[at(source.marked)] = nowNs;
-            source.marked++;
-        }
-        long commit = source.group.commitIndex();
-        while (source.committed < source.marked && source.indexes[at(source.committed)] <= commit) {
-            commits.record(nowNs - source.times[at(source.committed)]);
-            source.committed++;
-        }
-        long applied = source.group.applied();
-        while (source.done < source.committed && source.indexes[at(source.done)] <= applied) {
-            applies.record(nowNs - source.times[at(source.done)]);
-            source.done++;
+        if (isLeader) {
+            updateSamples(state, nowNs);
         }
     }
 
     @HotPath
-    private static int at(long mark) {
-        return (int) (mark & (MARKS - 1));
+    private void updateSamples(GroupState state, long nowNs) {
+        long lastIndex = state.group.lastIndex();
+        long lastSampledIndex = state.sampledCount == 0 ? 0 : state.indexes[ringIndex(state.sampledCount - 1)];
+        if (lastIndex > lastSampledIndex && state.sampledCount - state.appliedCount < MAX_PENDING_SAMPLES) {
+            state.indexes[ringIndex(state.sampledCount)] = lastIndex;
+            state.startTimesNs[ringIndex(state.sampledCount)] = nowNs;
+            state.sampledCount++;
+        }
+        long commitIndex = state.group.commitIndex();
+        while (state.committedCount < state.sampledCount && state.indexes[ringIndex(state.committedCount)] <= commitIndex) {
+            commitLatency.record(nowNs - state.startTimesNs[ringIndex(state.committedCount)]);
+            state.committedCount++;
+        }
+        long appliedIndex = state.group.applied();
+        while (state.appliedCount < state.committedCount && state.indexes[ringIndex(state.appliedCount)] <= appliedIndex) {
+            applyLatency.record(nowNs - state.startTimesNs[ringIndex(state.appliedCount)]);
+            state.appliedCount++;
+        }
+    }
+
+    @HotPath
+    private static int ringIndex(long sequence) {
+        return (int) (sequence & (MAX_PENDING_SAMPLES - 1));
     }
 
     /** Discards pending samples, whose entries may be overwritten, and excludes existing entries from sampling. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    private void onLeadership(Source source, boolean leads, long term, int leaderNodeId) {
-        if (leads && !source.leads) {
-            elected++;
+    private void onLeadershipChange(GroupState state, boolean isLeader, long term, int leaderNodeId) {
+        if (isLeader && !state.isLeader) {
+            electionsWon++;
         }
-        if (leaderNodeId != source.leaderNodeId) {
+        if (leaderNodeId != state.leaderNodeId) {
             leaderChanges++;
         }
-        if (term != source.term) {
+        if (term != state.term) {
             termChanges++;
         }
-        source.leads = leads;
-        source.term = term;
-        source.leaderNodeId = leaderNodeId;
-        source.indexes[0] = source.group.lastIndex();
-        source.marked = 1;
-        source.committed = 1;
-        source.done = 1;
-        listener.onLeadership(source.group.groupId(), term, leaderNodeId, leads);
+        state.isLeader = isLeader;
+        state.term = term;
+        state.leaderNodeId = leaderNodeId;
+        state.indexes[0] = state.group.lastIndex();
+        state.sampledCount = 1;
+        state.committedCount = 1;
+        state.appliedCount = 1;
+        listener.onLeadershipChange(state.group.groupId(), term, leaderNodeId, isLeader);
     }
 
     @Override

@@ -15,35 +15,35 @@ import org.jspecify.annotations.Nullable;
  * outcome.
  */
 public final class ReplyRecorder {
-    private static final int CODES = 256;
+    private static final int MAX_ERROR_CODES = 256;
     private static final int OUTCOMES = 2;
 
-    private final Arrivals arrivals;
+    private final RequestStartTimes startTimes;
     private final NanoClock clock;
     private final AtomicReferenceArray<LatencyRecorder> latencies =
             new AtomicReferenceArray<>(RequestKind.ALL.size() * OUTCOMES);
-    private final AtomicLongArray refused = new AtomicLongArray(CODES);
+    private final AtomicLongArray errorCounts = new AtomicLongArray(MAX_ERROR_CODES);
     private volatile long replies;
     private volatile long replyBytes;
     private volatile long dropped;
 
-    ReplyRecorder(Arrivals arrivals, NanoClock clock) {
-        this.arrivals = arrivals;
+    ReplyRecorder(RequestStartTimes startTimes, NanoClock clock) {
+        this.startTimes = startTimes;
         this.clock = clock;
     }
 
     /** Records a successful response. */
     @HotPath
-    public void answered(long sessionId, long correlationId) {
-        time(sessionId, correlationId, 0);
+    public void succeeded(long sessionId, long correlationId) {
+        recordLatency(sessionId, correlationId, 0);
     }
 
     /** Records an error response. */
     @HotPath
-    public void refused(long sessionId, long correlationId, ErrorCode code) {
-        int at = code.value() & (CODES - 1);
-        refused.setRelease(at, refused.getPlain(at) + 1);
-        time(sessionId, correlationId, 1);
+    public void rejected(long sessionId, long correlationId, ErrorCode code) {
+        int index = code.value() & (MAX_ERROR_CODES - 1);
+        errorCounts.setRelease(index, errorCounts.getPlain(index) + 1);
+        recordLatency(sessionId, correlationId, 1);
     }
 
     /** Records that the client's stream accepted a reply. */
@@ -57,7 +57,7 @@ public final class ReplyRecorder {
     /** Records that a reply was dropped. */
     @HotPath
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    public void notTaken() {
+    public void sendFailed() {
         dropped++;
     }
 
@@ -67,41 +67,41 @@ public final class ReplyRecorder {
     }
 
     @HotPath
-    private void time(long sessionId, long correlationId, int outcome) {
-        long found = arrivals.find(sessionId, correlationId);
-        if (found == Arrivals.UNKNOWN) {
+    private void recordLatency(long sessionId, long correlationId, int outcome) {
+        long entry = startTimes.find(sessionId, correlationId);
+        if (entry == RequestStartTimes.UNKNOWN) {
             return;
         }
-        int at = Arrivals.kind(found) * OUTCOMES + outcome;
-        LatencyRecorder latency = latencies.getPlain(at);
+        int index = RequestStartTimes.kind(entry) * OUTCOMES + outcome;
+        LatencyRecorder latency = latencies.getPlain(index);
         if (latency == null) {
-            latency = add(at);
+            latency = createRecorder(index);
         }
-        long elapsedNs = Arrivals.elapsedNs(found, clock.nanoTime());
+        long elapsedNs = RequestStartTimes.elapsedNs(entry, clock.nanoTime());
         latency.record(elapsedNs);
         if (elapsedNs >= Events.SLOW_REQUEST_NS) {
-            onSlow(Arrivals.kind(found), outcome, elapsedNs);
+            onSlowRequest(RequestStartTimes.kind(entry), outcome, elapsedNs);
         }
     }
 
-    private static void onSlow(int slot, int outcome, long elapsedNs) {
+    private static void onSlowRequest(int slot, int outcome, long elapsedNs) {
         Events.slowRequest(RequestKind.ALL.get(slot).label(), outcome == 1, elapsedNs);
     }
 
-    private LatencyRecorder add(int at) {
-        LatencyRecorder added = new LatencyRecorder();
-        latencies.setRelease(at, added);
-        return added;
+    private LatencyRecorder createRecorder(int index) {
+        LatencyRecorder recorder = new LatencyRecorder();
+        latencies.setRelease(index, recorder);
+        return recorder;
     }
 
     @Nullable
-    LatencyRecorder latency(RequestKind kind, boolean isRefused) {
-        return latencies.getAcquire(kind.slot() * OUTCOMES + (isRefused ? 1 : 0));
+    LatencyRecorder latency(RequestKind kind, boolean isRejected) {
+        return latencies.getAcquire(kind.slot() * OUTCOMES + (isRejected ? 1 : 0));
     }
 
-    long refused(ErrorCode code) {
-        boolean isCode = code != ErrorCode.NULL_VAL && code != ErrorCode.SBE_UNKNOWN;
-        return isCode ? refused.getAcquire(code.value() & (CODES - 1)) : 0;
+    long rejected(ErrorCode code) {
+        boolean isDefined = code != ErrorCode.NULL_VAL && code != ErrorCode.SBE_UNKNOWN;
+        return isDefined ? errorCounts.getAcquire(code.value() & (MAX_ERROR_CODES - 1)) : 0;
     }
 
     long replies() {

@@ -2,7 +2,7 @@ package io.grape.server.metrics;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
-import io.grape.server.metrics.LatencyFamily.Labelled;
+import io.grape.server.metrics.LatencyCollector.LabelledRecorder;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,14 +14,14 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Request counts, latencies and error codes.
  *
- * <p>The ingress thread calls {@link #arrived} for each request. Each responding thread has its own
+ * <p>The ingress thread calls {@link #onRequest} for each request. Each responding thread has its own
  * {@link ReplyRecorder}, and a scrape sums them.
  */
 public final class RequestMetrics {
-    private static final int ARRIVALS = 4096;
-    private static final int ARRIVALS_UNSEEN = 16;
+    private static final int START_TIME_SLOTS = 4096;
+    private static final int UNTIMED_SLOTS = 16;
 
-    private final Arrivals arrivals;
+    private final RequestStartTimes startTimes;
     private final NanoClock clock;
     private final List<ReplyRecorder> recorders = new CopyOnWriteArrayList<>();
     private volatile long requests;
@@ -29,40 +29,40 @@ public final class RequestMetrics {
 
     /** @param clock thread-safe monotonic clock */
     public RequestMetrics(NanoClock clock) {
-        this(clock, ARRIVALS);
+        this(clock, START_TIME_SLOTS);
     }
 
     private RequestMetrics(NanoClock clock, int capacity) {
         this.clock = clock;
-        this.arrivals = new Arrivals(capacity);
+        this.startTimes = new RequestStartTimes(capacity);
     }
 
     /** Returns a small instance that does not measure latency, for nodes that export no metrics. */
-    public static RequestMetrics unseen() {
-        return new RequestMetrics(() -> 0, ARRIVALS_UNSEEN);
+    public static RequestMetrics untimed() {
+        return new RequestMetrics(() -> 0, UNTIMED_SLOTS);
     }
 
     /** Records the arrival of a request. Ingress thread only. */
     @HotPath
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    public void arrived(int templateId, long sessionId, long correlationId, int length, long nowNs) {
+    public void onRequest(int templateId, long sessionId, long correlationId, int length, long nowNs) {
         requests++;
         requestBytes += length;
         int kind = RequestKind.slotOf(templateId);
         if (kind != RequestKind.NOT_TIMED) {
-            arrivals.put(sessionId, correlationId, nowNs, kind);
+            startTimes.put(sessionId, correlationId, nowNs, kind);
         }
     }
 
     /** Creates a recorder for one responding thread. */
     public ReplyRecorder newRecorder() {
-        ReplyRecorder recorder = new ReplyRecorder(arrivals, clock);
+        ReplyRecorder recorder = new ReplyRecorder(startTimes, clock);
         recorders.add(recorder);
         return recorder;
     }
 
     /** Registers the request metrics. */
-    public void register(Registrar registrar) {
+    public void register(MetricRegistrar registrar) {
         registrar.counter("grape_requests_total", "Requests received on open sessions.", () -> requests);
         registrar.counter("grape_request_bytes_total", "Request bytes received on open sessions.", () -> requestBytes);
         registrar.counter("grape_replies_total", "Replies sent to clients.", () -> sum(ReplyRecorder::replies));
@@ -71,19 +71,19 @@ public final class RequestMetrics {
                 "grape_replies_dropped_total",
                 "Replies dropped because the client was too slow or had disconnected.",
                 () -> sum(ReplyRecorder::dropped));
-        registrar.counters(
+        registrar.labelledCounter(
                 "grape_request_errors_total",
                 "Error responses by error code.",
                 "code",
                 sink -> {
                     for (ErrorCode code : ErrorCode.values()) {
-                        long refused = sum(recorder -> recorder.refused(code));
-                        if (refused > 0) {
-                            sink.put(code.name(), (double) refused);
+                        long errors = sum(recorder -> recorder.rejected(code));
+                        if (errors > 0) {
+                            sink.put(code.name(), (double) errors);
                         }
                     }
                 });
-        registrar.latencies(
+        registrar.latencyHistogram(
                 "grape_request_seconds",
                 "Server-side request latency by kind (search, get, upsert, delete, collection) and" + " outcome (ok, error). Sampled when thousands of requests are in flight.",
                 List.of("kind", "outcome"),
@@ -91,34 +91,34 @@ public final class RequestMetrics {
     }
 
     /** Adds the latencies of all successful requests to a histogram. */
-    void addAnswered(Histogram sum) {
+    void addSuccessLatencies(Histogram target) {
         for (ReplyRecorder recorder : recorders) {
             for (RequestKind kind : RequestKind.ALL) {
                 LatencyRecorder latency = recorder.latency(kind, false);
                 if (latency != null) {
-                    latency.addTo(sum);
+                    latency.addTo(target);
                 }
             }
         }
     }
 
-    private List<Labelled> latencies() {
-        List<Labelled> all = new ArrayList<>();
+    private List<LabelledRecorder> latencies() {
+        List<LabelledRecorder> series = new ArrayList<>();
         for (ReplyRecorder recorder : recorders) {
             for (RequestKind kind : RequestKind.ALL) {
-                for (boolean isRefused : new boolean[] {false, true}) {
-                    LatencyRecorder latency = recorder.latency(kind, isRefused);
+                for (boolean isRejected : new boolean[] {false, true}) {
+                    LatencyRecorder latency = recorder.latency(kind, isRejected);
                     if (latency != null) {
-                        Labels labels = Labels.of("kind", kind.label(), "outcome", isRefused ? "error" : "ok");
-                        all.add(new Labelled(labels, latency));
+                        Labels labels = Labels.of("kind", kind.label(), "outcome", isRejected ? "error" : "ok");
+                        series.add(new LabelledRecorder(labels, latency));
                     }
                 }
             }
         }
-        return all;
+        return series;
     }
 
-    private long sum(ToLongFunction<ReplyRecorder> figure) {
-        return recorders.stream().mapToLong(figure).sum();
+    private long sum(ToLongFunction<ReplyRecorder> extractor) {
+        return recorders.stream().mapToLong(extractor).sum();
     }
 }

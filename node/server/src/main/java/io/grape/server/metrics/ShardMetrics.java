@@ -1,7 +1,7 @@
 package io.grape.server.metrics;
 
 import io.grape.server.metrics.ShardView.Migration;
-import io.grape.server.metrics.ShardView.Part;
+import io.grape.server.metrics.ShardView.ReplicaRole;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ShardHealth;
 import java.util.EnumMap;
@@ -15,7 +15,7 @@ import org.agrona.concurrent.SystemNanoClock;
 public final class ShardMetrics {
     private static final double NS_PER_S = 1e9;
     /** The deviation is cached because computing it requires a full rebalance plan. */
-    private static final long DEVIATION_AGE_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long DEVIATION_MAX_AGE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final ShardView shards;
 
@@ -25,12 +25,12 @@ public final class ShardMetrics {
     }
 
     /** Registers the shard metrics. */
-    public void register(Registrar registrar) {
-        registrar.level(
+    public void register(MetricRegistrar registrar) {
+        registrar.longGauge(
                 "grape_table_epoch",
                 "Epoch of the local shard table.",
                 () -> shards.table().epoch());
-        registrar.gauges("grape_shards", "Shards by health state.", "state", sink -> {
+        registrar.labelledGauge("grape_shards", "Shards by health state.", "state", sink -> {
             Map<ShardHealth, Integer> counts = new EnumMap<>(ShardHealth.class);
             ShardTable table = shards.table();
             for (int shard = 0; shard < table.shardCount(); shard++) {
@@ -40,58 +40,58 @@ public final class ShardMetrics {
                 sink.put(health.name().toLowerCase(Locale.ROOT), (double) counts.getOrDefault(health, 0));
             }
         });
-        registrar.gauges(
+        registrar.labelledGauge(
                 "grape_shards_by_role",
                 "Shards by this node's role in the owning group: leader, follower or none.",
                 "role",
                 sink -> {
-                    Map<Part, Integer> counts = new EnumMap<>(Part.class);
+                    Map<ReplicaRole, Integer> counts = new EnumMap<>(ReplicaRole.class);
                     ShardTable table = shards.table();
                     for (int shard = 0; shard < table.shardCount(); shard++) {
-                        counts.merge(shards.part(table.groupOf(shard)), 1, Integer::sum);
+                        counts.merge(shards.localRole(table.groupOf(shard)), 1, Integer::sum);
                     }
-                    for (Part part : Part.values()) {
-                        sink.put(part.name().toLowerCase(Locale.ROOT), (double) counts.getOrDefault(part, 0));
+                    for (ReplicaRole role : ReplicaRole.values()) {
+                        sink.put(role.name().toLowerCase(Locale.ROOT), (double) counts.getOrDefault(role, 0));
                     }
                 });
-        registrar.gauges(
+        registrar.labelledGauge(
                 "grape_migrations",
                 "Locally known shard migrations, by phase if running and by outcome if finished.",
                 "phase",
                 sink -> {
                     Map<String, Integer> counts = new TreeMap<>();
                     for (Migration migration : shards.migrations()) {
-                        boolean runs = migration.outcome().equals("running");
-                        counts.merge(runs ? migration.phase() : migration.outcome(), 1, Integer::sum);
+                        boolean isRunning = migration.outcome().equals("running");
+                        counts.merge(isRunning ? migration.phase() : migration.outcome(), 1, Integer::sum);
                     }
                     counts.forEach((phase, count) -> sink.put(phase, (double) count));
                 });
-        registrar.level(
+        registrar.longGauge(
                 "grape_migration_bytes",
                 "Bytes copied by locally known shard migrations.",
                 () -> shards.migrations().stream().mapToLong(Migration::bytes).sum());
-        registerHandoffs(registrar);
+        registerMigrations(registrar);
         registerBalance(registrar);
-        registerPlaces(registrar);
+        registerPlacement(registrar);
     }
 
-    private void registerPlaces(Registrar registrar) {
-        registrar.gauges(
+    private void registerPlacement(MetricRegistrar registrar) {
+        registrar.labelledGauge(
                 "grape_group_phases",
                 "Data groups by lifecycle phase: forming, serving, retiring, parked or lost.",
                 "phase",
-                sink -> shards.places().phases().forEach((phase, count) -> sink.put(phase, (double) count)));
-        registrar.level(
+                sink -> shards.placement().phases().forEach((phase, count) -> sink.put(phase, (double) count)));
+        registrar.longGauge(
                 "grape_groups_moving",
                 "Data groups whose replicas have not reached their target placement.",
-                () -> shards.places().moving());
-        registrar.level(
+                () -> shards.placement().moving());
+        registrar.longGauge(
                 "grape_nodes_draining",
                 "Nodes that are being drained.",
-                () -> shards.places().draining());
+                () -> shards.placement().draining());
     }
 
-    private void registerHandoffs(Registrar registrar) {
+    private void registerMigrations(MetricRegistrar registrar) {
         registrar.counter(
                 "grape_migration_sent_bytes_total",
                 "Row bytes sent by this node in shard migrations.",
@@ -111,21 +111,21 @@ public final class ShardMetrics {
         registrar.gauge(
                 "grape_migration_rate_bytes",
                 "Migration rate limit in bytes per second in each direction; reduced when client latency rises.",
-                () -> shards.totals().throttle());
+                () -> shards.totals().rateLimit());
         registrar.counter(
                 "grape_migration_rate_halvings_total",
                 "Times the migration rate limit was halved because p99 latency exceeded 1.5 times its baseline.",
                 () -> shards.totals().halvings());
     }
 
-    private void registerBalance(Registrar registrar) {
-        Recent<ShardView.Deviation> deviation =
-                new Recent<>(shards::deviation, DEVIATION_AGE_NS, SystemNanoClock.INSTANCE);
-        registrar.level(
+    private void registerBalance(MetricRegistrar registrar) {
+        CachedValue<ShardView.Deviation> deviation =
+                new CachedValue<>(shards::deviation, DEVIATION_MAX_AGE_NS, SystemNanoClock.INSTANCE);
+        registrar.longGauge(
                 "grape_under_replicated_groups",
                 "Groups with an unreachable member, among the peers that this node monitors.",
                 shards::underReplicated);
-        registrar.gauges(
+        registrar.labelledGauge(
                 "grape_distribution_deviation",
                 "Relative deviation of groups from their target share of shards (count), and of the" + " busiest group from its share of load (load); 0.1 means 10%.",
                 "dimension",

@@ -19,12 +19,12 @@ public interface ShardView {
     ShardHealth health(int shard);
 
     /** Returns this node's role in a group. */
-    default Part part(int groupId) {
-        return Part.NONE;
+    default ReplicaRole localRole(int groupId) {
+        return ReplicaRole.NONE;
     }
 
     /** A node's role in a group. */
-    enum Part {
+    enum ReplicaRole {
         /** The node is the group's leader. */
         LEADER,
         /** The node hosts a replica but is not the leader. */
@@ -34,8 +34,8 @@ public interface ShardView {
     }
 
     /** Returns a summary of replica placement. */
-    default Places places() {
-        return Places.NONE;
+    default PlacementSummary placement() {
+        return PlacementSummary.NONE;
     }
 
     /**
@@ -45,17 +45,17 @@ public interface ShardView {
      * @param moving number of groups that have not reached their target placement
      * @param draining number of nodes being drained
      */
-    record Places(Map<String, Integer> phases, int moving, int draining) {
-        static final Places NONE = new Places(Map.of(), 0, 0);
+    record PlacementSummary(Map<String, Integer> phases, int moving, int draining) {
+        static final PlacementSummary NONE = new PlacementSummary(Map.of(), 0, 0);
 
         /** Copies the map. */
-        public Places {
+        public PlacementSummary {
             phases = Map.copyOf(phases);
         }
     }
 
     /** Returns the busiest shards in descending order of CPU time, based on local measurements and peer reports. */
-    default List<ShardLoad> busiest(int most) {
+    default List<ShardLoad> busiest(int limit) {
         return List.of();
     }
 
@@ -101,7 +101,7 @@ public interface ShardView {
      * @param seals number of completed write freezes
      * @param sealedNs total duration of the freezes
      * @param maxSealedNs duration of the longest freeze
-     * @param throttle current migration rate limit, in bytes per second in each direction
+     * @param rateLimit current migration rate limit, in bytes per second in each direction
      * @param halvings number of times the rate limit was halved
      * @param digestsCompared number of shard digests compared with the leader's
      * @param digestMismatches number of digests that differed
@@ -110,7 +110,7 @@ public interface ShardView {
             long seals,
             long sealedNs,
             long maxSealedNs,
-            double throttle,
+            double rateLimit,
             long halvings,
             long digestsCompared,
             long digestMismatches) {
@@ -133,7 +133,7 @@ public interface ShardView {
 
     /** Returns a shard's measured or reported load and size. The metadata leader receives reports from all nodes. */
     default ShardLoad load(int shard) {
-        return ShardLoad.none(shard, table().groupOf(shard));
+        return ShardLoad.empty(shard, table().groupOf(shard));
     }
 
     /**

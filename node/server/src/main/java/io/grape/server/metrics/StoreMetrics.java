@@ -24,60 +24,60 @@ public final class StoreMetrics {
     }
 
     /** Registers the store metrics. */
-    public void register(Registrar registrar) {
-        registrar.level(
+    public void register(MetricRegistrar registrar) {
+        registrar.longGauge(
                 "grape_store_bytes",
                 "Bytes of memory-mapped files that hold vectors, payloads and id maps.",
                 budget::usedBytes);
-        registrar.level(
+        registrar.longGauge(
                 "grape_store_budget_bytes",
                 "Maximum total size of the node's stores (limits.node-budget-mib).",
                 budget::limitBytes);
-        registrar.level(
+        registrar.longGauge(
                 "grape_disk_free_bytes",
                 "Free space on the data volume. Upserts are rejected before it falls to journal.min-free-mib.",
                 budget.disk()::freeBytes);
-        sum(
+        sumGauge(
                 registrar,
                 "grape_unindexed_points",
                 "Points not yet in a graph index, which searches must scan.",
-                MappedStore::unlinkedRows);
-        sum(
+                MappedStore::unindexedRows);
+        sumGauge(
                 registrar,
                 "grape_store_deleted_rows",
                 "Rows of deleted or overwritten points that await compaction.",
                 mapped -> mapped.points().stats().deletedRows());
-        sum(
+        sumGauge(
                 registrar,
                 "grape_store_segments",
                 "Vector store segment files.",
                 mapped -> mapped.points().stats().segments());
     }
 
-    private void sum(Registrar registrar, String name, String help, ToLongFunction<MappedStore> figure) {
-        registrar.level(name, help, () -> {
+    private void sumGauge(MetricRegistrar registrar, String name, String help, ToLongFunction<MappedStore> extractor) {
+        registrar.longGauge(name, help, () -> {
             long sum = 0;
             for (GroupView group : groups.get()) {
                 for (Collection collection : group.state().catalog().all()) {
-                    sum += of(collection, figure);
+                    sum += valueOf(collection, extractor);
                 }
             }
             return sum;
         });
     }
 
-    private static long of(Collection collection, ToLongFunction<MappedStore> figure) {
+    private static long valueOf(Collection collection, ToLongFunction<MappedStore> extractor) {
         if (!(collection.store() instanceof MappedStore mapped)) {
             return 0;
         }
         try {
-            return figure.applyAsLong(mapped);
-        } catch (VectorsException closed) {
-            if (closed.reason() == Reason.STORE_CLOSED) {
+            return extractor.applyAsLong(mapped);
+        } catch (VectorsException e) {
+            if (e.reason() == Reason.STORE_CLOSED) {
                 // The collection was dropped after the catalog was read.
                 return 0;
             }
-            throw closed;
+            throw e;
         }
     }
 }

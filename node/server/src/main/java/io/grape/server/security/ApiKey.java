@@ -27,36 +27,36 @@ public record ApiKey(String name, Role role, byte[] salt, byte[] hash) {
     /**
      * A newly generated key.
      *
-     * @param text the plaintext token for the client; never stored
+     * @param token the plaintext token for the client; never stored
      * @param key the stored form
      */
-    public record Made(String text, ApiKey key) {}
+    public record Generated(String token, ApiKey key) {}
 
     /** Generates a key with a random secret and salt. */
-    public static Made make(String name, Role role, SecureRandom random) {
+    public static Generated generate(String name, Role role, SecureRandom random) {
         byte[] secret = new byte[SECRET_BYTES];
         byte[] salt = new byte[SALT_BYTES];
         random.nextBytes(secret);
         random.nextBytes(salt);
-        String text = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
-        ApiKey key = new ApiKey(name, role, salt, hash(salt, text));
-        return new Made(PREFIX + name + "_" + text, key);
+        String encodedSecret = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+        ApiKey key = new ApiKey(name, role, salt, hash(salt, encodedSecret));
+        return new Generated(PREFIX + name + "_" + encodedSecret, key);
     }
 
     /** Returns whether a string is a valid key name. */
-    public static boolean isName(String name) {
+    public static boolean isValidName(String name) {
         return name.matches("[a-z0-9-]{1,32}");
     }
 
     /** Returns the key name in a token, or an empty string if the token is malformed. */
-    static String nameOf(String text) {
-        int end = text.startsWith(PREFIX) ? text.indexOf('_', PREFIX.length()) : -1;
-        return end < 0 ? "" : text.substring(PREFIX.length(), end);
+    static String nameOf(String token) {
+        int end = token.startsWith(PREFIX) ? token.indexOf('_', PREFIX.length()) : -1;
+        return end < 0 ? "" : token.substring(PREFIX.length(), end);
     }
 
     /** Returns whether a token contains this key's secret. The hashes are compared in constant time. */
-    boolean matches(String text) {
-        String secret = text.substring(Math.min(text.length(), PREFIX.length() + name.length() + 1));
+    boolean matches(String token) {
+        String secret = token.substring(Math.min(token.length(), PREFIX.length() + name.length() + 1));
         return MessageDigest.isEqual(hash, hash(salt, secret));
     }
 

@@ -14,7 +14,7 @@ public interface Authenticator {
     Authenticator NONE = new Authenticator() {
         @Override
         public Principal authenticate(byte[] credentials) {
-            return Principal.ANYBODY;
+            return Principal.ANONYMOUS;
         }
 
         @Override

@@ -26,35 +26,35 @@ import org.slf4j.LoggerFactory;
  */
 public final class KeyAuthenticator implements Authenticator, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KeyAuthenticator.class);
-    private static final long LOOK_INTERVAL_MS = 1_000;
+    private static final long POLL_INTERVAL_MS = 1_000;
 
     private final Path file;
     /** Checked when the key name is unknown, so that timing does not reveal which names exist. */
-    private final ApiKey nobody =
-            ApiKey.make("nobody", Role.READ, new SecureRandom()).key();
+    private final ApiKey dummyKey =
+            ApiKey.generate("nobody", Role.READ, new SecureRandom()).key();
 
-    private final ScheduledExecutorService looking;
+    private final ScheduledExecutorService reloader;
     private volatile Keys keys;
 
     /**
      * A key and its principal. Reused across reloads only if the key is unchanged, so a replaced key has a new
      * principal instance.
      */
-    private record Holder(ApiKey key, Principal principal) {
-        boolean has(ApiKey other) {
+    private record Entry(ApiKey key, Principal principal) {
+        boolean hasSameKey(ApiKey other) {
             return principal.role() == other.role()
                     && Arrays.equals(key.salt(), other.salt())
                     && Arrays.equals(key.hash(), other.hash());
         }
     }
 
-    private record Keys(long generation, FileTime changed, Map<String, Holder> byName) {}
+    private record Keys(long generation, FileTime lastModified, Map<String, Entry> byName) {}
 
     private KeyAuthenticator(Path file, Keys keys) {
         this.file = file;
         this.keys = keys;
-        this.looking = Executors.newSingleThreadScheduledExecutor(work -> {
-            Thread thread = new Thread(work, "grape-keys");
+        this.reloader = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, "grape-keys");
             thread.setDaemon(true);
             return thread;
         });
@@ -66,59 +66,59 @@ public final class KeyAuthenticator implements Authenticator, AutoCloseable {
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the file cannot be read
      */
     public static KeyAuthenticator open(Path file) {
-        KeyAuthenticator opened = new KeyAuthenticator(file, read(file, new Keys(0, FileTime.fromMillis(0), Map.of())));
-        var _ = opened.looking.scheduleWithFixedDelay(
-                opened::look, LOOK_INTERVAL_MS, LOOK_INTERVAL_MS, TimeUnit.MILLISECONDS);
-        return opened;
+        KeyAuthenticator authenticator = new KeyAuthenticator(file, read(file, new Keys(0, FileTime.fromMillis(0), Map.of())));
+        var _ = authenticator.reloader.scheduleWithFixedDelay(
+                authenticator::reloadIfModified, POLL_INTERVAL_MS, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
+        return authenticator;
     }
 
-    private static Keys read(Path file, Keys before) {
-        FileTime changed = changed(file);
-        Map<String, Holder> byName = new HashMap<>();
+    private static Keys read(Path file, Keys previous) {
+        FileTime lastModified = lastModified(file);
+        Map<String, Entry> byName = new HashMap<>();
         for (ApiKey key : KeyFile.read(file)) {
-            Holder held = before.byName().get(key.name());
+            Entry existing = previous.byName().get(key.name());
             byName.put(
                     key.name(),
-                    held != null && held.has(key) ? held : new Holder(key, new Principal(key.name(), key.role())));
+                    existing != null && existing.hasSameKey(key) ? existing : new Entry(key, new Principal(key.name(), key.role())));
         }
-        return new Keys(before.generation() + 1, changed, byName);
+        return new Keys(previous.generation() + 1, lastModified, byName);
     }
 
-    private static FileTime changed(Path file) {
+    private static FileTime lastModified(Path file) {
         try {
             return Files.getLastModifiedTime(file);
-        } catch (IOException absent) {
+        } catch (IOException e) {
             return FileTime.fromMillis(0);
         }
     }
 
     /** Reloads the file if its modification time has changed. */
-    void look() {
-        Keys held = keys;
+    void reloadIfModified() {
+        Keys current = keys;
         try {
-            if (!changed(file).equals(held.changed())) {
-                Keys next = read(file, held);
+            if (!lastModified(file).equals(current.lastModified())) {
+                Keys next = read(file, current);
                 keys = next;
                 LOG.info("API keys reloaded: file={} keys={}", file, next.byName().size());
             }
-        } catch (GrapeException unreadable) {
-            LOG.error("API key reload failed, keeping the previous keys: file={} error={}", file, unreadable.getMessage());
+        } catch (GrapeException e) {
+            LOG.error("API key reload failed, keeping the previous keys: file={} error={}", file, e.getMessage());
         }
     }
 
     @Override
     public @Nullable Principal authenticate(byte[] credentials) {
-        String text = new String(credentials, StandardCharsets.US_ASCII);
-        Holder holder = keys.byName().get(ApiKey.nameOf(text));
-        boolean isRight = (holder == null ? nobody : holder.key()).matches(text);
-        return holder != null && isRight ? holder.principal() : null;
+        String token = new String(credentials, StandardCharsets.US_ASCII);
+        Entry entry = keys.byName().get(ApiKey.nameOf(token));
+        boolean matches = (entry == null ? dummyKey : entry.key()).matches(token);
+        return entry != null && matches ? entry.principal() : null;
     }
 
     @Override
     @SuppressWarnings("ReferenceEquality") // Distinguishes a replacement key with the same name.
     public boolean isValid(Principal principal) {
-        Holder holder = keys.byName().get(principal.name());
-        return holder != null && holder.principal() == principal;
+        Entry entry = keys.byName().get(principal.name());
+        return entry != null && entry.principal() == principal;
     }
 
     @Override
@@ -128,6 +128,6 @@ public final class KeyAuthenticator implements Authenticator, AutoCloseable {
 
     @Override
     public void close() {
-        looking.shutdownNow();
+        reloader.shutdownNow();
     }
 }

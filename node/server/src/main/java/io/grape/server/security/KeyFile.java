@@ -33,35 +33,35 @@ public final class KeyFile {
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the file is missing, unreadable or malformed
      */
     public static List<ApiKey> read(Path file) {
-        Object tree;
+        Object document;
         try {
-            tree = new Load(LoadSettings.builder().setAllowDuplicateKeys(false).build())
+            document = new Load(LoadSettings.builder().setAllowDuplicateKeys(false).build())
                     .loadFromString(Files.readString(file));
-        } catch (NoSuchFileException absent) {
+        } catch (NoSuchFileException ex) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     "key file " + file + " does not exist; create it with `grape keys add`",
-                    absent);
+                    ex);
         } catch (IOException | RuntimeException | StackOverflowError ex) {
             // The YAML parser does not wrap every failure in its own exception type.
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION, "cannot read key file " + file + ": " + ex, ex);
         }
-        if (!(tree instanceof Map<?, ?> map) || !(map.get("keys") instanceof List<?> listed)) {
+        if (!(document instanceof Map<?, ?> map) || !(map.get("keys") instanceof List<?> entries)) {
             throw invalid(file, "expected a top-level 'keys' list");
         }
         List<ApiKey> keys = new ArrayList<>();
-        for (Object item : listed) {
-            keys.add(key(file, item));
+        for (Object item : entries) {
+            keys.add(parseKey(file, item));
         }
-        long names = keys.stream().map(ApiKey::name).distinct().count();
-        if (names != keys.size()) {
+        long distinctNames = keys.stream().map(ApiKey::name).distinct().count();
+        if (distinctNames != keys.size()) {
             throw invalid(file, "key names must be unique");
         }
         return keys;
     }
 
-    private static ApiKey key(Path file, Object item) {
+    private static ApiKey parseKey(Path file, Object item) {
         if (!(item instanceof Map<?, ?> map)
                 || !(map.get("name") instanceof String name)
                 || !(map.get("role") instanceof String role)
@@ -71,39 +71,39 @@ public final class KeyFile {
         }
         try {
             HexFormat hex = HexFormat.of();
-            Role known = Role.valueOf(role.toUpperCase(Locale.ROOT));
-            if (!ApiKey.isName(name)) {
+            Role parsedRole = Role.valueOf(role.toUpperCase(Locale.ROOT));
+            if (!ApiKey.isValidName(name)) {
                 throw invalid(file, "invalid key name '" + name + "'; use 1 to 32 characters from a-z, 0-9 and -");
             }
-            return new ApiKey(name, known, hex.parseHex(salt), hex.parseHex(hash));
+            return new ApiKey(name, parsedRole, hex.parseHex(salt), hex.parseHex(hash));
         } catch (IllegalArgumentException ex) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION, file + ": key '" + name + "': " + ex.getMessage(), ex);
         }
     }
 
-    private static GrapeException invalid(Path file, String text) {
-        return new GrapeException(ErrorCode.INVALID_CONFIGURATION, file + ": " + text);
+    private static GrapeException invalid(Path file, String reason) {
+        return new GrapeException(ErrorCode.INVALID_CONFIGURATION, file + ": " + reason);
     }
 
     /** Atomically creates or replaces a key file. */
     public static void write(Path file, List<ApiKey> keys) throws IOException {
-        List<Map<String, Object>> listed = new ArrayList<>();
+        List<Map<String, Object>> entries = new ArrayList<>();
         for (ApiKey key : keys) {
             Map<String, Object> item = new LinkedHashMap<>();
             item.put("name", key.name());
             item.put("role", key.role().name().toLowerCase(Locale.ROOT));
             item.put("salt", HexFormat.of().formatHex(key.salt()));
             item.put("hash", HexFormat.of().formatHex(key.hash()));
-            listed.add(item);
+            entries.add(item);
         }
-        String text = new Dump(DumpSettings.builder().build()).dumpToString(Map.of("keys", listed));
-        Path next = file.resolveSibling(file.getFileName() + ".next");
-        Files.deleteIfExists(next);
+        String text = new Dump(DumpSettings.builder().build()).dumpToString(Map.of("keys", entries));
+        Path temporary = file.resolveSibling(file.getFileName() + ".next");
+        Files.deleteIfExists(temporary);
         if (Files.getFileStore(file.toAbsolutePath().resolveSibling("")).supportsFileAttributeView("posix")) {
-            Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
-        Files.writeString(next, text);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Files.writeString(temporary, text);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 }

@@ -10,5 +10,5 @@ import io.grape.codecs.Role;
  */
 public record Principal(String name, Role role) {
     /** The principal of every client when authentication is disabled. */
-    public static final Principal ANYBODY = new Principal("anonymous", Role.ADMIN);
+    public static final Principal ANONYMOUS = new Principal("anonymous", Role.ADMIN);
 }

@@ -22,10 +22,10 @@ import org.agrona.MutableDirectBuffer;
  * thread. The client times out and retries with the same sequence number.
  */
 public final class ReplyPublisher implements ResponseSender {
-    private static final int ATTEMPTS = 16;
-    private static final int BUFFER_BYTES = 2048;
+    private static final int MAX_ATTEMPTS = 16;
+    private static final int INITIAL_BUFFER_BYTES = 2048;
     private static final int CORRELATION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH + Long.BYTES;
-    private static final String TOO_LONG = "the response exceeds the maximum message length; request fewer results";
+    private static final String RESPONSE_TOO_LARGE = "the response exceeds the maximum message length; request fewer results";
     private static final int NO_POINT = -1;
     private static final long NO_VERSION = ErrorReplyEncoder.currentVersionNullValue();
 
@@ -33,7 +33,7 @@ public final class ReplyPublisher implements ResponseSender {
     private final int groupId;
     private final LongSupplier tableEpoch;
     /** Expandable because an error message may list hundreds of groups. */
-    private final MutableDirectBuffer buffer = new ExpandableArrayBuffer(BUFFER_BYTES);
+    private final MutableDirectBuffer buffer = new ExpandableArrayBuffer(INITIAL_BUFFER_BYTES);
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final WriteReplyEncoder writeReply = new WriteReplyEncoder();
@@ -51,7 +51,7 @@ public final class ReplyPublisher implements ResponseSender {
      * @param tableEpoch supplies the epoch of the local shard table
      */
     public ReplyPublisher(SessionRegistry sessions, int groupId, LongSupplier tableEpoch) {
-        this(sessions, groupId, tableEpoch, sessions.requests().newRecorder());
+        this(sessions, groupId, tableEpoch, sessions.requestMetrics().newRecorder());
     }
 
     /**
@@ -73,7 +73,7 @@ public final class ReplyPublisher implements ResponseSender {
         if (session == null) {
             return;
         }
-        recorder.answered(sessionId, correlationId);
+        recorder.succeeded(sessionId, correlationId);
         writeReply
                 .wrapAndApplyHeader(buffer, 0, header)
                 .sessionId(sessionId)
@@ -86,8 +86,8 @@ public final class ReplyPublisher implements ResponseSender {
     }
 
     @Override
-    public void refused(long sessionId, long correlationId, ErrorCode code) {
-        refused(sessionId, correlationId, code, -1, Refusals.text(code));
+    public void rejected(long sessionId, long correlationId, ErrorCode code) {
+        rejected(sessionId, correlationId, code, -1, ErrorMessages.text(code));
     }
 
     /**
@@ -97,18 +97,18 @@ public final class ReplyPublisher implements ResponseSender {
      * @param text human-readable message
      */
     @Override
-    public void refused(long sessionId, long correlationId, ErrorCode code, int leaderNodeId, String text) {
-        refused(sessionId, correlationId, code, leaderNodeId, NO_POINT, NO_VERSION, text);
+    public void rejected(long sessionId, long correlationId, ErrorCode code, int leaderNodeId, String text) {
+        rejected(sessionId, correlationId, code, leaderNodeId, NO_POINT, NO_VERSION, text);
     }
 
     @Override
-    public void mismatched(long sessionId, long correlationId, int point, long currentVersion) {
-        String is = currentVersion < 0 ? "does not exist" : "has version " + currentVersion;
-        String text = "version check failed: the point at batch index " + point + " " + is + "; the batch was not applied";
-        refused(sessionId, correlationId, ErrorCode.VERSION_MISMATCH, -1, point, currentVersion, text);
+    public void versionMismatch(long sessionId, long correlationId, int point, long currentVersion) {
+        String actualState = currentVersion < 0 ? "does not exist" : "has version " + currentVersion;
+        String text = "version check failed: the point at batch index " + point + " " + actualState + "; the batch was not applied";
+        rejected(sessionId, correlationId, ErrorCode.VERSION_MISMATCH, -1, point, currentVersion, text);
     }
 
-    private void refused(
+    private void rejected(
             long sessionId,
             long correlationId,
             ErrorCode code,
@@ -120,13 +120,13 @@ public final class ReplyPublisher implements ResponseSender {
         if (session == null) {
             return;
         }
-        recorder.refused(sessionId, correlationId, code);
+        recorder.rejected(sessionId, correlationId, code);
         errorReply
                 .wrapAndApplyHeader(buffer, 0, header)
                 .sessionId(sessionId)
                 .correlationId(correlationId)
                 .code(code)
-                .retryAfterMs(Refusals.retryAfterMs(code))
+                .retryAfterMs(ErrorMessages.retryAfterMs(code))
                 .leaderNodeId(leaderNodeId)
                 .tableEpoch(code == ErrorCode.NOT_OWNER ? tableEpoch.getAsLong() : 0)
                 .point(point)
@@ -145,10 +145,10 @@ public final class ReplyPublisher implements ResponseSender {
         Session session = sessions.find(sessionId);
         if (session != null) {
             long correlationId = message.getLong(CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
-            recorder.answered(sessionId, correlationId);
+            recorder.succeeded(sessionId, correlationId);
             if (offer(session, message, length) == SendOutcome.TOO_LONG) {
                 // A retry would fail in the same way, so report an error instead of dropping the reply.
-                refused(sessionId, correlationId, ErrorCode.MESSAGE_TOO_LARGE, -1, TOO_LONG);
+                rejected(sessionId, correlationId, ErrorCode.MESSAGE_TOO_LARGE, -1, RESPONSE_TOO_LARGE);
             }
         }
     }
@@ -156,7 +156,7 @@ public final class ReplyPublisher implements ResponseSender {
     @HotPath
     private SendOutcome offer(Session session, DirectBuffer message, int length) {
         SendOutcome outcome = SendOutcome.BACK_PRESSURED;
-        for (int attempt = 0; attempt < ATTEMPTS && outcome.isTransient(); attempt++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS && outcome.isTransient(); attempt++) {
             if (attempt > 0) {
                 Thread.onSpinWait();
             }
@@ -165,7 +165,7 @@ public final class ReplyPublisher implements ResponseSender {
         if (outcome == SendOutcome.SENT) {
             recorder.sent(length);
         } else {
-            recorder.notTaken();
+            recorder.sendFailed();
         }
         return outcome;
     }

@@ -15,7 +15,7 @@ final class Session {
     private final long connectCorrelationId;
     private final ClientEgress egress;
     private final @Nullable Principal principal;
-    private boolean announced;
+    private boolean established;
     private long deadlineNs;
 
     /** @param principal the authenticated client, or null if the session exists only to deliver a rejection */
@@ -62,12 +62,12 @@ final class Session {
     }
 
     /** Returns whether the {@code OPEN} event has been sent to the client. */
-    boolean isAnnounced() {
-        return announced;
+    boolean isEstablished() {
+        return established;
     }
 
-    void announced() {
-        announced = true;
+    void markEstablished() {
+        established = true;
     }
 
     void deadlineNs(long newDeadlineNs) {

@@ -42,13 +42,13 @@ public final class SessionManager implements AutoCloseable {
     private static final long SECOND_NS = 1_000_000_000L;
 
     /** Base interval between scans of all groups for leader changes. */
-    private static final long TELL_NS = 1_000_000L;
+    private static final long LEADER_POLL_INTERVAL_NS = 1_000_000L;
 
     /** The scan interval grows by one base interval per this many groups, which bounds its CPU cost. */
-    private static final int GROUPS_A_TELL = 8;
+    private static final int GROUPS_PER_POLL_INTERVAL = 8;
 
     private static final int NO_LEADER = -1;
-    private static final int UNTOLD = -2;
+    private static final int NOT_NOTIFIED = -2;
     private static final Logger LOG = LoggerFactory.getLogger(SessionManager.class);
 
     private final NodeStreams transport;
@@ -65,14 +65,14 @@ public final class SessionManager implements AutoCloseable {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final SessionEventEncoder event = new SessionEventEncoder();
     private final SessionPolicy policy;
-    private final int[] toldLeaders;
-    private List<MemberConfig> toldMembers;
-    private long toldNs;
+    private final int[] notifiedLeaders;
+    private List<MemberConfig> notifiedMembers;
+    private long lastLeaderPollNs;
     private long keysGeneration;
-    private long failuresSinceNs;
-    private int failures;
+    private long failureWindowStartNs;
+    private int failuresInWindow;
     private volatile long failedAuthentications;
-    private volatile long refusedConnects;
+    private volatile long rejectedConnects;
 
     /**
      * @param transport opens response streams
@@ -94,9 +94,9 @@ public final class SessionManager implements AutoCloseable {
         this.transport = transport;
         this.registry = registry;
         this.groups = groups;
-        this.toldMembers = members.get();
-        this.toldLeaders = new int[groups.all().size()];
-        Arrays.fill(toldLeaders, NO_LEADER);
+        this.notifiedMembers = members.get();
+        this.notifiedLeaders = new int[groups.all().size()];
+        Arrays.fill(notifiedLeaders, NO_LEADER);
         this.members = members;
         this.limits = limits;
         this.nodeId = nodeId;
@@ -115,25 +115,25 @@ public final class SessionManager implements AutoCloseable {
         for (Session session : sessions) {
             if (session.clientId() == clientId && session.connectCorrelationId() == correlationId) {
                 // Retransmissions must not extend the deadline of a session that never connected.
-                if (session.isAnnounced()) {
+                if (session.isEstablished()) {
                     session.deadlineNs(nowNs + IDLE_TIMEOUT_NS);
                 }
                 return;
             }
         }
         boolean isFull = sessions.size() >= limits.maxSessions();
-        if (isFull && oldestOf(clientId) == null) {
-            refuseForWantOfRoom(clientId);
+        if (isFull && oldestSessionOf(clientId) == null) {
+            rejectAtSessionLimit(clientId);
             return;
         }
         int streamId = connect.responseStreamId();
         String channel = connect.responseChannel();
         Principal principal = authenticate(connect);
-        if (isFull && !makeRoom(clientId, principal)) {
-            refuseForWantOfRoom(clientId);
+        if (isFull && !evictOldestSession(clientId, principal)) {
+            rejectAtSessionLimit(clientId);
             return;
         }
-        if (principal == null && !mayAnswerFailure(nowNs)) {
+        if (principal == null && !recordAuthFailure(nowNs)) {
             return;
         }
         try {
@@ -141,12 +141,12 @@ public final class SessionManager implements AutoCloseable {
             long deadlineNs = nowNs + CONNECT_TIMEOUT_NS;
             sessions.add(new Session(newId(), clientId, correlationId, egress, principal, deadlineNs));
         } catch (GrapeException ex) {
-            refusedConnects++;
+            rejectedConnects++;
             LOG.warn("Session rejected: client={} reason={} error={}", clientId, ex.code(), ex.getMessage());
         }
     }
 
-    private @Nullable Session oldestOf(long clientId) {
+    private @Nullable Session oldestSessionOf(long clientId) {
         for (Session session : sessions) {
             if (session.clientId() == clientId && session.principal() != null) {
                 return session;
@@ -158,20 +158,20 @@ public final class SessionManager implements AutoCloseable {
     /**
      * Evicts the client's oldest session if the principal matches. The client has abandoned it, so no event is sent.
      */
-    private boolean makeRoom(long clientId, @Nullable Principal principal) {
-        Session oldest = oldestOf(clientId);
+    private boolean evictOldestSession(long clientId, @Nullable Principal principal) {
+        Session oldest = oldestSessionOf(clientId);
         if (oldest == null || !Objects.equals(oldest.principal(), principal)) {
             return false;
         }
-        giveUp(oldest);
+        release(oldest);
         sessions.remove(oldest);
         return true;
     }
 
     /** No response can be sent without a session. The client times out and tries another node. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    private void refuseForWantOfRoom(long clientId) {
-        refusedConnects++;
+    private void rejectAtSessionLimit(long clientId) {
+        rejectedConnects++;
         LOG.warn("Session rejected: client={} reason=SESSION_LIMIT open={}", clientId, sessions.size());
     }
 
@@ -196,13 +196,13 @@ public final class SessionManager implements AutoCloseable {
 
     /** Counts an authentication failure and returns whether the rate limit allows a response. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    private boolean mayAnswerFailure(long nowNs) {
+    private boolean recordAuthFailure(long nowNs) {
         failedAuthentications++;
-        if (failures == 0 || nowNs - failuresSinceNs >= SECOND_NS) {
-            failuresSinceNs = nowNs;
-            failures = 0;
+        if (failuresInWindow == 0 || nowNs - failureWindowStartNs >= SECOND_NS) {
+            failureWindowStartNs = nowNs;
+            failuresInWindow = 0;
         }
-        return failures++ < policy.failuresPerSecond();
+        return failuresInWindow++ < policy.failuresPerSecond();
     }
 
     /** Returns whether a session is open and authorized to send the given request type. */
@@ -238,9 +238,9 @@ public final class SessionManager implements AutoCloseable {
     /** Completes pending handshakes, closes expired or revoked sessions, and reports leader changes. */
     public int doWork(long nowNs) {
         int work = 0;
-        if (nowNs - toldNs >= TELL_NS * Math.ceilDiv(toldLeaders.length, GROUPS_A_TELL)) {
-            toldNs = nowNs;
-            tellLeaders();
+        if (nowNs - lastLeaderPollNs >= LEADER_POLL_INTERVAL_NS * Math.ceilDiv(notifiedLeaders.length, GROUPS_PER_POLL_INTERVAL)) {
+            lastLeaderPollNs = nowNs;
+            notifyLeaderChanges();
         }
         // Read only once: a concurrent increment between two reads would be missed.
         long generation = policy.authenticator().generation();
@@ -248,56 +248,56 @@ public final class SessionManager implements AutoCloseable {
         keysGeneration = generation;
         for (int i = sessions.size() - 1; i >= 0; i--) {
             Session session = sessions.get(i);
-            boolean gone = session.isExpired(nowNs)
-                    || (session.isAnnounced() && !session.egress().isConnected())
-                    || (keysChanged && isDisowned(session));
-            if (gone) {
+            boolean shouldClose = session.isExpired(nowNs)
+                    || (session.isEstablished() && !session.egress().isConnected())
+                    || (keysChanged && isRevoked(session));
+            if (shouldClose) {
                 close(session);
                 sessions.remove(i);
                 work++;
-            } else if (!session.isAnnounced() && session.egress().isConnected()) {
-                announce(session, nowNs);
+            } else if (!session.isEstablished() && session.egress().isConnected()) {
+                completeHandshake(session, nowNs);
                 work++;
             }
         }
         return work;
     }
 
-    private void tellLeaders() {
+    private void notifyLeaderChanges() {
         List<MemberConfig> nodes = members.get();
-        if (!nodes.equals(toldMembers)) {
-            toldMembers = nodes;
-            Arrays.fill(toldLeaders, UNTOLD);
+        if (!nodes.equals(notifiedMembers)) {
+            notifiedMembers = nodes;
+            Arrays.fill(notifiedLeaders, NOT_NOTIFIED);
         }
-        List<HostedGroup> all = groups.all();
-        for (int i = 0; i < toldLeaders.length; i++) {
-            HostedGroup group = all.get(i);
+        List<HostedGroup> localGroups = groups.all();
+        for (int i = 0; i < notifiedLeaders.length; i++) {
+            HostedGroup group = localGroups.get(i);
             int leader = group.status().leaderNodeId();
-            if (leader != toldLeaders[i]) {
-                toldLeaders[i] = leader;
+            if (leader != notifiedLeaders[i]) {
+                notifiedLeaders[i] = leader;
                 for (Session session : sessions) {
-                    if (session.isAnnounced()) {
-                        tell(session, group, SessionStatus.LEADER_CHANGED, -1);
+                    if (session.isEstablished()) {
+                        sendEvent(session, group, SessionStatus.LEADER_CHANGED, -1);
                     }
                 }
             }
         }
     }
 
-    private boolean isDisowned(Session session) {
+    private boolean isRevoked(Session session) {
         Principal principal = session.principal();
         return principal != null && !policy.authenticator().isValid(principal);
     }
 
-    private void announce(Session session, long nowNs) {
+    private void completeHandshake(Session session, long nowNs) {
         Principal principal = session.principal();
         if (principal == null) {
             // Expire the session once the rejection is sent; otherwise the connect timeout applies.
-            if (tell(session, groups.metadata(), SessionStatus.REFUSED, session.connectCorrelationId())) {
+            if (sendEvent(session, groups.metadata(), SessionStatus.REJECTED, session.connectCorrelationId())) {
                 session.deadlineNs(nowNs);
             }
-        } else if (tell(session, groups.metadata(), SessionStatus.OPEN, session.connectCorrelationId())) {
-            session.announced();
+        } else if (sendEvent(session, groups.metadata(), SessionStatus.OPEN, session.connectCorrelationId())) {
+            session.markEstablished();
             session.deadlineNs(nowNs + IDLE_TIMEOUT_NS);
             registry.add(session);
             LOG.debug("Session opened: client={} key={}", session.clientId(), principal.name());
@@ -305,28 +305,28 @@ public final class SessionManager implements AutoCloseable {
     }
 
     private void close(Session session) {
-        if (session.isAnnounced() && session.egress().isConnected()) {
-            tell(session, groups.metadata(), SessionStatus.CLOSED, -1);
+        if (session.isEstablished() && session.egress().isConnected()) {
+            sendEvent(session, groups.metadata(), SessionStatus.CLOSED, -1);
         }
-        giveUp(session);
+        release(session);
     }
 
-    private void giveUp(Session session) {
+    private void release(Session session) {
         registry.remove(session);
         session.egress().close();
         LOG.debug("Session closed: client={}", session.clientId());
     }
 
-    private boolean tell(Session session, HostedGroup group, SessionStatus what, long correlationId) {
-        boolean isRefused = what == SessionStatus.REFUSED;
-        ErrorCode code = isRefused ? ErrorCode.AUTHENTICATION_FAILED : ErrorCode.OK;
+    private boolean sendEvent(Session session, HostedGroup group, SessionStatus sessionStatus, long correlationId) {
+        boolean isRejected = sessionStatus == SessionStatus.REJECTED;
+        ErrorCode code = isRejected ? ErrorCode.AUTHENTICATION_FAILED : ErrorCode.OK;
         // Do not reveal the member list to unauthenticated clients.
-        List<MemberConfig> told = isRefused ? List.of() : members.get();
+        List<MemberConfig> visibleMembers = isRejected ? List.of() : members.get();
         GroupStatus status = group.status();
         event.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(correlationId)
                 .sessionId(session.id())
-                .status(what)
+                .status(sessionStatus)
                 .code(code)
                 .nodeId(nodeId)
                 .leaderNodeId(status.leaderNodeId())
@@ -335,18 +335,18 @@ public final class SessionManager implements AutoCloseable {
                 .maxBatchPoints(limits.maxBatchPoints())
                 .commitIndex(status.commitIndex())
                 .groupId(group.groupId());
-        SessionEventEncoder.MembersEncoder each = event.membersCount(told.size());
-        for (MemberConfig member : told) {
-            each.next().nodeId(member.nodeId()).ingressEndpoint(member.endpoint());
+        SessionEventEncoder.MembersEncoder membersEncoder = event.membersCount(visibleMembers.size());
+        for (MemberConfig member : visibleMembers) {
+            membersEncoder.next().nodeId(member.nodeId()).ingressEndpoint(member.endpoint());
         }
-        event.text(isRefused ? Refusals.text(code) : "");
+        event.text(isRejected ? ErrorMessages.text(code) : "");
         int length = MessageHeaderEncoder.ENCODED_LENGTH + event.encodedLength();
         return session.egress().offer(buffer, 0, length) == SendOutcome.SENT;
     }
 
     /** Returns the request metrics. */
-    public RequestMetrics requests() {
-        return registry.requests();
+    public RequestMetrics requestMetrics() {
+        return registry.requestMetrics();
     }
 
     /** Returns the number of connection attempts with invalid credentials. Thread-safe. */
@@ -355,8 +355,8 @@ public final class SessionManager implements AutoCloseable {
     }
 
     /** Returns the number of connection attempts for which no session could be opened. Thread-safe. */
-    public long refusedConnects() {
-        return refusedConnects;
+    public long rejectedConnects() {
+        return rejectedConnects;
     }
 
     @Override

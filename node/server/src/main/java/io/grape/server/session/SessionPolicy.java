@@ -13,10 +13,10 @@ import java.util.function.LongSupplier;
  *     an attacker cannot make the node open unlimited streams
  */
 public record SessionPolicy(LongSupplier sessionIds, Authenticator authenticator, int failuresPerSecond) {
-    private static final int DEFAULT_FAILURES = 10;
+    private static final int DEFAULT_FAILURES_PER_SECOND = 10;
 
     /** Returns a policy that accepts every client. */
-    public static SessionPolicy open(LongSupplier sessionIds) {
-        return new SessionPolicy(sessionIds, Authenticator.NONE, DEFAULT_FAILURES);
+    public static SessionPolicy unauthenticated(LongSupplier sessionIds) {
+        return new SessionPolicy(sessionIds, Authenticator.NONE, DEFAULT_FAILURES_PER_SECOND);
     }
 }

@@ -7,22 +7,22 @@ import org.jspecify.annotations.Nullable;
 
 /** A copy-on-write map of the open sessions. The ingress thread updates it; any thread may read it. */
 public final class SessionRegistry {
-    private final RequestMetrics requests;
+    private final RequestMetrics requestMetrics;
     private volatile Long2ObjectHashMap<Session> sessions = new Long2ObjectHashMap<>();
 
     /** Creates a registry that does not measure request latency. */
     public SessionRegistry() {
-        this(RequestMetrics.unseen());
+        this(RequestMetrics.untimed());
     }
 
-    /** @param requests records requests and responses */
-    public SessionRegistry(RequestMetrics requests) {
-        this.requests = requests;
+    /** @param requestMetrics records requests and responses */
+    public SessionRegistry(RequestMetrics requestMetrics) {
+        this.requestMetrics = requestMetrics;
     }
 
     /** Returns the request metrics. */
-    public RequestMetrics requests() {
-        return requests;
+    public RequestMetrics requestMetrics() {
+        return requestMetrics;
     }
 
     /** Returns the open session with the given id, or null. */

@@ -16,7 +16,7 @@ class EventsTest {
     private Path directory;
 
     @Test
-    void whatHappenedIsInTheRecording() throws Exception {
+    void emittedEventsAppearInRecording() throws Exception {
         Path file = directory.resolve("recording.jfr");
         try (Recording recording = new Recording()) {
             recording.enable("io.grape.Leadership");
@@ -27,12 +27,12 @@ class EventsTest {
             recording.enable("io.grape.ShardDivergence");
             recording.start();
             Events.leadership(3, 7, 2, true);
-            Events.force(Events.SLOW_FORCE_NS - 1);
-            Events.force(30_000_000);
+            Events.journalSync(Events.SLOW_SYNC_NS - 1);
+            Events.journalSync(30_000_000);
             Events.slowRequest("search", false, 150_000_000);
             Events.checkpointStep(1, "MANIFEST_DURABLE");
-            StoreEvents.handoff(9, 17, "SEAL", 4711);
-            StoreEvents.shardDamage(2, 5, 99);
+            StoreEvents.migrationStep(9, 17, "SEAL", 4711);
+            StoreEvents.shardDivergence(2, 5, 99);
             recording.stop();
             recording.dump(file);
         }

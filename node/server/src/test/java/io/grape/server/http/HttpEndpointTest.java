@@ -54,7 +54,7 @@ class HttpEndpointTest {
     private Path directory;
 
     /** Reports one migration and two shards under load. */
-    private static final class Known implements ShardView {
+    private static final class StubShardView implements ShardView {
         @Override
         public ShardTable table() {
             return ShardTable.of(16, new ShardGroup(1, 2, List.of(1, 2, 3)));
@@ -65,19 +65,19 @@ class HttpEndpointTest {
             return shard == 3 ? ShardHealth.SEALED : ShardHealth.OK;
         }
 
-        private static ShardLoad busy(int shard, double cpuNs) {
+        private static ShardLoad shardLoad(int shard, double cpuNs) {
             ShardLoad.Rates rates = new ShardLoad.Rates(10, 20, 30, cpuNs);
             return new ShardLoad(shard, 1, rates, rates, 7, 2, 99);
         }
 
         @Override
         public ShardLoad load(int shard) {
-            return shard == 4 ? busy(4, 4) : ShardLoad.none(shard, 1);
+            return shard == 4 ? shardLoad(4, 4) : ShardLoad.empty(shard, 1);
         }
 
         @Override
-        public List<ShardLoad> busiest(int most) {
-            return List.of(busy(3, 40), busy(4, 4)).subList(0, Math.min(2, most));
+        public List<ShardLoad> busiest(int limit) {
+            return List.of(shardLoad(3, 40), shardLoad(4, 4)).subList(0, Math.min(2, limit));
         }
 
         @Override
@@ -87,7 +87,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void aNodeThatStartsLivesAndIsNotReady() throws Exception {
+    void startingNodeIsLiveButNotReady() throws Exception {
         try (HttpEndpoint endpoint = open(ANY_PORT)) {
             assertThat(get(endpoint, "/livez").statusCode()).isEqualTo(200);
             assertThat(get(endpoint, "/startupz").statusCode()).isEqualTo(503);
@@ -100,7 +100,7 @@ class HttpEndpointTest {
     }
 
     @Test
-    void aPageOfMetricsCostsALittleMoreThanItsLength() throws Exception {
+    void scrapeAllocationIsBounded() throws Exception {
         var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (HttpEndpoint endpoint = open(ANY_PORT)) {
             get(endpoint, "/metrics");
@@ -113,31 +113,31 @@ class HttpEndpointTest {
     }
 
     @Test
-    void withKeysOnlyTheProbesAreForEverybody() throws Exception {
-        ApiKey.Made drawn = ApiKey.make("scraper", Role.READ, new SecureRandom());
+    void allPathsExceptProbesRequireApiKey() throws Exception {
+        ApiKey.Generated generated = ApiKey.generate("scraper", Role.READ, new SecureRandom());
         Path file = directory.resolve("keys.yaml");
-        KeyFile.write(file, List.of(drawn.key()));
+        KeyFile.write(file, List.of(generated.key()));
         try (KeyAuthenticator keys = KeyAuthenticator.open(file);
                 HttpEndpoint endpoint = HttpEndpoint.open(
-                        ANY_PORT, 0, new HttpEndpoint.Served(1, health, new PrometheusRegistry(), shards::get, keys))) {
+                        ANY_PORT, 0, new HttpEndpoint.Context(1, health, new PrometheusRegistry(), shards::get, keys))) {
             assertThat(get(endpoint, "/livez").statusCode()).isEqualTo(200);
             for (String path :
                     List.of("/metrics", "/metrics/shards", "/cluster/health", "/shards", "/shards/1", "/x")) {
-                HttpResponse<String> refused = get(endpoint, path);
-                assertThat(refused.statusCode()).as(path).isEqualTo(401);
-                assertThat(refused.headers().firstValue("WWW-Authenticate")).contains("Bearer realm=\"grape\"");
+                HttpResponse<String> rejection = get(endpoint, path);
+                assertThat(rejection.statusCode()).as(path).isEqualTo(401);
+                assertThat(rejection.headers().firstValue("WWW-Authenticate")).contains("Bearer realm=\"grape\"");
             }
-            assertThat(withKey(endpoint, "/metrics", "Bearer " + drawn.text())).isEqualTo(200);
-            assertThat(withKey(endpoint, "/cluster/health", "bearer " + drawn.text()))
+            assertThat(statusWithAuthorization(endpoint, "/metrics", "Bearer " + generated.token())).isEqualTo(200);
+            assertThat(statusWithAuthorization(endpoint, "/cluster/health", "bearer " + generated.token()))
                     .isEqualTo(200);
-            for (String bad : List.of(
-                    "Bearer ", "Basic " + drawn.text(), "Bearer " + drawn.text() + "x", "Bearer " + "y".repeat(5000))) {
-                assertThat(withKey(endpoint, "/metrics", bad)).isEqualTo(401);
+            for (String invalidHeader : List.of(
+                    "Bearer ", "Basic " + generated.token(), "Bearer " + generated.token() + "x", "Bearer " + "y".repeat(5000))) {
+                assertThat(statusWithAuthorization(endpoint, "/metrics", invalidHeader)).isEqualTo(401);
             }
         }
     }
 
-    private int withKey(HttpEndpoint endpoint, String path, String header) throws IOException, InterruptedException {
+    private int statusWithAuthorization(HttpEndpoint endpoint, String path, String header) throws IOException, InterruptedException {
         return client.send(
                         HttpRequest.newBuilder(URI.create(endpoint.url() + path))
                                 .header("Authorization", header)
@@ -147,12 +147,12 @@ class HttpEndpointTest {
     }
 
     @Test
-    void probesFollowTheNodesLife() throws Exception {
+    void probesReflectNodeLifecycle() throws Exception {
         try (HttpEndpoint endpoint = open(ANY_PORT)) {
-            health.started(List::of);
+            health.markStarted(List::of);
             assertThat(get(endpoint, "/readyz").statusCode()).isEqualTo(200);
             assertThat(get(endpoint, "/startupz").statusCode()).isEqualTo(200);
-            health.stopping();
+            health.markStopping();
             assertThat(get(endpoint, "/readyz").body()).contains("stopping");
             assertThat(get(endpoint, "/livez").statusCode()).isEqualTo(200);
             failure.set(new IllegalStateException("disk"));
@@ -161,13 +161,13 @@ class HttpEndpointTest {
     }
 
     @Test
-    void requestsThatNeverEndKeepNoProbeWaiting() throws Exception {
-        List<Socket> stuck = new ArrayList<>();
+    void stalledRequestsDoNotBlockProbes() throws Exception {
+        List<Socket> stalledSockets = new ArrayList<>();
         try (HttpEndpoint endpoint = open(ANY_PORT)) {
             for (int i = 0; i < 8; i++) {
                 Socket socket = new Socket(
                         HttpSettings.LOOPBACK, URI.create(endpoint.url()).getPort());
-                stuck.add(socket);
+                stalledSockets.add(socket);
                 socket.getOutputStream().write("GET /livez HTTP/1.1\r\nHost: n".getBytes(StandardCharsets.US_ASCII));
             }
             HttpRequest probe = HttpRequest.newBuilder(URI.create(endpoint.url() + "/livez"))
@@ -176,14 +176,14 @@ class HttpEndpointTest {
             assertThat(client.send(probe, HttpResponse.BodyHandlers.ofString()).statusCode())
                     .isEqualTo(200);
         } finally {
-            CloseHelper.closeAll(stuck);
+            CloseHelper.closeAll(stalledSockets);
         }
     }
 
     @Test
-    void shardsMigrationsAndLoadsAreShown() throws Exception {
-        health.started(List::of);
-        shards.set(new Known());
+    void reportsShardsMigrationsAndLoad() throws Exception {
+        health.markStarted(List::of);
+        shards.set(new StubShardView());
         try (HttpEndpoint endpoint = open(ANY_PORT)) {
             assertThat(get(endpoint, "/shards").body())
                     .contains(
@@ -217,16 +217,16 @@ class HttpEndpointTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/", "/livez2", "/metricsx", "/metrics/other", "/favicon.ico"})
-    void aPageThatIsNotThereIsExplained(String path) throws Exception {
+    void unknownPathReturns404WithAvailablePaths(String path) throws Exception {
         try (HttpEndpoint endpoint = open(ANY_PORT)) {
-            HttpResponse<String> answer = get(endpoint, path);
-            assertThat(answer.statusCode()).isEqualTo(404);
-            assertThat(answer.body()).contains("/cluster/health");
+            HttpResponse<String> response = get(endpoint, path);
+            assertThat(response.statusCode()).isEqualTo(404);
+            assertThat(response.body()).contains("/cluster/health");
         }
     }
 
     @Test
-    void nothingCanBeChanged() throws Exception {
+    void rejectsPostRequests() throws Exception {
         try (HttpEndpoint endpoint = open(ANY_PORT)) {
             HttpRequest post = HttpRequest.newBuilder(URI.create(endpoint.url() + "/shards"))
                     .POST(BodyPublishers.ofString("x"))
@@ -237,41 +237,41 @@ class HttpEndpointTest {
     }
 
     @Test
-    void aTakenPortIsNamed() {
+    void reportsPortInUse() {
         try (HttpEndpoint first = open(ANY_PORT)) {
             int port = URI.create(first.url()).getPort();
-            HttpSettings same = new HttpSettings(true, HttpSettings.LOOPBACK, HttpSettings.PORT_OF_NODE, null, null);
-            assertThatThrownBy(() -> HttpEndpoint.open(same, port, served()))
+            HttpSettings samePort = new HttpSettings(true, HttpSettings.LOOPBACK, HttpSettings.USE_NODE_PORT, null, null);
+            assertThatThrownBy(() -> HttpEndpoint.open(samePort, port, newContext()))
                     .isInstanceOfSatisfying(
                             GrapeException.class,
-                            refused -> assertThat(refused.code()).isEqualTo(ErrorCode.PORT_IN_USE))
+                            rejection -> assertThat(rejection.code()).isEqualTo(ErrorCode.PORT_IN_USE))
                     .hasMessageContaining("http.port");
         }
     }
 
     @Test
-    void withACertificateItSpeaksTls() throws Exception {
+    void servesTlsWhenCertificateIsConfigured() throws Exception {
         Path keyStore = directory.resolve("node.p12");
         Path password = Files.writeString(directory.resolve("password"), "for-a-test\n");
-        makeCertificate(keyStore, "for-a-test");
+        generateCertificate(keyStore, "for-a-test");
         try (HttpEndpoint endpoint = open(new HttpSettings(true, HttpSettings.LOOPBACK, 0, keyStore, password))) {
             assertThat(endpoint.url()).startsWith("https://127.0.0.1:");
-            HttpClient trusting = HttpClient.newBuilder()
-                    .sslContext(trusting(keyStore, "for-a-test"))
+            HttpClient tlsClient = HttpClient.newBuilder()
+                    .sslContext(sslContextTrusting(keyStore, "for-a-test"))
                     .build();
-            HttpResponse<String> answer = trusting.send(
+            HttpResponse<String> response = tlsClient.send(
                     HttpRequest.newBuilder(URI.create(endpoint.url() + "/livez"))
                             .build(),
                     HttpResponse.BodyHandlers.ofString());
-            assertThat(answer.statusCode()).isEqualTo(200);
+            assertThat(response.statusCode()).isEqualTo(200);
             assertThatThrownBy(() -> get(endpoint, "/livez")).isInstanceOf(IOException.class);
         }
     }
 
     @Test
-    void aWrongPasswordIsRefusedWithoutShowingIt() throws Exception {
+    void rejectsWrongPasswordWithoutRevealingIt() throws Exception {
         Path keyStore = directory.resolve("node.p12");
-        makeCertificate(keyStore, "for-a-test");
+        generateCertificate(keyStore, "for-a-test");
         Path password = Files.writeString(directory.resolve("password"), "not-that-one");
         assertThatThrownBy(() -> open(new HttpSettings(true, HttpSettings.LOOPBACK, 0, keyStore, password)))
                 .isInstanceOf(GrapeException.class)
@@ -280,19 +280,19 @@ class HttpEndpointTest {
     }
 
     @Test
-    void aCertificateThatCannotBeReadLeavesThePortFree() throws Exception {
+    void unreadableKeyStoreDoesNotLeakPort() throws Exception {
         int port = TestPorts.free();
-        Path nowhere = directory.resolve("nowhere");
+        Path missingKeyStore = directory.resolve("nowhere");
         Path password = Files.writeString(directory.resolve("password"), "for-a-test");
-        assertThatThrownBy(() -> open(new HttpSettings(true, HttpSettings.LOOPBACK, port, nowhere, password)))
+        assertThatThrownBy(() -> open(new HttpSettings(true, HttpSettings.LOOPBACK, port, missingKeyStore, password)))
                 .isInstanceOf(GrapeException.class);
         try (HttpEndpoint endpoint = open(new HttpSettings(true, HttpSettings.LOOPBACK, port, null, null))) {
             assertThat(get(endpoint, "/livez").statusCode()).isEqualTo(200);
         }
     }
 
-    private static void makeCertificate(Path keyStore, String password) throws Exception {
-        Process made = new ProcessBuilder(
+    private static void generateCertificate(Path keyStore, String password) throws Exception {
+        Process keytool = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "keytool")
                                 .toString(),
                         "-genkeypair",
@@ -314,11 +314,11 @@ class HttpEndpointTest {
                         password)
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(made.getInputStream().readAllBytes());
-        assertThat(made.waitFor()).as(said).isZero();
+        String output = new String(keytool.getInputStream().readAllBytes());
+        assertThat(keytool.waitFor()).as(output).isZero();
     }
 
-    private static SSLContext trusting(Path keyStore, String password) throws Exception {
+    private static SSLContext sslContextTrusting(Path keyStore, String password) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(keyStore)) {
             store.load(in, password.toCharArray());
@@ -334,11 +334,11 @@ class HttpEndpointTest {
     }
 
     private HttpEndpoint open(HttpSettings settings) {
-        return HttpEndpoint.open(settings, 0, served());
+        return HttpEndpoint.open(settings, 0, newContext());
     }
 
-    private HttpEndpoint.Served served() {
-        return new HttpEndpoint.Served(1, health, new PrometheusRegistry(), shards::get, null);
+    private HttpEndpoint.Context newContext() {
+        return new HttpEndpoint.Context(1, health, new PrometheusRegistry(), shards::get, null);
     }
 
     private HttpResponse<String> get(HttpEndpoint endpoint, String path) throws IOException, InterruptedException {

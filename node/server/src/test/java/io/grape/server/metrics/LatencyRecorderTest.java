@@ -2,7 +2,7 @@ package io.grape.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.server.metrics.LatencyFamily.Labelled;
+import io.grape.server.metrics.LatencyCollector.LabelledRecorder;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
@@ -15,44 +15,44 @@ class LatencyRecorderTest {
     private static final long MS = 1_000_000;
 
     @Test
-    void whatWasNotedIsThereInEveryScrape() {
+    void samplesAccumulateAcrossScrapes() {
         LatencyRecorder recorder = new LatencyRecorder();
         recorder.record(3 * MS);
-        assertThat(counted(recorder)).isEqualTo(1);
-        assertThat(counted(recorder)).isEqualTo(1);
+        assertThat(sampleCount(recorder)).isEqualTo(1);
+        assertThat(sampleCount(recorder)).isEqualTo(1);
         recorder.record(5 * MS);
-        assertThat(counted(recorder)).isEqualTo(2);
+        assertThat(sampleCount(recorder)).isEqualTo(2);
         assertThat(recorder.sumNs()).isEqualTo(8 * MS);
     }
 
     @Test
-    void whatIsOutsideCountsAsTheNearestEnd() {
+    void clampsOutOfRangeValues() {
         LatencyRecorder recorder = new LatencyRecorder();
         recorder.record(-1);
         recorder.record(Long.MAX_VALUE / 2);
-        assertThat(counted(recorder)).isEqualTo(2);
+        assertThat(sampleCount(recorder)).isEqualTo(2);
         assertThat(recorder.sumNs()).isEqualTo(Long.MAX_VALUE / 2);
     }
 
     @Test
-    void bucketsHoldWhatIsAtMostTheirBound() {
+    void mergesEqualLabelsAndAssignsSamplesToBuckets() {
         LatencyRecorder first = new LatencyRecorder();
         LatencyRecorder second = new LatencyRecorder();
         first.record(40_000);
         first.record(2 * MS);
         second.record(2 * MS);
         second.record(30_000 * MS);
-        LatencyFamily family = new LatencyFamily(
+        LatencyCollector collector = new LatencyCollector(
                 "t_seconds",
                 "help",
                 () -> List.of(
-                        new Labelled(Labels.of("kind", "a"), first),
-                        new Labelled(Labels.of("kind", "a"), second),
-                        new Labelled(Labels.of("kind", "b"), first)));
-        HistogramSnapshot snapshot = (HistogramSnapshot) family.collect();
+                        new LabelledRecorder(Labels.of("kind", "a"), first),
+                        new LabelledRecorder(Labels.of("kind", "a"), second),
+                        new LabelledRecorder(Labels.of("kind", "b"), first)));
+        HistogramSnapshot snapshot = (HistogramSnapshot) collector.collect();
         assertThat(snapshot.getDataPoints()).hasSize(2);
-        HistogramDataPointSnapshot a = snapshot.getDataPoints().getFirst();
-        ClassicHistogramBuckets buckets = a.getClassicBuckets();
+        HistogramDataPointSnapshot seriesA = snapshot.getDataPoints().getFirst();
+        ClassicHistogramBuckets buckets = seriesA.getClassicBuckets();
         assertThat(buckets.getUpperBound(0)).isEqualTo(0.000_05);
         assertThat(buckets.getCount(0)).isEqualTo(1);
         for (int i = 0; i < buckets.size(); i++) {
@@ -62,10 +62,10 @@ class LatencyRecorderTest {
         }
         assertThat(buckets.getUpperBound(buckets.size() - 1)).isInfinite();
         assertThat(buckets.getCount(buckets.size() - 1)).isEqualTo(1);
-        assertThat(a.getSum()).isEqualTo(30.004_04);
+        assertThat(seriesA.getSum()).isEqualTo(30.004_04);
     }
 
-    private static long counted(LatencyRecorder recorder) {
+    private static long sampleCount(LatencyRecorder recorder) {
         Histogram sum = LatencyRecorder.newHistogram();
         recorder.addTo(sum);
         return sum.getTotalCount();

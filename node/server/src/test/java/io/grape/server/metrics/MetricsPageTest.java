@@ -3,7 +3,7 @@ package io.grape.server.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.pipeline.ReadySlots;
-import io.grape.server.metrics.Registrar.Described;
+import io.grape.server.metrics.MetricRegistrar.MetricDescriptor;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ShardHealth;
@@ -23,13 +23,13 @@ public class MetricsPageTest {
     private static final String END = "<!-- end -->\n";
 
     /** Returns every metric that a node registers. */
-    public static List<Described> all() {
+    public static List<MetricDescriptor> allMetrics() {
         PrometheusRegistry registry = new PrometheusRegistry();
-        Registrar registrar = new Registrar(registry);
+        MetricRegistrar registrar = new MetricRegistrar(registry);
         new NodeMetrics(0, "test", () -> true).register(registrar);
-        RequestMetrics.unseen().register(registrar);
+        RequestMetrics.untimed().register(registrar);
         new IngressMetrics(
-                        () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, new Lookups())
+                        () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, new RoutingMetrics())
                 .register(registrar);
         new GroupMetrics(List::of).register(registrar);
         new ProgressTimer(List.of(), new ReadySlots(0), () -> 0, (_, _, _, _) -> {}).register(registrar);
@@ -49,12 +49,12 @@ public class MetricsPageTest {
                 })
                 .register(registrar);
         assertThat(Scrape.text(registry)).contains("grape_shards{state=\"ok\"} 16");
-        return registrar.described();
+        return registrar.descriptors();
     }
 
     @Test
-    void thePageListsEveryMetric() throws IOException {
-        String table = all().stream()
+    void pageListsEveryMetric() throws IOException {
+        String table = allMetrics().stream()
                 .map(metric -> "| `%s` | %s | %s | %s |\n"
                         .formatted(
                                 metric.name(),
@@ -75,8 +75,8 @@ public class MetricsPageTest {
     }
 
     @Test
-    void namesFollowTheConventionsOfPrometheus() {
-        for (Described metric : all()) {
+    void namesFollowPrometheusConventions() {
+        for (MetricDescriptor metric : allMetrics()) {
             assertThat(metric.name()).matches("grape_[a-z_]+");
             assertThat(metric.name().endsWith("_total"))
                     .as(metric.name())

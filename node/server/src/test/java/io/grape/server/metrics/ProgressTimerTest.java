@@ -12,16 +12,16 @@ import org.junit.jupiter.api.Test;
 
 class ProgressTimerTest {
     /** A group whose state is set directly by the test. */
-    private static final class Moved implements GroupProgress {
+    private static final class FakeGroup implements GroupProgress {
         private final int groupId;
-        private boolean leads;
+        private boolean isLeader;
         private int leader = -1;
         private long term;
-        private long last;
-        private long commit;
+        private long lastIndex;
+        private long commitIndex;
         private long applied;
 
-        Moved(int groupId) {
+        FakeGroup(int groupId) {
             this.groupId = groupId;
         }
 
@@ -32,7 +32,7 @@ class ProgressTimerTest {
 
         @Override
         public boolean isLeader() {
-            return leads;
+            return isLeader;
         }
 
         @Override
@@ -47,12 +47,12 @@ class ProgressTimerTest {
 
         @Override
         public long lastIndex() {
-            return last;
+            return lastIndex;
         }
 
         @Override
         public long commitIndex() {
-            return commit;
+            return commitIndex;
         }
 
         @Override
@@ -61,35 +61,35 @@ class ProgressTimerTest {
         }
     }
 
-    private final List<Moved> groups =
-            IntStream.range(0, 1_000).mapToObj(Moved::new).toList();
-    private final Moved group = groups.get(3);
+    private final List<FakeGroup> groups =
+            IntStream.range(0, 1_000).mapToObj(FakeGroup::new).toList();
+    private final FakeGroup group = groups.get(3);
     private final ReadySlots visited = new ReadySlots(groups.size());
     private final AtomicLong clock = new AtomicLong();
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
     private final ProgressTimer timer = new ProgressTimer(
             groups,
             visited,
             clock::get,
-            (id, term, leader, here) -> heard.add(id + ":" + term + ":" + leader + ":" + here));
+            (id, term, leader, isLocal) -> events.add(id + ":" + term + ":" + leader + ":" + isLocal));
     private final PrometheusRegistry registry = new PrometheusRegistry();
 
     ProgressTimerTest() {
-        timer.register(new Registrar(registry));
+        timer.register(new MetricRegistrar(registry));
     }
 
     @Test
-    void anEntryIsTimedToItsCommitAndToItsApplication() {
-        lead(1);
-        group.last = 10;
-        turn(0);
-        turn(1_000_000);
-        group.commit = 10;
-        turn(3_000_000);
+    void recordsCommitAndApplyLatency() {
+        becomeLeader(1);
+        group.lastIndex = 10;
+        runCycle(0);
+        runCycle(1_000_000);
+        group.commitIndex = 10;
+        runCycle(3_000_000);
         group.applied = 10;
         clock.set(4_000_000);
         timer.doWork();
-        turn(9_000_000);
+        runCycle(9_000_000);
         assertThat(Scrape.text(registry))
                 .contains("grape_commit_seconds_count 1")
                 .contains("grape_commit_seconds_sum 0.003")
@@ -98,20 +98,20 @@ class ProgressTimerTest {
     }
 
     @Test
-    void entriesOfAnEarlierLeadershipAreNotTimed() {
-        lead(1);
-        group.last = 10;
-        turn(0);
-        group.leads = false;
+    void discardsSamplesAfterLeadershipChange() {
+        becomeLeader(1);
+        group.lastIndex = 10;
+        runCycle(0);
+        group.isLeader = false;
         group.leader = 2;
         group.term = 2;
-        turn(1);
-        group.commit = 10;
+        runCycle(1);
+        group.commitIndex = 10;
         group.applied = 10;
-        lead(3);
-        turn(5_000_000);
+        becomeLeader(3);
+        runCycle(5_000_000);
         assertThat(Scrape.text(registry)).contains("grape_commit_seconds_count 0");
-        assertThat(heard).containsExactly("3:1:1:true", "3:2:2:false", "3:3:1:true");
+        assertThat(events).containsExactly("3:1:1:true", "3:2:2:false", "3:3:1:true");
         assertThat(Scrape.text(registry))
                 .contains("grape_raft_elections_won_total 2")
                 .contains("grape_raft_leader_changes_total 3")
@@ -119,43 +119,43 @@ class ProgressTimerTest {
     }
 
     @Test
-    void moreEntriesThanMarksCostNothingButSamples() {
-        lead(1);
-        for (int turn = 0; turn < 1_000; turn++) {
-            group.last++;
-            turn(turn);
+    void skipsSamplesWhileRingIsFull() {
+        becomeLeader(1);
+        for (int cycle = 0; cycle < 1_000; cycle++) {
+            group.lastIndex++;
+            runCycle(cycle);
         }
-        group.commit = 1_000;
+        group.commitIndex = 1_000;
         group.applied = 1_000;
-        turn(1_000);
+        runCycle(1_000);
         // Only the first 256 entries fit in the sample ring.
         assertThat(Scrape.text(registry)).contains("grape_commit_seconds_count 256");
-        group.last = 1_001;
-        turn(1_001);
-        group.commit = 1_001;
-        turn(1_002);
+        group.lastIndex = 1_001;
+        runCycle(1_001);
+        group.commitIndex = 1_001;
+        runCycle(1_002);
         assertThat(Scrape.text(registry)).contains("grape_commit_seconds_count 257");
     }
 
     @Test
-    void onlyGroupsThatWereVisitedAreLookedAt() {
-        groups.forEach(moved -> moved.term = 1);
+    void pollsOnlyVisitedGroups() {
+        groups.forEach(fake -> fake.term = 1);
         visited.add(0);
         visited.add(999);
 
         timer.doWork();
 
-        assertThat(heard).containsExactly("0:1:-1:false", "999:1:-1:false");
+        assertThat(events).containsExactly("0:1:-1:false", "999:1:-1:false");
     }
 
-    private void lead(long term) {
-        group.leads = true;
+    private void becomeLeader(long term) {
+        group.isLeader = true;
         group.leader = 1;
         group.term = term;
-        turn(clock.get());
+        runCycle(clock.get());
     }
 
-    private void turn(long nowNs) {
+    private void runCycle(long nowNs) {
         clock.set(nowNs);
         visited.add(group.groupId);
         timer.doWork();

@@ -17,20 +17,20 @@ class RequestMetricsTest {
     private final PrometheusRegistry registry = new PrometheusRegistry();
 
     RequestMetricsTest() {
-        metrics.register(new Registrar(registry));
+        metrics.register(new MetricRegistrar(registry));
     }
 
     @Test
-    void anAnswerIsTimedFromTheArrivalByKindAndOutcome() {
+    void recordsLatencyByKindAndOutcome() {
         ReplyRecorder apply = metrics.newRecorder();
         ReplyRecorder query = metrics.newRecorder();
-        metrics.arrived(UpsertDecoder.TEMPLATE_ID, 1, 10, 500, 0);
-        metrics.arrived(SearchDecoder.TEMPLATE_ID, 1, 11, 100, 0);
-        metrics.arrived(GetDecoder.TEMPLATE_ID, 1, 12, 50, 0);
+        metrics.onRequest(UpsertDecoder.TEMPLATE_ID, 1, 10, 500, 0);
+        metrics.onRequest(SearchDecoder.TEMPLATE_ID, 1, 11, 100, 0);
+        metrics.onRequest(GetDecoder.TEMPLATE_ID, 1, 12, 50, 0);
         clock.set(2_000_000);
-        apply.answered(1, 10);
-        query.answered(1, 11);
-        query.refused(1, 12, ErrorCode.UNKNOWN_COLLECTION);
+        apply.succeeded(1, 10);
+        query.succeeded(1, 11);
+        query.rejected(1, 12, ErrorCode.UNKNOWN_COLLECTION);
         String text = Scrape.text(registry);
         assertThat(text)
                 .contains("grape_request_seconds_count{kind=\"upsert\",outcome=\"ok\"} 1")
@@ -42,22 +42,22 @@ class RequestMetricsTest {
     }
 
     @Test
-    void whatWasNotAskedForOrIsNotTimedAddsNoTime() {
+    void ignoresLatencyOfUnknownAndUntimedRequests() {
         ReplyRecorder recorder = metrics.newRecorder();
-        metrics.arrived(StatusDecoder.TEMPLATE_ID, 1, 10, 20, 0);
-        recorder.answered(1, 10);
-        recorder.answered(1, 99);
+        metrics.onRequest(StatusDecoder.TEMPLATE_ID, 1, 10, 20, 0);
+        recorder.succeeded(1, 10);
+        recorder.succeeded(1, 99);
         assertThat(Scrape.text(registry)).doesNotContain("grape_request_seconds_count");
     }
 
     @Test
     void repliesAreCountedAcrossThreads() {
-        ReplyRecorder one = metrics.newRecorder();
-        ReplyRecorder two = metrics.newRecorder();
-        one.sent(100);
-        two.sent(50);
-        two.notTaken();
-        assertThat(two.dropped()).isEqualTo(1);
+        ReplyRecorder first = metrics.newRecorder();
+        ReplyRecorder second = metrics.newRecorder();
+        first.sent(100);
+        second.sent(50);
+        second.sendFailed();
+        assertThat(second.dropped()).isEqualTo(1);
         assertThat(Scrape.text(registry))
                 .contains("grape_replies_total 2")
                 .contains("grape_reply_bytes_total 150")

@@ -27,87 +27,87 @@ class ApiKeyTest {
     private Path directory;
 
     @Test
-    void aKeyLetsInWhoHasItsTextAndNobodyElse() throws Exception {
-        ApiKey.Made reader = ApiKey.make("reader", Role.READ, RANDOM);
-        ApiKey.Made other = ApiKey.make("other", Role.ADMIN, RANDOM);
+    void authenticatesOnlyExactToken() throws Exception {
+        ApiKey.Generated reader = ApiKey.generate("reader", Role.READ, RANDOM);
+        ApiKey.Generated other = ApiKey.generate("other", Role.ADMIN, RANDOM);
         Path file = directory.resolve("keys.yaml");
         KeyFile.write(file, List.of(reader.key(), other.key()));
-        try (KeyAuthenticator keys = KeyAuthenticator.open(file)) {
-            assertThat(keys.authenticate(bytes(reader.text()))).isEqualTo(new Principal("reader", Role.READ));
-            assertThat(keys.authenticate(bytes(other.text()))).isEqualTo(new Principal("other", Role.ADMIN));
-            assertThat(keys.authenticate(bytes(reader.text() + "x"))).isNull();
-            assertThat(keys.authenticate(bytes(reader.text().substring(0, 20)))).isNull();
-            assertThat(keys.authenticate(bytes(other.text().replace("other", "reader"))))
+        try (KeyAuthenticator authenticator = KeyAuthenticator.open(file)) {
+            assertThat(authenticator.authenticate(bytes(reader.token()))).isEqualTo(new Principal("reader", Role.READ));
+            assertThat(authenticator.authenticate(bytes(other.token()))).isEqualTo(new Principal("other", Role.ADMIN));
+            assertThat(authenticator.authenticate(bytes(reader.token() + "x"))).isNull();
+            assertThat(authenticator.authenticate(bytes(reader.token().substring(0, 20)))).isNull();
+            assertThat(authenticator.authenticate(bytes(other.token().replace("other", "reader"))))
                     .isNull();
-            assertThat(keys.authenticate(bytes("grape_nobody_" + "A".repeat(43))))
+            assertThat(authenticator.authenticate(bytes("grape_nobody_" + "A".repeat(43))))
                     .isNull();
-            assertThat(keys.authenticate(new byte[0])).isNull();
-            assertThat(keys.authenticate(new byte[] {(byte) 0xFF, 0})).isNull();
+            assertThat(authenticator.authenticate(new byte[0])).isNull();
+            assertThat(authenticator.authenticate(new byte[] {(byte) 0xFF, 0})).isNull();
         }
     }
 
     @Test
-    void theFileHoldsNoSecretAndIsItsOwnersAlone() throws Exception {
-        ApiKey.Made made = ApiKey.make("reader", Role.READ, RANDOM);
+    void keyFileOmitsSecretsAndIsOwnerOnly() throws Exception {
+        ApiKey.Generated generated = ApiKey.generate("reader", Role.READ, RANDOM);
         Path file = directory.resolve("keys.yaml");
-        KeyFile.write(file, List.of(made.key()));
-        String secret = made.text().substring("grape_reader_".length());
+        KeyFile.write(file, List.of(generated.key()));
+        String secret = generated.token().substring("grape_reader_".length());
         assertThat(Files.readString(file)).doesNotContain(secret).contains("reader", "read");
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test
-    void aChangedFileCountsAndABrokenOneDoesNot() throws Exception {
-        ApiKey.Made first = ApiKey.make("first", Role.WRITE, RANDOM);
+    void reloadAppliesValidChangesAndIgnoresMalformedFile() throws Exception {
+        ApiKey.Generated first = ApiKey.generate("first", Role.WRITE, RANDOM);
         Path file = directory.resolve("keys.yaml");
         KeyFile.write(file, List.of(first.key()));
-        try (KeyAuthenticator keys = KeyAuthenticator.open(file)) {
-            Principal principal = keys.authenticate(bytes(first.text()));
+        try (KeyAuthenticator authenticator = KeyAuthenticator.open(file)) {
+            Principal principal = authenticator.authenticate(bytes(first.token()));
             assertThat(principal).isNotNull();
-            long generation = keys.generation();
+            long generation = authenticator.generation();
 
             Files.writeString(file, "keys: [{name: first}]");
             Files.setLastModifiedTime(file, FileTime.fromMillis(1_000));
-            keys.look();
-            assertThat(keys.generation()).isEqualTo(generation);
-            assertThat(keys.isValid(principal)).isTrue();
+            authenticator.reloadIfModified();
+            assertThat(authenticator.generation()).isEqualTo(generation);
+            assertThat(authenticator.isValid(principal)).isTrue();
 
             KeyFile.write(
                     file,
                     List.of(new ApiKey(
                             "first", Role.READ, first.key().salt(), first.key().hash())));
             Files.setLastModifiedTime(file, FileTime.fromMillis(2_000));
-            keys.look();
-            assertThat(keys.generation()).isGreaterThan(generation);
-            assertThat(keys.isValid(principal))
+            authenticator.reloadIfModified();
+            assertThat(authenticator.generation()).isGreaterThan(generation);
+            assertThat(authenticator.isValid(principal))
                     .as("role has changed")
                     .isFalse();
 
             KeyFile.write(file, List.of());
             Files.setLastModifiedTime(file, FileTime.fromMillis(3_000));
-            keys.look();
-            assertThat(keys.authenticate(bytes(first.text()))).isNull();
+            authenticator.reloadIfModified();
+            assertThat(authenticator.authenticate(bytes(first.token()))).isNull();
         }
     }
 
     @Test
-    void whoCameInWithAKeyIsOutOnceAnotherOneHasItsName() throws Exception {
-        ApiKey.Made leaked = ApiKey.make("reader", Role.READ, RANDOM);
-        ApiKey.Made fresh = ApiKey.make("reader", Role.READ, RANDOM);
-        ApiKey.Made other = ApiKey.make("other", Role.READ, RANDOM);
+    void replacingKeyInvalidatesPrincipalWithSameName() throws Exception {
+        ApiKey.Generated leaked = ApiKey.generate("reader", Role.READ, RANDOM);
+        ApiKey.Generated replacement = ApiKey.generate("reader", Role.READ, RANDOM);
+        ApiKey.Generated other = ApiKey.generate("other", Role.READ, RANDOM);
         Path file = directory.resolve("keys.yaml");
         KeyFile.write(file, List.of(leaked.key(), other.key()));
-        try (KeyAuthenticator keys = KeyAuthenticator.open(file)) {
-            Principal thief = keys.authenticate(bytes(leaked.text()));
-            Principal bystander = keys.authenticate(bytes(other.text()));
+        try (KeyAuthenticator authenticator = KeyAuthenticator.open(file)) {
+            Principal revoked = authenticator.authenticate(bytes(leaked.token()));
+            Principal unaffected = authenticator.authenticate(bytes(other.token()));
 
             // The key is removed and recreated between two polls.
-            KeyFile.write(file, List.of(fresh.key(), other.key()));
+            KeyFile.write(file, List.of(replacement.key(), other.key()));
             Files.setLastModifiedTime(file, FileTime.fromMillis(1_000));
-            keys.look();
-            assertThat(keys.isValid(thief)).isFalse();
-            assertThat(keys.isValid(bystander)).isTrue();
-            assertThat(keys.isValid(keys.authenticate(bytes(fresh.text())))).isTrue();
+            authenticator.reloadIfModified();
+            assertThat(authenticator.isValid(revoked)).isFalse();
+            assertThat(authenticator.isValid(unaffected)).isTrue();
+            assertThat(authenticator.isValid(authenticator.authenticate(bytes(replacement.token())))).isTrue();
         }
     }
 
@@ -124,7 +124,7 @@ class ApiKeyTest {
                 "{",
                 "keys: \"\\UFFFFFFFF\""
             })
-    void aFileThatIsNoListOfKeysIsRefused(String text) throws Exception {
+    void rejectsMalformedKeyFile(String text) throws Exception {
         Path file = Files.writeString(directory.resolve("keys.yaml"), text);
         assertThatThrownBy(() -> KeyFile.read(file))
                 .isInstanceOf(GrapeException.class)
@@ -132,7 +132,7 @@ class ApiKeyTest {
     }
 
     @Test
-    void aFileThatIsNotThereIsRefusedWithWhatMakesOne() {
+    void missingKeyFileErrorSuggestsCommand() {
         assertThatThrownBy(() -> KeyFile.read(directory.resolve("none.yaml")))
                 .isInstanceOf(GrapeException.class)
                 .hasMessageContaining("does not exist")
@@ -140,7 +140,7 @@ class ApiKeyTest {
     }
 
     @Test
-    void eachRoleMayDoWhatTheOneBeforeItMay() {
+    void eachRoleIncludesLowerRoles() {
         assertThat(Role.READ.allows(SearchDecoder.TEMPLATE_ID)).isTrue();
         assertThat(Role.READ.allows(UpsertDecoder.TEMPLATE_ID)).isFalse();
         assertThat(Role.WRITE.allows(SearchDecoder.TEMPLATE_ID)).isTrue();

@@ -17,54 +17,54 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 class ReplyPublisherTest {
-    private static final int LONGEST = 8192;
+    private static final int MAX_LENGTH = 8192;
 
     /** Records replies and rejects those above the maximum length. */
-    private static final class Egress extends OpenEgress {
-        private final List<String> heard = new ArrayList<>();
+    private static final class RecordingEgress extends ConnectedEgress {
+        private final List<String> received = new ArrayList<>();
 
         @Override
         public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
-            if (length > LONGEST) {
+            if (length > MAX_LENGTH) {
                 return SendOutcome.TOO_LONG;
             }
             MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, offset);
             if (header.templateId() == ErrorReplyDecoder.TEMPLATE_ID) {
                 ErrorReplyDecoder error = new ErrorReplyDecoder().wrapAndApplyHeader(buffer, offset, header);
-                heard.add(error.correlationId() + ": " + error.code());
+                received.add(error.correlationId() + ": " + error.code());
             } else {
-                heard.add("response");
+                received.add("response");
             }
             return SendOutcome.SENT;
         }
     }
 
-    private static ReplyPublisher repliesTo(Egress egress) {
+    private static ReplyPublisher newPublisher(RecordingEgress egress) {
         SessionRegistry registry = new SessionRegistry();
-        registry.add(new Session(5, 1, 1, egress, Principal.ANYBODY, 0));
+        registry.add(new Session(5, 1, 1, egress, Principal.ANONYMOUS, 0));
         return new ReplyPublisher(registry, 1);
     }
 
     @Test
-    void aClientWhoseAnswerNoMessageCanHoldHearsSo() {
-        Egress egress = new Egress();
-        ReplyPublisher replies = repliesTo(egress);
-        UnsafeBuffer answer = new UnsafeBuffer(new byte[2 * LONGEST]);
+    void oversizedResponseIsReplacedByError() {
+        RecordingEgress egress = new RecordingEgress();
+        ReplyPublisher replies = newPublisher(egress);
+        UnsafeBuffer response = new UnsafeBuffer(new byte[2 * MAX_LENGTH]);
         new GetReplyEncoder()
-                .wrapAndApplyHeader(answer, 0, new MessageHeaderEncoder())
+                .wrapAndApplyHeader(response, 0, new MessageHeaderEncoder())
                 .sessionId(5)
                 .correlationId(77);
-        replies.send(5, answer, LONGEST);
-        replies.send(5, answer, LONGEST + 1);
-        assertThat(egress.heard).containsExactly("response", "77: " + ErrorCode.MESSAGE_TOO_LARGE);
+        replies.send(5, response, MAX_LENGTH);
+        replies.send(5, response, MAX_LENGTH + 1);
+        assertThat(egress.received).containsExactly("response", "77: " + ErrorCode.MESSAGE_TOO_LARGE);
     }
 
     @Test
-    void aLongExplanationReachesTheClient() {
-        Egress egress = new Egress();
-        ReplyPublisher replies = repliesTo(egress);
+    void deliversLongErrorMessage() {
+        RecordingEgress egress = new RecordingEgress();
+        ReplyPublisher replies = newPublisher(egress);
         String groups = IntStream.rangeClosed(1, 1024).boxed().toList().toString();
-        replies.refused(5, 78, ErrorCode.INVALID_CONFIGURATION, -1, groups);
-        assertThat(egress.heard).containsExactly("78: " + ErrorCode.INVALID_CONFIGURATION);
+        replies.rejected(5, 78, ErrorCode.INVALID_CONFIGURATION, -1, groups);
+        assertThat(egress.received).containsExactly("78: " + ErrorCode.INVALID_CONFIGURATION);
     }
 }

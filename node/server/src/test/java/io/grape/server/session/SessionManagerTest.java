@@ -18,11 +18,11 @@ import io.grape.raft.pipeline.GroupStatus;
 import io.grape.server.security.Authenticator;
 import io.grape.server.security.Principal;
 import io.grape.shards.ShardRouter;
-import io.grape.shards.table.FirstTable;
+import io.grape.shards.table.InitialShardTable;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.state.NoStore;
+import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
 import io.grape.transport.ClientEgress;
 import io.grape.transport.MessageHandler;
@@ -40,11 +40,11 @@ import org.junit.jupiter.api.Test;
 
 class SessionManagerTest {
     private static final long MS = 1_000_000;
-    private static final int FAILURES_A_SECOND = 3;
+    private static final int FAILURES_PER_SECOND = 3;
 
     /** Records the session events sent to a client. */
-    private final class Egress implements ClientEgress {
-        private final List<SessionStatus> heard = new ArrayList<>();
+    private final class RecordingEgress implements ClientEgress {
+        private final List<SessionStatus> statuses = new ArrayList<>();
         private final List<ErrorCode> codes = new ArrayList<>();
         private int members = -1;
         private long sessionId;
@@ -54,7 +54,7 @@ class SessionManagerTest {
         public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
             SessionEventDecoder event =
                     new SessionEventDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-            heard.add(event.status());
+            statuses.add(event.status());
             codes.add(event.code());
             sessionId = event.sessionId();
             members = event.members().count();
@@ -63,7 +63,7 @@ class SessionManagerTest {
 
         @Override
         public boolean isConnected() {
-            return clientsListen && !closed;
+            return clientsConnected && !closed;
         }
 
         @Override
@@ -73,10 +73,10 @@ class SessionManagerTest {
     }
 
     /** Accepts two fixed credentials. */
-    private static final class Names implements Authenticator {
+    private static final class FakeAuthenticator implements Authenticator {
         private final Map<String, Role> roles = new HashMap<>(Map.of("reader", Role.READ, "admin", Role.ADMIN));
         private long generation;
-        private Runnable afterTheNextLook = () -> {};
+        private Runnable afterNextGenerationRead = () -> {};
 
         @Override
         public Principal authenticate(byte[] credentials) {
@@ -92,18 +92,18 @@ class SessionManagerTest {
 
         @Override
         public long generation() {
-            long seen = generation;
-            Runnable then = afterTheNextLook;
-            afterTheNextLook = () -> {};
-            then.run();
-            return seen;
+            long current = generation;
+            Runnable hook = afterNextGenerationRead;
+            afterNextGenerationRead = () -> {};
+            hook.run();
+            return current;
         }
     }
 
-    private boolean clientsListen = true;
+    private boolean clientsConnected = true;
     private List<MemberConfig> members = List.of(new MemberConfig(0, "a:1"), new MemberConfig(1, "b:1"));
-    private final List<Egress> opened = new ArrayList<>();
-    private final Names names = new Names();
+    private final List<RecordingEgress> egresses = new ArrayList<>();
+    private final FakeAuthenticator authenticator = new FakeAuthenticator();
     private final SessionRegistry registry = new SessionRegistry();
     private final SessionManager sessions = new SessionManager(
             new NodeStreams() {
@@ -124,8 +124,8 @@ class SessionManagerTest {
 
                 @Override
                 public ClientEgress openEgress(String channel, int streamId) {
-                    Egress egress = new Egress();
-                    opened.add(egress);
+                    RecordingEgress egress = new RecordingEgress();
+                    egresses.add(egress);
                     return egress;
                 }
             },
@@ -134,12 +134,12 @@ class SessionManagerTest {
             () -> members,
             NodeLimits.defaults(),
             0,
-            new SessionPolicy(new java.util.SplittableRandom(1)::nextLong, names, FAILURES_A_SECOND));
+            new SessionPolicy(new java.util.SplittableRandom(1)::nextLong, authenticator, FAILURES_PER_SECOND));
 
     private static HostedGroups groups() {
-        ShardRouter router = new ShardRouter(FirstTable.of(16, 1, List.of(0, 1)));
+        ShardRouter router = new ShardRouter(InitialShardTable.of(16, 1, List.of(0, 1)));
         StateMachine state = new StateMachine(
-                NoStore::create,
+                PlaceholderStore::create,
                 new ReplyPublisher(new SessionRegistry(), HostedGroups.METADATA),
                 16,
                 4,
@@ -149,117 +149,117 @@ class SessionManagerTest {
     }
 
     @Test
-    void aKeyOpensASessionThatMayDoWhatItsRoleMay() {
+    void sessionHasPermissionsOfKeyRole() {
         connect(1, 10, "reader", 0);
-        Egress reader = opened.getFirst();
-        assertThat(reader.heard).containsExactly(SessionStatus.OPEN);
+        RecordingEgress reader = egresses.getFirst();
+        assertThat(reader.statuses).containsExactly(SessionStatus.OPEN);
         assertThat(reader.members).isEqualTo(2);
         assertThat(sessions.allows(reader.sessionId, SearchDecoder.TEMPLATE_ID)).isTrue();
         assertThat(sessions.allows(reader.sessionId, UpsertDecoder.TEMPLATE_ID)).isFalse();
 
         connect(2, 20, "admin", 0);
-        assertThat(sessions.allows(opened.get(1).sessionId, UpsertDecoder.TEMPLATE_ID))
+        assertThat(sessions.allows(egresses.get(1).sessionId, UpsertDecoder.TEMPLATE_ID))
                 .isTrue();
     }
 
     @Test
-    void aStrangerIsToldSoLearnsNothingAndIsGone() {
+    void rejectsInvalidCredentialsWithoutRevealingMembers() {
         connect(1, 10, "invalid", 0);
-        Egress stranger = opened.getFirst();
-        assertThat(stranger.heard).containsExactly(SessionStatus.REFUSED);
-        assertThat(stranger.codes).containsExactly(ErrorCode.AUTHENTICATION_FAILED);
-        assertThat(stranger.members).isZero();
+        RecordingEgress rejected = egresses.getFirst();
+        assertThat(rejected.statuses).containsExactly(SessionStatus.REJECTED);
+        assertThat(rejected.codes).containsExactly(ErrorCode.AUTHENTICATION_FAILED);
+        assertThat(rejected.members).isZero();
         assertThat(registry.size()).isZero();
         sessions.doWork(MS);
-        assertThat(stranger.closed).isTrue();
-        assertThat(sessions.allows(stranger.sessionId, SearchDecoder.TEMPLATE_ID))
+        assertThat(rejected.closed).isTrue();
+        assertThat(sessions.allows(rejected.sessionId, SearchDecoder.TEMPLATE_ID))
                 .isFalse();
         assertThat(sessions.failedAuthentications()).isEqualTo(1);
     }
 
     @Test
-    void aFloodOfStrangersIsCountedAndOpensAFewStreamsASecond() {
+    void rateLimitsResponsesToFailedAuthentications() {
         for (int i = 0; i < 10_000; i++) {
             connect(1_000 + i, i, "invalid", i * MS / 100);
         }
         assertThat(sessions.failedAuthentications()).isEqualTo(10_000);
-        assertThat(opened).hasSize(FAILURES_A_SECOND);
+        assertThat(egresses).hasSize(FAILURES_PER_SECOND);
         connect(1, 1, "admin", 200 * MS);
-        assertThat(opened.getLast().heard)
+        assertThat(egresses.getLast().statuses)
                 .as("valid keys are not rate limited")
                 .containsExactly(SessionStatus.OPEN);
         connect(5, 5, "invalid", 2_000 * MS);
-        assertThat(opened.getLast().heard).as("in the next rate limit window").containsExactly(SessionStatus.REFUSED);
+        assertThat(egresses.getLast().statuses).as("in the next rate limit window").containsExactly(SessionStatus.REJECTED);
     }
 
     @Test
-    void aRepeatedConnectOpensNoSecondSession() {
+    void duplicateConnectOpensOneSession() {
         connect(1, 10, "admin", 0);
         connect(1, 10, "admin", MS);
         connect(1, 10, "admin", 2 * MS);
-        assertThat(opened).hasSize(1);
+        assertThat(egresses).hasSize(1);
         assertThat(registry.size()).isEqualTo(1);
     }
 
     @Test
-    void aClientThatConnectsAgainAndAgainMakesRoomForItselfAndForNobodyElse() {
-        int most = NodeLimits.defaults().maxSessions();
+    void clientAtSessionLimitEvictsOnlyItsOwnSession() {
+        int maxSessions = NodeLimits.defaults().maxSessions();
         connect(2, 5, "admin", 0);
-        for (int i = 1; i < most; i++) {
+        for (int i = 1; i < maxSessions; i++) {
             connect(1, 10 + i, "admin", 0);
         }
         connect(3, 7, "admin", MS);
-        assertThat(opened).as("another client").hasSize(most);
+        assertThat(egresses).as("another client").hasSize(maxSessions);
         connect(1, 8, "reader", MS);
         connect(1, 9, "invalid", MS);
-        assertThat(opened).as("same client id with other credentials").hasSize(most);
-        assertThat(sessions.refusedConnects()).isEqualTo(3);
+        assertThat(egresses).as("same client id with other credentials").hasSize(maxSessions);
+        assertThat(sessions.rejectedConnects()).isEqualTo(3);
 
         connect(1, 10, "admin", MS);
-        assertThat(opened).hasSize(most + 1);
-        assertThat(opened.getLast().heard).containsExactly(SessionStatus.OPEN);
-        assertThat(opened.get(1).closed).as("client's oldest session is evicted").isTrue();
-        assertThat(opened.get(1).heard).as("eviction sends no event").containsExactly(SessionStatus.OPEN);
-        assertThat(opened.getFirst().closed).isFalse();
-        assertThat(registry.size()).isEqualTo(most);
+        assertThat(egresses).hasSize(maxSessions + 1);
+        assertThat(egresses.getLast().statuses).containsExactly(SessionStatus.OPEN);
+        assertThat(egresses.get(1).closed).as("client's oldest session is evicted").isTrue();
+        assertThat(egresses.get(1).statuses).as("eviction sends no event").containsExactly(SessionStatus.OPEN);
+        assertThat(egresses.getFirst().closed).isFalse();
+        assertThat(registry.size()).isEqualTo(maxSessions);
     }
 
     @Test
-    void aReplayedCloseOrKeepAliveOfAnOldSessionDoesNothingToANewOne() {
+    void replayedMessagesOfOldSessionDoNotAffectNewSession() {
         connect(1, 10, "admin", 0);
-        long old = opened.getFirst().sessionId;
-        sessions.onClose(old);
+        long oldSessionId = egresses.getFirst().sessionId;
+        sessions.onClose(oldSessionId);
         connect(1, 11, "admin", MS);
-        long fresh = opened.get(1).sessionId;
-        assertThat(fresh).isNotEqualTo(old);
-        sessions.onClose(old);
-        assertThat(sessions.onActivity(old, 2 * MS)).isFalse();
+        long newSessionId = egresses.get(1).sessionId;
+        assertThat(newSessionId).isNotEqualTo(oldSessionId);
+        sessions.onClose(oldSessionId);
+        assertThat(sessions.onActivity(oldSessionId, 2 * MS)).isFalse();
         sessions.doWork(3 * MS);
         assertThat(registry.size()).isEqualTo(1);
-        assertThat(sessions.allows(fresh, UpsertDecoder.TEMPLATE_ID)).isTrue();
-        assertThat(sessions.allows(old, UpsertDecoder.TEMPLATE_ID)).isFalse();
+        assertThat(sessions.allows(newSessionId, UpsertDecoder.TEMPLATE_ID)).isTrue();
+        assertThat(sessions.allows(oldSessionId, UpsertDecoder.TEMPLATE_ID)).isFalse();
     }
 
     @Test
-    void theSessionsOfARemovedKeyEnd() {
+    void closesSessionsOfRevokedKey() {
         connect(1, 10, "reader", 0);
         connect(2, 20, "admin", 0);
-        names.roles.remove("reader");
+        authenticator.roles.remove("reader");
         sessions.doWork(MS);
         assertThat(registry.size()).as("generation is unchanged").isEqualTo(2);
-        names.generation++;
+        authenticator.generation++;
         sessions.doWork(2 * MS);
         assertThat(registry.size()).isEqualTo(1);
-        assertThat(opened.getFirst().heard).containsExactly(SessionStatus.OPEN, SessionStatus.CLOSED);
-        assertThat(opened.getFirst().closed).isTrue();
+        assertThat(egresses.getFirst().statuses).containsExactly(SessionStatus.OPEN, SessionStatus.CLOSED);
+        assertThat(egresses.getFirst().closed).isTrue();
     }
 
     @Test
-    void theSessionsOfAKeyEndThatIsRemovedJustAfterALookAtTheKeys() {
+    void detectsRevocationThatRacesWithGenerationRead() {
         connect(1, 10, "reader", 0);
-        names.afterTheNextLook = () -> {
-            names.roles.remove("reader");
-            names.generation++;
+        authenticator.afterNextGenerationRead = () -> {
+            authenticator.roles.remove("reader");
+            authenticator.generation++;
         };
         sessions.doWork(MS);
         sessions.doWork(2 * MS);
@@ -267,33 +267,33 @@ class SessionManagerTest {
     }
 
     @Test
-    void aStrangerWhoNeverListensHoldsNoSessionByConnectingAgainAndAgain() {
-        clientsListen = false;
+    void repeatedConnectsDoNotExtendHandshakeTimeout() {
+        clientsConnected = false;
         for (int second = 0; second <= 5; second++) {
             connect(1, 10, "invalid", second * 1_000 * MS);
         }
-        assertThat(opened).hasSize(1);
-        assertThat(opened.getFirst().closed).isTrue();
+        assertThat(egresses).hasSize(1);
+        assertThat(egresses.getFirst().closed).isTrue();
     }
 
     @Test
-    void aClientIsToldOfAllNodesHoweverLongTheirNamesAre() {
-        String longest = "n".repeat(253) + ":65535";
-        assertThat(MemberConfig.isNode(63, longest)).isTrue();
-        assertThat(MemberConfig.isNode(63, "n" + longest))
+    void sessionEventFitsAllMembersWithLongestEndpoints() {
+        String longestEndpoint = "n".repeat(253) + ":65535";
+        assertThat(MemberConfig.isValid(63, longestEndpoint)).isTrue();
+        assertThat(MemberConfig.isValid(63, "n" + longestEndpoint))
                 .as("host name is too long")
                 .isFalse();
         members = IntStream.range(0, 64)
-                .mapToObj(node -> new MemberConfig(node, longest))
+                .mapToObj(node -> new MemberConfig(node, longestEndpoint))
                 .toList();
         connect(1, 10, "reader", 0);
-        assertThat(opened.getFirst().members).isEqualTo(64);
+        assertThat(egresses.getFirst().members).isEqualTo(64);
     }
 
     @Test
-    void credentialsBeyondAllMeasureAreNotLookedAt() {
+    void rejectsOversizedCredentials() {
         connect(1, 10, "x".repeat(Authenticator.MAX_CREDENTIALS_LENGTH + 1), 0);
-        assertThat(opened.getFirst().heard).containsExactly(SessionStatus.REFUSED);
+        assertThat(egresses.getFirst().statuses).containsExactly(SessionStatus.REJECTED);
     }
 
     private void connect(long clientId, long correlationId, String credentials, long nowNs) {

@@ -31,24 +31,24 @@ final class BlockChecksums {
     /**
      * Returns the checksums by file and block. Blocks unchanged since the previous checkpoint are not read again.
      *
-     * @param earlier the same store in the previous checkpoint, or null
-     * @param pause called with the size of each block read; may sleep
+     * @param previous the same store in the previous checkpoint, or null
+     * @param throttle called with the size of each block read; may sleep
      */
-    int[][] of(StoreImage image, @Nullable StoreSection earlier, IntConsumer pause) {
+    int[][] compute(StoreImage image, @Nullable StoreSection previous, IntConsumer throttle) {
         int[][] checksums = new int[image.fileCount()][];
         for (int file = 0; file < checksums.length; file++) {
             long bytes = image.fileBytes(file);
-            checksums[file] = new int[StoreSection.blocks(bytes)];
-            int earlierFile = earlier == null ? StoreImage.NEW_FILE : image.fileAt(earlier.manifest(), file);
-            try (StoreImage.OpenFile open = image.open(file)) {
+            checksums[file] = new int[StoreSection.blockCount(bytes)];
+            int previousFile = previous == null ? StoreImage.NEW_FILE : image.previousFileIndex(previous.manifest(), file);
+            try (StoreImage.OpenFile openFile = image.open(file)) {
                 for (int i = 0; i < checksums[file].length; i++) {
-                    if (earlier != null
-                            && earlierFile != StoreImage.NEW_FILE
-                            && image.isAsBefore(earlier.manifest(), file, offset(i), length(bytes, i))) {
-                        checksums[file][i] = earlier.checksums()[earlierFile][i];
+                    if (previous != null
+                            && previousFile != StoreImage.NEW_FILE
+                            && image.isUnchangedSince(previous.manifest(), file, offset(i), length(bytes, i))) {
+                        checksums[file][i] = previous.checksums()[previousFile][i];
                     } else {
-                        checksums[file][i] = read(open, bytes, i);
-                        pause.accept(image.isUnused(file, offset(i), length(bytes, i)) ? 0 : length(bytes, i));
+                        checksums[file][i] = read(openFile, bytes, i);
+                        throttle.accept(image.isUnused(file, offset(i), length(bytes, i)) ? 0 : length(bytes, i));
                     }
                 }
             }
@@ -67,25 +67,25 @@ final class BlockChecksums {
     /**
      * Verifies every block against its recorded checksum.
      *
-     * @param goOn called after each block; may sleep, and returns false to stop
+     * @param shouldContinue called after each block; may sleep, and returns false to stop
      * @return whether all blocks were verified
      * @throws FaultException with {@code DATA_CORRUPT} on a mismatch
      */
-    boolean verify(StoreSection section, Path collections, BooleanSupplier goOn) {
+    boolean verify(StoreSection section, Path collections, BooleanSupplier shouldContinue) {
         StoreImage image = section.image(collections);
         for (int file = 0; file < section.checksums().length; file++) {
             int[] expected = section.checksums()[file];
-            try (StoreImage.OpenFile open = image.open(file)) {
+            try (StoreImage.OpenFile openFile = image.open(file)) {
                 for (int i = 0; i < expected.length; i++) {
-                    int actual = read(open, image.fileBytes(file), i);
+                    int actual = read(openFile, image.fileBytes(file), i);
                     if (actual != expected[i]) {
-                        throw CheckpointManifest.damaged(
+                        throw CheckpointManifest.corruptionError(
                                 image.directory().resolve(image.fileName(file)),
                                 (long) i * StoreSection.BLOCK_BYTES,
                                 "CRC32C 0x" + Integer.toHexString(expected[i]),
                                 "0x" + Integer.toHexString(actual));
                     }
-                    if (!goOn.getAsBoolean()) {
+                    if (!shouldContinue.getAsBoolean()) {
                         return false;
                     }
                 }
@@ -95,9 +95,9 @@ final class BlockChecksums {
     }
 
     /** Reads a block into {@link #bytes} and returns its checksum. */
-    int read(StoreImage.OpenFile open, long fileBytes, int index) {
+    int read(StoreImage.OpenFile openFile, long fileBytes, int index) {
         int length = length(fileBytes, index);
-        open.read(offset(index), length, memory);
+        openFile.read(offset(index), length, memory);
         crc.reset();
         crc.update(block.clear().limit(length));
         block.rewind();

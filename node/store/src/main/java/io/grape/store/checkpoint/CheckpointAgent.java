@@ -3,7 +3,7 @@ package io.grape.store.checkpoint;
 import com.lmax.disruptor.Sequence;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.LogEntry;
-import io.grape.store.state.NoStore;
+import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
@@ -18,107 +18,107 @@ import org.agrona.concurrent.NanoClock;
  * <p>Runs on the apply thread, because these operations need a stable state.
  */
 final class CheckpointAgent implements Agent {
-    private final Agent apply;
+    private final Agent applyAgent;
     private final StateMachine machine;
     private final MembershipTracker members;
     private final GroupLog log;
-    private final Sequence applied;
+    private final Sequence appliedIndex;
     private final Checkpointer checkpointer;
-    private final StoreRenewals renewals;
-    private final LeavingStores leaving;
-    private final ApplyHold hold;
+    private final CompactionScheduler compactions;
+    private final RetiredStores retiredStores;
+    private final ApplyBarrier barrier;
     private final CheckpointPolicy policy;
     private final LongSupplier journalPosition;
     private final NanoClock clock;
-    private final CheckpointStep.Listener steps;
-    private final CheckpointVerifier verification;
+    private final CheckpointStep.Listener stepListener;
+    private final CheckpointVerifier verifier;
     private final LogEntry entry = new LogEntry();
     private long lastIndex;
     private long lastTimeAdvances;
-    private long lastPosition;
-    private long lastNs;
+    private long lastJournalPosition;
+    private long lastCaptureNs;
     private boolean applying;
 
     CheckpointAgent(
-            Agent apply,
-            StateMachine machine, MembershipTracker members, GroupLog log, Sequence applied,
+            Agent applyAgent,
+            StateMachine machine, MembershipTracker members, GroupLog log, Sequence appliedIndex,
             Checkpointer checkpointer,
-            StoreRenewals renewals,
-            LeavingStores leaving,
+            CompactionScheduler compactions,
+            RetiredStores retiredStores,
             CheckpointPolicy policy,
             LongSupplier journalPosition,
             NanoClock clock,
-            CheckpointStep.Listener steps,
-            CheckpointVerifier verification) {
-        this.renewals = renewals;
-        this.leaving = leaving;
-        this.apply = apply;
+            CheckpointStep.Listener stepListener,
+            CheckpointVerifier verifier) {
+        this.compactions = compactions;
+        this.retiredStores = retiredStores;
+        this.applyAgent = applyAgent;
         this.machine = machine;
         this.members = members;
         this.log = log;
-        this.applied = applied;
+        this.appliedIndex = appliedIndex;
         this.checkpointer = checkpointer;
-        this.hold = checkpointer.hold();
+        this.barrier = checkpointer.barrier();
         this.policy = policy;
         this.journalPosition = journalPosition;
         this.clock = clock;
-        this.steps = steps;
-        this.verification = verification;
-        this.lastIndex = applied.get();
+        this.stepListener = stepListener;
+        this.verifier = verifier;
+        this.lastIndex = appliedIndex.get();
         this.lastTimeAdvances = machine.timeAdvances();
-        this.lastPosition = journalPosition.getAsLong();
-        this.lastNs = clock.nanoTime();
+        this.lastJournalPosition = journalPosition.getAsLong();
+        this.lastCaptureNs = clock.nanoTime();
     }
 
     @Override
     public int doWork() throws Exception {
-        if (hold.mustHold()) {
+        if (barrier.shouldPause()) {
             return 0;
         }
-        takeArrived();
+        installPendingSnapshot();
         // Stays set if applying throws, so that a partially applied entry is never checkpointed.
         applying = true;
-        int work = apply();
+        int work = applyEntries();
         applying = false;
-        if (leaving.poll() > 0) {
+        if (retiredStores.poll() > 0) {
             // The files of a retired store are deleted by the next checkpoint, so request one to free the space.
             checkpointer.request();
         }
-        return work + renewals.doWork() + captureIfDue();
+        return work + compactions.doWork() + captureIfDue();
     }
 
-    private int apply() throws Exception {
+    private int applyEntries() throws Exception {
         try {
-            return apply.doWork();
+            return applyAgent.doWork();
         } catch (VectorsException ex) {
             if (ex.reason() == Reason.CORRUPT_FILE) {
-                throw verification.blame(ex);
+                throw verifier.diagnose(ex);
             }
             throw ex;
         }
     }
 
     private int captureIfDue() {
-        long index = applied.get();
+        long index = appliedIndex.get();
         long nowNs = clock.nanoTime();
         long entries = index - lastIndex;
-        if (entries == 0 && nowNs - lastNs >= policy.intervalNs()) {
+        if (entries == 0 && nowNs - lastCaptureNs >= policy.intervalNs()) {
             // Restart the interval. Otherwise all groups would checkpoint together on the first write after an idle
             // period.
-            lastNs = nowNs;
+            lastCaptureNs = nowNs;
         }
-        long bytes = journalPosition.getAsLong() - lastPosition;
-        boolean isWanted = checkpointer.isRequested() && index > checkpointer.newestIndex();
-        boolean due = isWanted || policy.isDue(entries, bytes, nowNs - lastNs);
+        long bytes = journalPosition.getAsLong() - lastJournalPosition;
+        boolean isRequested = checkpointer.isRequested() && index > checkpointer.newestIndex();
+        boolean due = isRequested || policy.isDue(entries, bytes, nowNs - lastCaptureNs);
         // Wait for retired stores to close. This checkpoint could not delete their files, and there may be no later
         // one.
-        if (!due || !checkpointer.isIdle() || !leaving.isEmpty()) {
+        if (!due || !checkpointer.isIdle() || !retiredStores.isEmpty()) {
             return 0;
         }
-        if (isAllSavedButTime(entries) && !isWanted && !policy.isLong(entries, bytes)) {
+        if (onlyTimeAdvanced(entries) && !isRequested && !policy.exceedsLogLimit(entries, bytes)) {
             // Indexing may have progressed even without new writes.
-            StateCapture.requestGraphs(machine);
-            lastNs = nowNs;
+            StateCapture.requestIndexCheckpoints(machine);
+            lastCaptureNs = nowNs;
         } else {
             capture(index, nowNs);
         }
@@ -129,7 +129,7 @@ final class CheckpointAgent implements Agent {
      * Returns whether the last checkpoint succeeded and only {@code TimeAdvance} entries follow it. They are cheap to
      * replay, so idle groups need not sync their files.
      */
-    private boolean isAllSavedButTime(long entries) {
+    private boolean onlyTimeAdvanced(long entries) {
         return entries == machine.timeAdvances() - lastTimeAdvances && checkpointer.newestIndex() >= lastIndex;
     }
 
@@ -143,45 +143,45 @@ final class CheckpointAgent implements Agent {
                 members.membership());
         lastIndex = index;
         lastTimeAdvances = machine.timeAdvances();
-        lastPosition = journalPosition.getAsLong();
-        lastNs = nowNs;
-        checkpointer.counters().captured(clock.nanoTime() - nowNs);
+        lastJournalPosition = journalPosition.getAsLong();
+        lastCaptureNs = nowNs;
+        checkpointer.counters().recordCapture(clock.nanoTime() - nowNs);
         checkpointer.submit(capture);
     }
 
-    private void takeArrived() {
-        PreparedState arrived = hold.take();
-        if (arrived != null) {
-            swap(arrived);
+    private void installPendingSnapshot() {
+        PreparedState snapshot = barrier.takePendingState();
+        if (snapshot != null) {
+            swapState(snapshot);
         }
     }
 
-    private void swap(PreparedState arrived) {
-        CheckpointManifest manifest = arrived.manifest();
-        renewals.giveUp();
+    private void swapState(PreparedState snapshot) {
+        CheckpointManifest manifest = snapshot.manifest();
+        compactions.abort();
         machine
-                .load(manifest.index(), manifest.state(), id -> arrived.stores().getOrDefault(id, NoStore.INSTANCE));
+                .load(manifest.index(), manifest.state(), id -> snapshot.stores().getOrDefault(id, PlaceholderStore.INSTANCE));
         members.reset(manifest.membership());
         lastIndex = manifest.index();
         lastTimeAdvances = machine.timeAdvances();
-        lastNs = clock.nanoTime();
+        lastCaptureNs = clock.nanoTime();
         // Publish the index last, because readers then assume that the snapshot is applied.
-        applied.set(manifest.index());
-        steps.reached(CheckpointStep.SWAPPED);
+        appliedIndex.set(manifest.index());
+        stepListener.reached(CheckpointStep.SWAPPED);
     }
 
     /** Takes a final checkpoint on clean shutdown if any entries were applied since the last one. */
     @Override
     public void onClose() {
-        checkpointer.hurry();
-        renewals.giveUp();
-        if (applying || hold.mustHold()) {
+        checkpointer.beginShutdown();
+        compactions.abort();
+        if (applying || barrier.shouldPause()) {
             return;
         }
         // If a snapshot is pending, the log was already reset and the old state can no longer be checkpointed.
-        takeArrived();
-        leaving.awaitAll();
-        long index = applied.get();
+        installPendingSnapshot();
+        retiredStores.awaitAll();
+        long index = appliedIndex.get();
         if (index > lastIndex) {
             capture(index, clock.nanoTime());
         }
@@ -189,6 +189,6 @@ final class CheckpointAgent implements Agent {
 
     @Override
     public String roleName() {
-        return apply.roleName();
+        return applyAgent.roleName();
     }
 }

@@ -2,7 +2,7 @@ package io.grape.store.checkpoint;
 
 /** Checkpoint and snapshot statistics of one group. Any thread may read them; values may be slightly stale. */
 public final class CheckpointCounters {
-    private volatile long taken;
+    private volatile long completed;
     private volatile long failed;
     private volatile long lastIndex;
     private volatile long lastDurationNs;
@@ -16,15 +16,15 @@ public final class CheckpointCounters {
     private volatile long rejectedBlocks;
     private volatile long sentBytes;
     private volatile long throttled;
-    private volatile int sending;
+    private volatile int activeStreams;
     private volatile boolean underRepair;
-    private volatile boolean left;
-    private volatile boolean hasAny;
+    private volatile boolean removed;
+    private volatile boolean hasCheckpoint;
     private volatile long durableAtNs;
 
     /** Returns the number of checkpoints made durable. */
-    public long taken() {
-        return taken;
+    public long completed() {
+        return completed;
     }
 
     /** Returns the number of checkpoints and incoming snapshots that could not be written. */
@@ -93,13 +93,13 @@ public final class CheckpointCounters {
     }
 
     /** Returns the number of followers currently receiving a snapshot. */
-    public int sending() {
-        return sending;
+    public int activeStreams() {
+        return activeStreams;
     }
 
-    void sending(int streams) {
-        if (sending != streams) {
-            sending = streams;
+    void activeStreams(int streams) {
+        if (activeStreams != streams) {
+            activeStreams = streams;
         }
     }
 
@@ -109,17 +109,17 @@ public final class CheckpointCounters {
     }
 
     /** Returns whether this node had been removed from the group at startup. */
-    boolean hasLeft() {
-        return left;
+    boolean isRemoved() {
+        return removed;
     }
 
-    void left() {
-        left = true;
+    void markRemoved() {
+        removed = true;
     }
 
-    void underRepair(boolean is) {
-        if (underRepair != is) {
-            underRepair = is;
+    void setUnderRepair(boolean value) {
+        if (underRepair != value) {
+            underRepair = value;
         }
     }
 
@@ -129,24 +129,24 @@ public final class CheckpointCounters {
      * @param nowNs current time on the clock used for checkpoints
      */
     public long ageNs(long nowNs) {
-        return hasAny ? Math.max(0, nowNs - durableAtNs) : 0;
+        return hasCheckpoint ? Math.max(0, nowNs - durableAtNs) : 0;
     }
 
-    void durableSince(long atNs) {
+    void setDurableAt(long atNs) {
         durableAtNs = atNs;
-        hasAny = true;
+        hasCheckpoint = true;
     }
 
-    void captured(long stallNs) {
+    void recordCapture(long stallNs) {
         maxStallNs = Math.max(maxStallNs, stallNs);
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    void durable(long index, long durationNs, long bytes) {
+    void recordCheckpoint(long index, long durationNs, long bytes) {
         lastIndex = index;
         lastDurationNs = durationNs;
         manifestBytes = bytes;
-        taken++;
+        completed++;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
@@ -160,9 +160,9 @@ public final class CheckpointCounters {
         installed++;
     }
 
-    void incoming(long held, long total) {
-        incomingBytes = held;
-        incomingTotalBytes = total;
+    void setIncomingProgress(long availableBytes, long totalBytes) {
+        incomingBytes = availableBytes;
+        incomingTotalBytes = totalBytes;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer

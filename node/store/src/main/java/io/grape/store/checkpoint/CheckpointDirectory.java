@@ -33,41 +33,41 @@ final class CheckpointDirectory {
     static final String SUFFIX = ".checkpoint";
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointDirectory.class);
-    private static final String TEMPORARY = ".next";
-    private static final String NOTE = ".damage";
+    private static final String TEMPORARY_SUFFIX = ".next";
+    private static final String CORRUPTION_MARKER_SUFFIX = ".damage";
     private static final Pattern STORE_NAME = Pattern.compile("(\\d{1,9})(?:([@~])(\\d{1,18}))?");
 
     private final Path directory;
     private final Path collections;
     private final CheckpointFiles files;
-    private final CheckpointStep.Listener steps;
+    private final CheckpointStep.Listener stepListener;
     private long newestIndex;
-    private boolean damaged;
+    private boolean corrupt;
 
     /**
      * The result of scanning the manifests.
      *
      * @param manifest the latest valid manifest, or null
-     * @param damage the error for the latest corrupt manifest encountered, or null
+     * @param corruption the error for the latest corrupt manifest encountered, or null
      * @param highestIndex the highest index of any manifest, valid or not, or 0 if there is none
      */
-    record Found(
-            @Nullable CheckpointManifest manifest, @Nullable FaultException damage, long highestIndex) {}
+    record ScanResult(
+            @Nullable CheckpointManifest manifest, @Nullable FaultException corruption, long highestIndex) {}
 
     /**
      * @param directory directory of the manifests; created if missing
      * @param collections parent of the group's store directories; created if missing
      */
-    CheckpointDirectory(Path directory, Path collections, CheckpointFiles files, CheckpointStep.Listener steps) {
+    CheckpointDirectory(Path directory, Path collections, CheckpointFiles files, CheckpointStep.Listener stepListener) {
         this.directory = directory;
         this.collections = collections;
         this.files = files;
-        this.steps = steps;
+        this.stepListener = stepListener;
         try {
-            files.makeDirectories(directory);
-            files.makeDirectories(collections);
+            files.createDirectories(directory);
+            files.createDirectories(collections);
         } catch (IOException ex) {
-            throw failed("cannot create " + directory + " or " + collections, ex);
+            throw ioFailure("cannot create " + directory + " or " + collections, ex);
         }
     }
 
@@ -96,11 +96,11 @@ final class CheckpointDirectory {
      */
     @Nullable
     CheckpointManifest newest() {
-        Found found = find();
-        if (found.manifest() == null && found.damage() != null) {
-            throw found.damage();
+        ScanResult result = scan();
+        if (result.manifest() == null && result.corruption() != null) {
+            throw result.corruption();
         }
-        return found.manifest();
+        return result.manifest();
     }
 
     /** Returns the modification time of a manifest file. */
@@ -108,36 +108,36 @@ final class CheckpointDirectory {
         try {
             return Files.getLastModifiedTime(path(index)).toMillis();
         } catch (IOException ex) {
-            throw failed("cannot read the modification time of " + path(index), ex);
+            throw ioFailure("cannot read the modification time of " + path(index), ex);
         }
     }
 
     /** Reads the manifests from newest to oldest until one is valid. */
-    synchronized Found find() {
-        FaultException damage = null;
-        List<Path> all = new ArrayList<>(list(SUFFIX));
-        Collections.reverse(all);
-        long highest = all.isEmpty() ? 0 : indexOf(all.getFirst());
-        for (Path file : all) {
+    synchronized ScanResult scan() {
+        FaultException corruption = null;
+        List<Path> paths = new ArrayList<>(list(SUFFIX));
+        Collections.reverse(paths);
+        long highest = paths.isEmpty() ? 0 : indexOf(paths.getFirst());
+        for (Path file : paths) {
             try {
-                requireNoNote(file);
+                requireNotMarkedCorrupt(file);
                 CheckpointManifest manifest = CheckpointManifest.decode(files.read(file), file);
                 newestIndex = manifest.index();
-                return new Found(manifest, damage, highest);
+                return new ScanResult(manifest, corruption, highest);
             } catch (FaultException ex) {
                 if (ex.code() != ErrorCode.DATA_CORRUPT) {
                     throw ex;
                 }
                 LOG.error("Checkpoint corrupt: file={} error=\"{}\"", file, ex.getMessage());
-                damage = damage == null ? ex : damage;
+                corruption = corruption == null ? ex : corruption;
             } catch (VectorsException ex) {
                 FaultException unreadable = unreadable(file, ex);
-                damage = damage == null ? unreadable : damage;
+                corruption = corruption == null ? unreadable : corruption;
             } catch (IOException ex) {
-                throw failed("cannot read " + file, ex);
+                throw ioFailure("cannot read " + file, ex);
             }
         }
-        return new Found(null, damage, highest);
+        return new ScanResult(null, corruption, highest);
     }
 
     /**
@@ -145,7 +145,7 @@ final class CheckpointDirectory {
      */
     private static FaultException unreadable(Path file, VectorsException cause) {
         if (cause.reason() != Reason.CORRUPT_FILE) {
-            throw failed("cannot read " + file, cause);
+            throw ioFailure("cannot read " + file, cause);
         }
         LOG.error("Checkpoint unreadable: file={} error=\"{}\"", file, cause.getMessage());
         return new FaultException(
@@ -158,17 +158,17 @@ final class CheckpointDirectory {
         return digits.matches("\\d{1,19}") ? Long.parseLong(digits) : 0;
     }
 
-    private static Path note(Path manifest) {
-        return manifest.resolveSibling(manifest.getFileName() + NOTE);
+    private static Path markerPath(Path manifest) {
+        return manifest.resolveSibling(manifest.getFileName() + CORRUPTION_MARKER_SUFFIX);
     }
 
-    private void requireNoNote(Path manifest) throws IOException {
-        Path note = note(manifest);
-        if (list(SUFFIX + NOTE).contains(note)) {
+    private void requireNotMarkedCorrupt(Path manifest) throws IOException {
+        Path marker = markerPath(manifest);
+        if (list(SUFFIX + CORRUPTION_MARKER_SUFFIX).contains(marker)) {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.DATA_CORRUPT,
-                    new String(files.read(note), StandardCharsets.UTF_8) + "; detected by an earlier process and recorded in " + note,
+                    new String(files.read(marker), StandardCharsets.UTF_8) + "; detected by an earlier process and recorded in " + marker,
                     null);
         }
     }
@@ -177,18 +177,18 @@ final class CheckpointDirectory {
      * Durably marks all checkpoints as corrupt, and blocks new ones, which would give the corrupt data valid
      * checksums.
      *
-     * @param damage describes the corruption; a failure to write the markers is added to it as suppressed
+     * @param corruption describes the corruption; a failure to write the markers is added to it as suppressed
      */
-    synchronized void noteDamage(FaultException damage) {
-        damaged = true;
+    synchronized void markCorrupt(FaultException corruption) {
+        corrupt = true;
         try {
             for (Path file : list(SUFFIX)) {
-                files.write(note(file), String.valueOf(damage.getMessage()).getBytes(StandardCharsets.UTF_8));
-                files.force(note(file));
+                files.write(markerPath(file), String.valueOf(corruption.getMessage()).getBytes(StandardCharsets.UTF_8));
+                files.sync(markerPath(file));
             }
-            files.forceDirectory(directory);
+            files.syncDirectory(directory);
         } catch (IOException | FaultException ex) {
-            damage.addSuppressed(ex);
+            corruption.addSuppressed(ex);
         }
     }
 
@@ -203,11 +203,11 @@ final class CheckpointDirectory {
             for (Path file : list(SUFFIX)) {
                 files.delete(file);
             }
-            files.forceDirectory(directory);
-            for (Path file : list(SUFFIX + NOTE)) {
+            files.syncDirectory(directory);
+            for (Path file : list(SUFFIX + CORRUPTION_MARKER_SUFFIX)) {
                 files.delete(file);
             }
-            for (Path store : stores()) {
+            for (Path store : listStores()) {
                 String name = store.getFileName().toString();
                 if (!STORE_NAME.matcher(name).matches() || name.indexOf('@') >= 0) {
                     continue;
@@ -216,17 +216,17 @@ final class CheckpointDirectory {
                     files.delete(store);
                     continue;
                 }
-                Path aside = collections.resolve(name + "@" + index);
-                if (Files.exists(aside)) {
+                Path salvagePath = collections.resolve(name + "@" + index);
+                if (Files.exists(salvagePath)) {
                     files.delete(store);
                 } else {
-                    files.rename(store, aside);
+                    files.rename(store, salvagePath);
                 }
             }
-            files.forceDirectory(collections);
+            files.syncDirectory(collections);
             newestIndex = 0;
         } catch (IOException ex) {
-            throw failed("cannot discard the checkpoints in " + directory, ex);
+            throw ioFailure("cannot discard the checkpoints in " + directory, ex);
         }
     }
 
@@ -237,7 +237,7 @@ final class CheckpointDirectory {
      * @throws FaultException with {@code RETRY} severity if the disk is full, or {@code FAIL_NODE} if a sync fails
      */
     synchronized boolean write(CheckpointManifest manifest) {
-        if (damaged || manifest.index() <= newestIndex) {
+        if (corrupt || manifest.index() <= newestIndex) {
             return false;
         }
         stage(manifest);
@@ -247,32 +247,32 @@ final class CheckpointDirectory {
 
     /** Writes and syncs a manifest under a temporary name, which recovery ignores. */
     synchronized void stage(CheckpointManifest manifest) {
-        Path temporary = temporary(manifest.index());
+        Path temporary = temporaryPath(manifest.index());
         writeTemporary(temporary, manifest);
-        steps.reached(CheckpointStep.MANIFEST_WRITTEN);
+        stepListener.reached(CheckpointStep.MANIFEST_WRITTEN);
         try {
-            files.force(temporary);
+            files.sync(temporary);
         } catch (IOException ex) {
-            throw failed("cannot sync checkpoint " + temporary, ex);
+            throw ioFailure("cannot sync checkpoint " + temporary, ex);
         }
-        steps.reached(CheckpointStep.MANIFEST_FORCED);
+        stepListener.reached(CheckpointStep.MANIFEST_SYNCED);
     }
 
     /** Durably renames a staged manifest to its final name. */
     synchronized void publish(CheckpointManifest manifest) {
         try {
-            files.rename(temporary(manifest.index()), path(manifest.index()));
-            steps.reached(CheckpointStep.MANIFEST_RENAMED);
-            files.forceDirectory(directory);
+            files.rename(temporaryPath(manifest.index()), path(manifest.index()));
+            stepListener.reached(CheckpointStep.MANIFEST_RENAMED);
+            files.syncDirectory(directory);
         } catch (IOException ex) {
-            throw failed("cannot publish checkpoint " + path(manifest.index()), ex);
+            throw ioFailure("cannot publish checkpoint " + path(manifest.index()), ex);
         }
         newestIndex = manifest.index();
-        steps.reached(CheckpointStep.MANIFEST_DURABLE);
+        stepListener.reached(CheckpointStep.MANIFEST_DURABLE);
     }
 
-    private Path temporary(long index) {
-        return directory.resolve(path(index).getFileName() + TEMPORARY);
+    private Path temporaryPath(long index) {
+        return directory.resolve(path(index).getFileName() + TEMPORARY_SUFFIX);
     }
 
     private void writeTemporary(Path temporary, CheckpointManifest manifest) {
@@ -287,8 +287,8 @@ final class CheckpointDirectory {
                     ex);
             try {
                 files.delete(temporary);
-            } catch (IOException again) {
-                fault.addSuppressed(again);
+            } catch (IOException deleteFailure) {
+                fault.addSuppressed(deleteFailure);
             }
             throw fault;
         }
@@ -298,59 +298,59 @@ final class CheckpointDirectory {
      * Deletes other manifests, stale temporary files and the directories of stores dropped before the given
      * checkpoint. Keeps the directories of newer collections and incoming snapshots.
      */
-    synchronized void removeOthers(CheckpointManifest kept, Supplier<Set<String>> alsoInUse) {
-        if (kept.index() < newestIndex) {
+    synchronized void removeObsolete(CheckpointManifest current, Supplier<Set<String>> alsoInUse) {
+        if (current.index() < newestIndex) {
             return;
         }
-        int nextCollectionId = StateCodec.nextCollectionId(kept.state());
+        int nextCollectionId = StateCodec.nextCollectionId(current.state());
         try {
             for (Path file : list(SUFFIX)) {
-                if (!file.equals(path(kept.index()))) {
+                if (!file.equals(path(current.index()))) {
                     files.delete(file);
                 }
             }
-            for (Path file : list(SUFFIX + NOTE)) {
-                if (!file.equals(note(path(kept.index())))) {
+            for (Path file : list(SUFFIX + CORRUPTION_MARKER_SUFFIX)) {
+                if (!file.equals(markerPath(path(current.index())))) {
                     files.delete(file);
                 }
             }
-            for (Path file : list(TEMPORARY)) {
+            for (Path file : list(TEMPORARY_SUFFIX)) {
                 // A temporary file with a higher index belongs to a snapshot that awaits installation.
-                if (file.compareTo(temporary(kept.index())) <= 0) {
+                if (file.compareTo(temporaryPath(current.index())) <= 0) {
                     files.delete(file);
                 }
             }
             // Make the manifest deletions durable before deleting the stores that they reference.
-            files.forceDirectory(directory);
-            List<Path> stores = stores();
+            files.syncDirectory(directory);
+            List<Path> stores = listStores();
             // Query the stores in use after listing, so that a concurrently created store is never deleted.
-            Set<String> named = new HashSet<>(alsoInUse.get());
-            kept.stores().forEach(store -> named.add(store.directoryName()));
+            Set<String> referenced = new HashSet<>(alsoInUse.get());
+            current.stores().forEach(store -> referenced.add(store.directoryName()));
             for (Path path : stores) {
                 String name = path.getFileName().toString();
-                if (!named.contains(name) && isOfThePast(name, nextCollectionId, kept.index())) {
+                if (!referenced.contains(name) && isObsolete(name, nextCollectionId, current.index())) {
                     files.delete(path);
                 }
             }
-            steps.reached(CheckpointStep.OLD_REMOVED);
+            stepListener.reached(CheckpointStep.OLD_REMOVED);
         } catch (IOException ex) {
-            throw failed("cannot delete obsolete checkpoint files in " + directory, ex);
+            throw ioFailure("cannot delete obsolete checkpoint files in " + directory, ex);
         }
     }
 
-    private static boolean isOfThePast(String name, int nextCollectionId, long index) {
-        Matcher parts = STORE_NAME.matcher(name);
-        if (!parts.matches()) {
+    private static boolean isObsolete(String name, int nextCollectionId, long index) {
+        Matcher matcher = STORE_NAME.matcher(name);
+        if (!matcher.matches()) {
             return false;
         }
-        if (parts.group(2) == null) {
-            return Integer.parseInt(parts.group(1)) < nextCollectionId;
+        if (matcher.group(2) == null) {
+            return Integer.parseInt(matcher.group(1)) < nextCollectionId;
         }
-        return parts.group(2).equals("~") || Long.parseLong(parts.group(3)) <= index;
+        return matcher.group(2).equals("~") || Long.parseLong(matcher.group(3)) <= index;
     }
 
     /** Returns the path for a new store, after deleting anything that an earlier attempt left there. */
-    Path emptyStore(String name) {
+    Path prepareStorePath(String name) {
         Path path = collections.resolve(name);
         if (Files.exists(path)) {
             removeLeftover(path);
@@ -367,7 +367,7 @@ final class CheckpointDirectory {
                 files.delete(path);
             }
         } catch (IOException ex) {
-            throw failed("cannot delete " + path, ex);
+            throw ioFailure("cannot delete " + path, ex);
         }
     }
 
@@ -375,20 +375,20 @@ final class CheckpointDirectory {
      * Deletes temporary files and unreferenced stores during startup. Keeps the stores of newer snapshots, whose
      * transfer may resume.
      */
-    void removeAllBut(Set<String> named, long index) {
+    void removeUnreferenced(Set<String> referenced, long index) {
         try {
-            for (Path file : list(TEMPORARY)) {
+            for (Path file : list(TEMPORARY_SUFFIX)) {
                 files.delete(file);
             }
-            removeNotesOfNothing();
-            for (Path path : stores()) {
+            removeOrphanedMarkers();
+            for (Path path : listStores()) {
                 String name = path.getFileName().toString();
-                if (!named.contains(name) && isOfThePast(name, Integer.MAX_VALUE, index)) {
+                if (!referenced.contains(name) && isObsolete(name, Integer.MAX_VALUE, index)) {
                     files.delete(path);
                 }
             }
         } catch (IOException ex) {
-            throw failed("cannot delete unreferenced stores in " + collections, ex);
+            throw ioFailure("cannot delete unreferenced stores in " + collections, ex);
         }
     }
 
@@ -396,19 +396,19 @@ final class CheckpointDirectory {
      * Deletes markers left by a crash during {@link #discardAll}, which would invalidate a later checkpoint with the
      * same index.
      */
-    private void removeNotesOfNothing() throws IOException {
-        Set<Path> noted = new HashSet<>();
-        list(SUFFIX).forEach(manifest -> noted.add(note(manifest)));
-        for (Path file : list(SUFFIX + NOTE)) {
-            if (!noted.contains(file)) {
+    private void removeOrphanedMarkers() throws IOException {
+        Set<Path> validMarkers = new HashSet<>();
+        list(SUFFIX).forEach(manifest -> validMarkers.add(markerPath(manifest)));
+        for (Path file : list(SUFFIX + CORRUPTION_MARKER_SUFFIX)) {
+            if (!validMarkers.contains(file)) {
                 files.delete(file);
             }
         }
     }
 
-    private List<Path> stores() throws IOException {
-        try (Stream<Path> all = Files.list(collections)) {
-            return all.toList();
+    private List<Path> listStores() throws IOException {
+        try (Stream<Path> paths = Files.list(collections)) {
+            return paths.toList();
         }
     }
 
@@ -416,11 +416,11 @@ final class CheckpointDirectory {
         try {
             return files.list(directory, suffix);
         } catch (IOException ex) {
-            throw failed("cannot list " + directory, ex);
+            throw ioFailure("cannot list " + directory, ex);
         }
     }
 
-    static FaultException failed(String what, Exception cause) {
-        return new FaultException(FaultException.Severity.FAIL_NODE, ErrorCode.IO_FAILURE, what + ": " + cause, cause);
+    static FaultException ioFailure(String description, Exception cause) {
+        return new FaultException(FaultException.Severity.FAIL_NODE, ErrorCode.IO_FAILURE, description + ": " + cause, cause);
     }
 }

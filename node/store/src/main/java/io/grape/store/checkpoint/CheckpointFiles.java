@@ -28,7 +28,7 @@ interface CheckpointFiles {
     void write(Path file, byte[] bytes) throws IOException;
 
     /** Durably creates a directory and its parents, unless they exist. */
-    void makeDirectories(Path directory) throws IOException;
+    void createDirectories(Path directory) throws IOException;
 
     /** Writes the remaining bytes at a file position, creating the file if necessary. */
     void writeAt(Path file, ByteBuffer bytes, long position) throws IOException;
@@ -39,16 +39,16 @@ interface CheckpointFiles {
      * @throws io.grape.vectors.model.VectorsException with {@code IO_FAILED}, which is fatal because the disk
      *     contents are then unknown
      */
-    void forceStore(StoreImage image);
+    void syncStore(StoreImage image);
 
     /** Syncs a file's contents. */
-    void force(Path file) throws IOException;
+    void sync(Path file) throws IOException;
 
     /** Atomically renames a file, replacing any existing target. */
     void rename(Path from, Path to) throws IOException;
 
     /** Syncs a directory's entries. */
-    void forceDirectory(Path directory) throws IOException;
+    void syncDirectory(Path directory) throws IOException;
 
     /** Deletes a file or directory recursively. */
     void delete(Path path) throws IOException;

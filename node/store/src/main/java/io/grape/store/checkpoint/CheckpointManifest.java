@@ -3,7 +3,7 @@ package io.grape.store.checkpoint;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
@@ -87,8 +87,8 @@ public record CheckpointManifest(
         for (int i = 0; i < stores.size(); i++) {
             StoreSection store = stores.get(i);
             byte[] manifest = manifests.get(i);
-            bytes.putInt(store.collectionId()).putInt(store.shape().dimension());
-            bytes.putInt(store.shape().metric().code()).putInt(manifest.length).putLong(store.installedAt());
+            bytes.putInt(store.collectionId()).putInt(store.params().dimension());
+            bytes.putInt(store.params().metric().code()).putInt(manifest.length).putLong(store.installedAt());
             bytes.put(manifest);
             for (int[] file : store.checksums()) {
                 for (int crc : file) {
@@ -109,7 +109,7 @@ public record CheckpointManifest(
     public static CheckpointManifest decode(byte[] content, Path path) {
         ByteBuffer bytes = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
         if (content.length < HEADER_BYTES + Integer.BYTES) {
-            throw damaged(path, 0, "at least " + (HEADER_BYTES + Integer.BYTES) + " bytes", content.length + " bytes");
+            throw corruptionError(path, 0, "at least " + (HEADER_BYTES + Integer.BYTES) + " bytes", content.length + " bytes");
         }
         expect(path, 0, MAGIC, bytes.getLong(0));
         int version = bytes.getInt(8);
@@ -121,8 +121,8 @@ public record CheckpointManifest(
                     null);
         }
         expect(path, LENGTH_OFFSET, content.length, bytes.getInt(LENGTH_OFFSET));
-        int crcAt = content.length - Integer.BYTES;
-        expect(path, crcAt, crc(content, crcAt), bytes.getInt(crcAt));
+        int crcOffset = content.length - Integer.BYTES;
+        expect(path, crcOffset, crc(content, crcOffset), bytes.getInt(crcOffset));
         try {
             return read(bytes, path);
         } catch (BufferUnderflowException | IllegalArgumentException | VectorsException ex) {
@@ -143,8 +143,8 @@ public record CheckpointManifest(
         int membershipBytes = bytes.getInt();
         int stateBytes = bytes.getInt();
         int stores = bytes.getInt();
-        byte[] membership = take(bytes, membershipBytes);
-        byte[] state = take(bytes, stateBytes);
+        byte[] membership = readBytes(bytes, membershipBytes);
+        byte[] state = readBytes(bytes, stateBytes);
         List<StoreSection> sections = new ArrayList<>();
         for (int i = 0; i < stores; i++) {
             sections.add(readSection(bytes, path));
@@ -158,18 +158,18 @@ public record CheckpointManifest(
     private static StoreSection readSection(ByteBuffer bytes, Path path) {
         int collectionId = bytes.getInt();
         int dimension = bytes.getInt();
-        VectorShape shape = new VectorShape(dimension, metric(bytes.getInt()));
+        VectorParams params = new VectorParams(dimension, metric(bytes.getInt()));
         int manifestBytes = bytes.getInt();
         long installedAt = bytes.getLong();
-        StoreManifest manifest = StoreManifest.decode(take(bytes, manifestBytes), path);
-        StoreImage image = StoreImage.of(path, shape, manifest);
+        StoreManifest manifest = StoreManifest.decode(readBytes(bytes, manifestBytes), path);
+        StoreImage image = StoreImage.of(path, params, manifest);
         // Every file has at least one checksum, which bounds the allocation below.
         if ((long) image.fileCount() * Integer.BYTES > bytes.remaining()) {
             throw new BufferUnderflowException();
         }
         int[][] checksums = new int[image.fileCount()][];
         for (int file = 0; file < checksums.length; file++) {
-            int blocks = StoreSection.blocks(image.fileBytes(file));
+            int blocks = StoreSection.blockCount(image.fileBytes(file));
             if (blocks < 1 || (long) blocks * Integer.BYTES > bytes.remaining()) {
                 throw new BufferUnderflowException();
             }
@@ -178,16 +178,16 @@ public record CheckpointManifest(
                 checksums[file][block] = bytes.getInt();
             }
         }
-        return new StoreSection(collectionId, installedAt, shape, manifest, checksums);
+        return new StoreSection(collectionId, installedAt, params, manifest, checksums);
     }
 
-    private static byte[] take(ByteBuffer bytes, int length) {
+    private static byte[] readBytes(ByteBuffer bytes, int length) {
         if (length < 0 || length > bytes.remaining()) {
             throw new BufferUnderflowException();
         }
-        byte[] taken = new byte[length];
-        bytes.get(taken);
-        return taken;
+        byte[] result = new byte[length];
+        bytes.get(result);
+        return result;
     }
 
     private static Metric metric(int code) {
@@ -200,7 +200,7 @@ public record CheckpointManifest(
     }
 
     /** Returns the length declared in a manifest header, or 0 if the magic number or length is invalid. */
-    static int claimedLength(ByteBuffer header) {
+    static int declaredLength(ByteBuffer header) {
         int length = header.order(ByteOrder.LITTLE_ENDIAN).getInt(LENGTH_OFFSET);
         boolean plausible = header.getLong(0) == MAGIC && length > HEADER_BYTES && length <= MAX_BYTES;
         return plausible ? length : 0;
@@ -214,11 +214,11 @@ public record CheckpointManifest(
 
     private static void expect(Path path, long offset, long expected, long actual) {
         if (expected != actual) {
-            throw damaged(path, offset, "0x" + Long.toHexString(expected), "0x" + Long.toHexString(actual));
+            throw corruptionError(path, offset, "0x" + Long.toHexString(expected), "0x" + Long.toHexString(actual));
         }
     }
 
-    static FaultException damaged(Path path, long offset, String expected, String actual) {
+    static FaultException corruptionError(Path path, long offset, String expected, String actual) {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 ErrorCode.DATA_CORRUPT,

@@ -13,10 +13,10 @@ package io.grape.store.checkpoint;
 public record CheckpointPolicy(
         long entries, long journalBytes, long intervalNs, long minIntervalNs, Trailing trailing) {
     /** Number of distinct stagger offsets. */
-    private static final int PLACES = 1024;
+    private static final int STAGGER_SLOTS = 1024;
 
     /** Maximum fraction by which staggering lowers a threshold. */
-    private static final double SPREAD = 1.0 / 3;
+    private static final double MAX_STAGGER_FRACTION = 1.0 / 3;
 
     /**
      * Limits the log retained before a checkpoint. The smaller limit applies.
@@ -45,24 +45,24 @@ public record CheckpointPolicy(
      * and a journal, so equal thresholds would make them all sync at once.
      */
     public CheckpointPolicy staggered(int groupId) {
-        double sooner = SPREAD * (groupId % PLACES) / PLACES;
+        double reduction = MAX_STAGGER_FRACTION * (groupId % STAGGER_SLOTS) / STAGGER_SLOTS;
         return new CheckpointPolicy(
                 entries,
-                journalBytes - (long) (sooner * journalBytes),
-                intervalNs - (long) (sooner * intervalNs),
+                journalBytes - (long) (reduction * journalBytes),
+                intervalNs - (long) (reduction * intervalNs),
                 minIntervalNs,
                 trailing);
     }
 
     /** Returns whether a checkpoint is due. */
-    boolean isDue(long entriesSince, long bytesSince, long nsSince) {
+    boolean isDue(long entriesSince, long bytesSince, long elapsedNs) {
         return entriesSince > 0
-                && nsSince >= minIntervalNs
-                && (isLong(entriesSince, bytesSince) || nsSince >= intervalNs);
+                && elapsedNs >= minIntervalNs
+                && (exceedsLogLimit(entriesSince, bytesSince) || elapsedNs >= intervalNs);
     }
 
     /** Returns whether log growth alone requires a checkpoint, regardless of the entry types. */
-    boolean isLong(long entriesSince, long bytesSince) {
+    boolean exceedsLogLimit(long entriesSince, long bytesSince) {
         return entriesSince >= entries || bytesSince >= journalBytes;
     }
 }

@@ -4,7 +4,7 @@ import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.core.RaftLog;
 import io.grape.store.state.CollectionStore;
-import io.grape.store.state.NoStore;
+import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
@@ -42,72 +42,72 @@ final class CheckpointRecovery {
      * peers can supply the state.
      *
      * @param log the group's log, which must continue from the checkpoint
-     * @param anew given the lost index, resets the log and marks it as under repair; null if there are no peers
+     * @param startRepair given the lost index, resets the log and marks it as under repair; null if there are no peers
      * @return the checkpoint, or null if the state must come from the log or from peers
      * @throws FaultException with {@code DATA_CORRUPT} if recovery is impossible; no files are deleted in that case
      */
     @Nullable
-    Checkpoint recover(StateMachine machine, RaftLog log, @Nullable LongConsumer anew) {
-        CheckpointDirectory.Found found = directory.find();
+    Checkpoint recover(StateMachine machine, RaftLog log, @Nullable LongConsumer startRepair) {
+        CheckpointDirectory.ScanResult scan = directory.scan();
         try {
-            return load(machine, log, found);
-        } catch (FaultException damage) {
-            if (damage.code() != ErrorCode.DATA_CORRUPT) {
-                throw damage;
+            return load(machine, log, scan);
+        } catch (FaultException corruption) {
+            if (corruption.code() != ErrorCode.DATA_CORRUPT) {
+                throw corruption;
             }
-            doWithout(found.highestIndex(), log, anew, damage);
+            discardCorrupt(scan.highestIndex(), log, startRepair, corruption);
             return null;
         }
     }
 
-    private void doWithout(long index, RaftLog log, @Nullable LongConsumer anew, FaultException damage) {
+    private void discardCorrupt(long index, RaftLog log, @Nullable LongConsumer startRepair, FaultException corruption) {
         if (log.firstIndex() == 1 && log.lastIndex() >= index) {
             LOG.error(
                     "Checkpoint discarded: file={} error=\"{}\". Replaying the full log; check the disk",
                     directory.path(index),
-                    damage.getMessage());
+                    corruption.getMessage());
             directory.discardAll(index);
-            directory.removeAllBut(Set.of(), 0);
+            directory.removeUnreferenced(Set.of(), 0);
             return;
         }
-        if (anew == null) {
+        if (startRepair == null) {
             throw new FaultException(
-                    damage.severity(),
-                    damage.code(),
-                    damage.getMessage() + ". This node has no peers to recover from, and its log starts at entry " + log.firstIndex() + ". Check the disk and restore a backup to an empty directory with './grape restore'. " + "No files were changed",
-                    damage);
+                    corruption.severity(),
+                    corruption.code(),
+                    corruption.getMessage() + ". This node has no peers to recover from, and its log starts at entry " + log.firstIndex() + ". Check the disk and restore a backup to an empty directory with './grape restore'. " + "No files were changed",
+                    corruption);
         }
         LOG.error(
                 "Checkpoint discarded: file={} error=\"{}\". This replica will not vote or lead " + "until it has recovered from its peers; check the disk",
                 directory.path(index),
-                damage.getMessage());
+                corruption.getMessage());
         // Reset the log first, so that a restart after a crash here detects the corruption again.
-        anew.accept(index);
+        startRepair.accept(index);
         directory.discardAll(index);
     }
 
-    private @Nullable Checkpoint load(StateMachine machine, RaftLog log, CheckpointDirectory.Found found) {
-        CheckpointManifest manifest = found.manifest();
-        if (manifest == null && found.damage() != null) {
-            throw found.damage();
+    private @Nullable Checkpoint load(StateMachine machine, RaftLog log, CheckpointDirectory.ScanResult scan) {
+        CheckpointManifest manifest = scan.manifest();
+        if (manifest == null && scan.corruption() != null) {
+            throw scan.corruption();
         }
         long index = manifest == null ? 0 : manifest.index();
         if (log.firstIndex() > index + 1) {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.DATA_CORRUPT,
-                    (found.damage() == null ? "" : found.damage().getMessage() + "; ") + "the log starts at entry " + log.firstIndex() + ", but the latest valid checkpoint " + directory.path(index) + " ends at entry " + index + ": entries " + (index + 1) + " to " + (log.firstIndex() - 1) + " are missing",
-                    found.damage());
+                    (scan.corruption() == null ? "" : scan.corruption().getMessage() + "; ") + "the log starts at entry " + log.firstIndex() + ", but the latest valid checkpoint " + directory.path(index) + " ends at entry " + index + ": entries " + (index + 1) + " to " + (log.firstIndex() - 1) + " are missing",
+                    scan.corruption());
         }
         if (manifest == null) {
-            directory.removeAllBut(Set.of(), 0);
+            directory.removeUnreferenced(Set.of(), 0);
             return null;
         }
-        Map<Integer, CollectionStore> stores = open(manifest);
-        Set<String> named = new HashSet<>();
-        manifest.stores().forEach(store -> named.add(store.directoryName()));
-        directory.removeAllBut(named, index);
-        machine.load(manifest.index(), manifest.state(), id -> stores.getOrDefault(id, NoStore.INSTANCE));
+        Map<Integer, CollectionStore> stores = openStores(manifest);
+        Set<String> referenced = new HashSet<>();
+        manifest.stores().forEach(store -> referenced.add(store.directoryName()));
+        directory.removeUnreferenced(referenced, index);
+        machine.load(manifest.index(), manifest.state(), id -> stores.getOrDefault(id, PlaceholderStore.INSTANCE));
         LOG.info(
                 "Checkpoint loaded: group={} index={} term={} collections={} points={}",
                 manifest.groupId(),
@@ -119,7 +119,7 @@ final class CheckpointRecovery {
     }
 
     /** Opens all stores in a manifest. On failure, closes those already opened. */
-    Map<Integer, CollectionStore> open(CheckpointManifest manifest) {
+    Map<Integer, CollectionStore> openStores(CheckpointManifest manifest) {
         Map<Integer, CollectionStore> stores = new TreeMap<>();
         try {
             for (StoreSection section : manifest.stores()) {
@@ -132,10 +132,10 @@ final class CheckpointRecovery {
             return stores;
         } catch (InternalError ex) {
             stores.values().forEach(CollectionStore::close);
-            throw unreadable(manifest, ex);
+            throw diagnoseMappingFault(manifest, ex);
         } catch (VectorsException ex) {
             stores.values().forEach(CollectionStore::close);
-            throw notOpened(manifest, ex);
+            throw openFailure(manifest, ex);
         } catch (RuntimeException ex) {
             stores.values().forEach(CollectionStore::close);
             throw ex;
@@ -146,22 +146,22 @@ final class CheckpointRecovery {
      * Rereads the files after a fault on a mapped page. Reports corruption only if the reads confirm it, and
      * otherwise rethrows.
      */
-    private FaultException unreadable(CheckpointManifest manifest, InternalError cause) {
+    private FaultException diagnoseMappingFault(CheckpointManifest manifest, InternalError cause) {
         try {
             for (StoreSection section : manifest.stores()) {
                 new BlockChecksums().verify(section, directory.collections(), () -> true);
             }
-        } catch (FaultException damage) {
-            damage.addSuppressed(cause);
-            return damage;
-        } catch (VectorsException found) {
-            found.addSuppressed(cause);
-            return notOpened(manifest, found);
+        } catch (FaultException corruption) {
+            corruption.addSuppressed(cause);
+            return corruption;
+        } catch (VectorsException readFailure) {
+            readFailure.addSuppressed(cause);
+            return openFailure(manifest, readFailure);
         }
         throw cause;
     }
 
-    private FaultException notOpened(CheckpointManifest manifest, VectorsException cause) {
+    private FaultException openFailure(CheckpointManifest manifest, VectorsException cause) {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 codeOf(cause.reason()),

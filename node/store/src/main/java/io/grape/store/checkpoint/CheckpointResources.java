@@ -1,6 +1,6 @@
 package io.grape.store.checkpoint;
 
-import io.grape.platform.Processors;
+import io.grape.platform.CpuAffinity;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -16,42 +16,42 @@ import java.util.concurrent.TimeUnit;
  */
 public final class CheckpointResources implements AutoCloseable {
     /** Maximum number of concurrent checkpoint writes, and separately of verifications. */
-    static final int AT_A_TIME = 4;
+    static final int CONCURRENCY = 4;
 
-    private static final long IDLE_S = 5;
+    private static final long IDLE_TIMEOUT_S = 5;
 
-    private final SendLimits sending;
-    private final BlockBuffers blocks;
+    private final SnapshotSendLimiter sendLimiter;
+    private final SnapshotBlockCache blockCache;
     private final ExecutorService writers;
     private final ExecutorService verifiers;
 
     /**
-     * @param sending node-wide limits on sending snapshots
+     * @param sendLimiter node-wide limits on sending snapshots
      * @param name prefix for thread names
      */
-    public CheckpointResources(SendLimits sending, String name) {
-        this.sending = sending;
-        this.blocks = new BlockBuffers(sending.streams());
+    public CheckpointResources(SnapshotSendLimiter sendLimiter, String name) {
+        this.sendLimiter = sendLimiter;
+        this.blockCache = new SnapshotBlockCache(sendLimiter.maxStreams());
         // Keep these threads alive, because starting one would block the apply thread that submits the task.
-        this.writers = Executors.newFixedThreadPool(AT_A_TIME, Processors.unboundThreads(name + "-checkpoints"));
-        this.verifiers = threads(AT_A_TIME, name + "-verifier");
+        this.writers = Executors.newFixedThreadPool(CONCURRENCY, CpuAffinity.unboundThreads(name + "-checkpoints"));
+        this.verifiers = newOnDemandPool(CONCURRENCY, name + "-verifier");
     }
 
     /** Creates a pool whose threads start on demand and exit when idle. */
-    static ExecutorService threads(int count, String name) {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                count, count, IDLE_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Processors.unboundThreads(name));
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
+    static ExecutorService newOnDemandPool(int count, String name) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                count, count, IDLE_TIMEOUT_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), CpuAffinity.unboundThreads(name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
-    SendLimits sending() {
-        return sending;
+    SnapshotSendLimiter sendLimiter() {
+        return sendLimiter;
     }
 
     /** Returns the block cache. Pipeline thread only. */
-    BlockBuffers blocks() {
-        return blocks;
+    SnapshotBlockCache blockCache() {
+        return blockCache;
     }
 
     Executor writers() {

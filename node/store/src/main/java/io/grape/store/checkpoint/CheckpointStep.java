@@ -8,13 +8,13 @@ public enum CheckpointStep {
     /** The apply thread has captured the catalog, deduplication state and store sizes. */
     CAPTURED,
     /** The store files are synced. */
-    STORES_FORCED,
+    STORES_SYNCED,
     /** All block checksums are computed. */
     CHECKSUMMED,
     /** The manifest is written under its temporary name. */
     MANIFEST_WRITTEN,
     /** The temporary manifest is synced. */
-    MANIFEST_FORCED,
+    MANIFEST_SYNCED,
     /** The manifest is renamed to its final name. */
     MANIFEST_RENAMED,
     /** The rename is durable, which makes this the latest checkpoint. */
@@ -28,13 +28,13 @@ public enum CheckpointStep {
     /** A snapshot block has been received and written. */
     INCOMING_BLOCK,
     /** All snapshot blocks are received and synced. */
-    INCOMING_FORCED,
+    INCOMING_SYNCED,
     /** The snapshot's stores are open, and its manifest is the latest durable checkpoint. */
     INSTALLED,
     /** The apply thread has switched to the snapshot's state. */
     SWAPPED,
     /** The target directory of a backup or restore exists and is marked as unfinished. */
-    COPY_BEGUN,
+    COPY_STARTED,
     /** A block has been copied. */
     COPIED_BLOCK,
     /** A store is copied and synced. The manifest steps follow the group's last store. */

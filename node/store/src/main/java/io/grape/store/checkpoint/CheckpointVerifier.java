@@ -37,16 +37,16 @@ final class CheckpointVerifier {
     /**
      * Verifies the checkpoint, pausing after each block.
      *
-     * @param stopped returns true to stop early
+     * @param cancelled returns true to stop early
      * @throws FaultException with {@code DATA_CORRUPT} on a mismatch
      */
-    void verifySlowly(BooleanSupplier stopped) {
-        verify(stopped, () -> LockSupport.parkNanos(PAUSE_NS));
+    void verifyThrottled(BooleanSupplier cancelled) {
+        verify(cancelled, () -> LockSupport.parkNanos(PAUSE_NS));
     }
 
-    /** Verifies at full speed, unless already verified. Fails like {@link #verifySlowly}. */
+    /** Verifies at full speed, unless already verified. Fails like {@link #verifyThrottled}. */
     void requireVerified() {
-        isVerified(() -> false);
+        tryVerify(() -> false);
     }
 
     /**
@@ -54,19 +54,19 @@ final class CheckpointVerifier {
      *
      * @return whether verification completed
      */
-    boolean isVerified(BooleanSupplier stopped) {
-        verify(stopped, () -> {});
+    boolean tryVerify(BooleanSupplier cancelled) {
+        verify(cancelled, () -> {});
         return done;
     }
 
     /** Locates and records corruption that the apply thread encountered, and returns the exception to throw. */
-    FaultException blame(VectorsException found) {
+    FaultException diagnose(VectorsException cause) {
         try {
             requireVerified();
-        } catch (FaultException damage) {
-            return damage;
+        } catch (FaultException corruption) {
+            return corruption;
         }
-        return noted(found);
+        return recordCorruption(cause);
     }
 
     /** Cancels verification because a snapshot has replaced the recovered state. */
@@ -74,14 +74,14 @@ final class CheckpointVerifier {
         done = true;
     }
 
-    private FaultException noted(VectorsException found) {
-        FaultException damage = new FaultException(
-                FaultException.Severity.FAIL_NODE, ErrorCode.DATA_CORRUPT, String.valueOf(found.getMessage()), found);
-        directory.noteDamage(damage);
-        return damage;
+    private FaultException recordCorruption(VectorsException cause) {
+        FaultException corruption = new FaultException(
+                FaultException.Severity.FAIL_NODE, ErrorCode.DATA_CORRUPT, String.valueOf(cause.getMessage()), cause);
+        directory.markCorrupt(corruption);
+        return corruption;
     }
 
-    private void verify(BooleanSupplier stopped, Runnable pause) {
+    private void verify(BooleanSupplier cancelled, Runnable pause) {
         CheckpointManifest recovered = manifest;
         if (done || recovered == null) {
             return;
@@ -89,16 +89,16 @@ final class CheckpointVerifier {
         try (Arena arena = Arena.ofConfined()) {
             BlockChecksums checksums = new BlockChecksums(arena);
             for (StoreSection section : recovered.stores()) {
-                if (!checksums.verify(section, directory.collections(), () -> goesOn(stopped, pause))) {
+                if (!checksums.verify(section, directory.collections(), () -> pauseAndContinue(cancelled, pause))) {
                     return;
                 }
             }
-        } catch (FaultException damage) {
+        } catch (FaultException corruption) {
             if (done) {
                 return;
             }
-            directory.noteDamage(damage);
-            throw damage;
+            directory.markCorrupt(corruption);
+            throw corruption;
         } catch (VectorsException ex) {
             if (done) {
                 // The checkpoint is already verified or superseded, so its files may have been deleted.
@@ -107,14 +107,14 @@ final class CheckpointVerifier {
             if (ex.reason() != Reason.CORRUPT_FILE) {
                 throw ex;
             }
-            throw noted(ex);
+            throw recordCorruption(ex);
         }
         done = true;
         LOG.info("Checkpoint verified: group={} index={}", recovered.groupId(), recovered.index());
     }
 
-    private boolean goesOn(BooleanSupplier stopped, Runnable pause) {
+    private boolean pauseAndContinue(BooleanSupplier cancelled, Runnable pause) {
         pause.run();
-        return !done && !stopped.getAsBoolean();
+        return !done && !cancelled.getAsBoolean();
     }
 }

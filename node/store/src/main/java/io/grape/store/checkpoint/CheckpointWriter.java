@@ -25,72 +25,72 @@ final class CheckpointWriter {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);
 
     /** Pause per checksummed byte (about 1 ms per MiB), which leaves CPU time for client requests. */
-    private static final long READ_PAUSE_NS = 1;
+    private static final long READ_PAUSE_PER_BYTE_NS = 1;
 
     private final CheckpointDirectory directory;
-    private final CheckpointVerifier before;
-    private final CheckpointStep.Listener steps;
+    private final CheckpointVerifier verifier;
+    private final CheckpointStep.Listener stepListener;
     private final LongSupplier journalPosition;
 
     /**
-     * @param before verifies the recovered checkpoint before it is replaced
+     * @param verifier verifies the recovered checkpoint before it is replaced
      * @param journalPosition total bytes written to the journal; called on the writing thread
      */
     CheckpointWriter(
             CheckpointDirectory directory,
-            CheckpointVerifier before,
-            CheckpointStep.Listener steps,
+            CheckpointVerifier verifier,
+            CheckpointStep.Listener stepListener,
             LongSupplier journalPosition) {
         this.directory = directory;
-        this.before = before;
-        this.steps = steps;
+        this.verifier = verifier;
+        this.stepListener = stepListener;
         this.journalPosition = journalPosition;
     }
 
     /**
-     * Writes a checkpoint, throttled by {@link CheckpointPace}.
+     * Writes a checkpoint, throttled by {@link CheckpointThrottle}.
      *
      * @param newest the latest durable checkpoint, or null
-     * @param hasNoTime returns true to cancel verification of the recovered checkpoint
+     * @param cancelled returns true to cancel verification of the recovered checkpoint
      * @param pause sleeps for the given number of nanoseconds, except during shutdown
      * @return the checkpoint, or null if it was superseded or verification was cancelled
      * @throws FaultException with {@code RETRY} severity if the disk is full, which keeps the previous checkpoint; or
      *     {@code FAIL_NODE} if a sync fails or the previous checkpoint is corrupt
      */
     @Nullable
-    Checkpoint write(StateCapture capture, @Nullable Checkpoint newest, BooleanSupplier hasNoTime, LongConsumer pause) {
-        steps.reached(CheckpointStep.CAPTURED);
-        if (!before.isVerified(hasNoTime)) {
+    Checkpoint write(StateCapture capture, @Nullable Checkpoint newest, BooleanSupplier cancelled, LongConsumer pause) {
+        stepListener.reached(CheckpointStep.CAPTURED);
+        if (!verifier.tryVerify(cancelled)) {
             LOG.info(
                     "Checkpoint skipped at shutdown because the previous one is not verified yet: index={}",
                     capture.index());
             return null;
         }
-        CheckpointPace pace = new CheckpointPace(journalPosition, pause);
+        CheckpointThrottle throttle = new CheckpointThrottle(journalPosition, pause);
         List<StoreImage> images = new ArrayList<>();
         for (StoreSection store : capture.stores()) {
             StoreImage image = store.image(directory.collections());
-            StoreSection earlier = durable(newest, store);
-            image.writeAhead(earlier == null ? null : earlier.manifest(), pace);
-            directory.files().forceStore(image);
+            StoreSection previous = previousSection(newest, store);
+            image.syncIncrementally(previous == null ? null : previous.manifest(), throttle);
+            directory.files().syncStore(image);
             images.add(image);
         }
-        forceNames();
-        steps.reached(CheckpointStep.STORES_FORCED);
+        syncStoreDirectories();
+        stepListener.reached(CheckpointStep.STORES_SYNCED);
         List<StoreSection> sections = new ArrayList<>();
         try (Arena arena = Arena.ofConfined()) {
-            BlockChecksums sums = new BlockChecksums(arena);
+            BlockChecksums checksums = new BlockChecksums(arena);
             for (int i = 0; i < images.size(); i++) {
                 StoreSection store = capture.stores().get(i);
                 sections.add(new StoreSection(
                         store.collectionId(),
                         store.installedAt(),
-                        store.shape(),
+                        store.params(),
                         store.manifest(),
-                        sums.of(images.get(i), durable(newest, store), bytes -> pause.accept(READ_PAUSE_NS * bytes))));
+                        checksums.compute(images.get(i), previousSection(newest, store), bytes -> pause.accept(READ_PAUSE_PER_BYTE_NS * bytes))));
             }
         }
-        steps.reached(CheckpointStep.CHECKSUMMED);
+        stepListener.reached(CheckpointStep.CHECKSUMMED);
         CheckpointManifest manifest = new CheckpointManifest(
                 capture.groupId(), capture.index(), capture.term(), capture.membership(), capture.state(), sections);
         if (!directory.write(manifest)) {
@@ -106,15 +106,15 @@ final class CheckpointWriter {
      * @param alsoInUse directories of stores that are open or being streamed to a follower
      */
     void removeReplaced(Checkpoint written, Supplier<Set<String>> alsoInUse) {
-        directory.removeOthers(written.manifest(), alsoInUse);
+        directory.removeObsolete(written.manifest(), alsoInUse);
     }
 
     /** Returns the store's section in the latest checkpoint, or null. */
-    private static @Nullable StoreSection durable(@Nullable Checkpoint newest, StoreSection store) {
+    private static @Nullable StoreSection previousSection(@Nullable Checkpoint newest, StoreSection store) {
         if (newest != null) {
-            for (StoreSection known : newest.manifest().stores()) {
-                if (known.directoryName().equals(store.directoryName())) {
-                    return known;
+            for (StoreSection section : newest.manifest().stores()) {
+                if (section.directoryName().equals(store.directoryName())) {
+                    return section;
                 }
             }
         }
@@ -122,16 +122,16 @@ final class CheckpointWriter {
     }
 
     /** Records that an installed snapshot is now the latest checkpoint. Thread-safe. */
-    void installed() {
-        before.supersede();
+    void onSnapshotInstalled() {
+        verifier.supersede();
     }
 
     /** Makes the store directories created since the last checkpoint durable. */
-    private void forceNames() {
+    private void syncStoreDirectories() {
         try {
-            directory.files().forceDirectory(directory.collections());
+            directory.files().syncDirectory(directory.collections());
         } catch (IOException ex) {
-            throw CheckpointDirectory.failed("cannot sync " + directory.collections(), ex);
+            throw CheckpointDirectory.ioFailure("cannot sync " + directory.collections(), ex);
         }
     }
 }

@@ -36,28 +36,28 @@ final class Checkpointer implements AutoCloseable {
      * Maximum wait for verification on shutdown. After that the final checkpoint is skipped, and the next startup
      * replays more of the log.
      */
-    private static final long CLOSE_CHECK_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long SHUTDOWN_VERIFY_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final CheckpointWriter writer;
     private final Supplier<Set<String>> openStores;
-    private final ExecutorService thread;
-    private final Executor shared;
+    private final ExecutorService dedicatedExecutor;
+    private final Executor sharedExecutor;
     private final Consumer<Throwable> onFailure;
     private final NanoClock clock;
-    private final ApplyHold hold = new ApplyHold();
+    private final ApplyBarrier barrier = new ApplyBarrier();
     private final CheckpointCounters counters = new CheckpointCounters();
     private final AtomicBoolean busy = new AtomicBoolean();
     private volatile @Nullable Checkpoint newest;
     private volatile @Nullable Checkpoint streamed;
     private volatile boolean requested;
-    private volatile long closingNs;
+    private volatile long closingSinceNs;
     private volatile boolean closing;
 
     /** Index of the last locally written checkpoint, excluding installed snapshots. */
     private volatile long writtenIndex;
 
     /** The most recently submitted task. Guarded by {@code this}. */
-    private CompletableFuture<?> last = CompletableFuture.completedFuture(true);
+    private CompletableFuture<?> lastTask = CompletableFuture.completedFuture(true);
 
     /** @param openStores supplies the directories to keep even if no checkpoint references them */
     Checkpointer(
@@ -66,19 +66,19 @@ final class Checkpointer implements AutoCloseable {
             @Nullable Checkpoint recovered,
             Consumer<Throwable> onFailure,
             NanoClock clock,
-            Executor shared,
+            Executor sharedExecutor,
             String threadName) {
         this.writer = writer;
         this.openStores = openStores;
         this.newest = recovered;
         this.onFailure = onFailure;
         this.clock = clock;
-        this.thread = CheckpointResources.threads(1, threadName);
-        this.shared = shared;
+        this.dedicatedExecutor = CheckpointResources.newOnDemandPool(1, threadName);
+        this.sharedExecutor = sharedExecutor;
     }
 
-    ApplyHold hold() {
-        return hold;
+    ApplyBarrier barrier() {
+        return barrier;
     }
 
     CheckpointCounters counters() {
@@ -92,8 +92,8 @@ final class Checkpointer implements AutoCloseable {
     }
 
     long newestIndex() {
-        Checkpoint known = newest;
-        return known == null ? 0 : known.index();
+        Checkpoint current = newest;
+        return current == null ? 0 : current.index();
     }
 
     /** Requests a checkpoint as soon as possible, regardless of the policy. */
@@ -114,13 +114,13 @@ final class Checkpointer implements AutoCloseable {
      * Protects the directories of the checkpoint that followers may read. Directories retained only for the previous
      * one are deleted now, because a node that rejects writes may never checkpoint again. Pipeline thread only.
      */
-    void streams(@Nullable Checkpoint checkpoint) {
-        Checkpoint before = streamed;
+    void retainForStreaming(@Nullable Checkpoint checkpoint) {
+        Checkpoint previous = streamed;
         streamed = checkpoint;
         if (checkpoint != null
                 && checkpoint.index() == writtenIndex
-                && !directories(checkpoint).containsAll(directories(before))) {
-            run(shared, () -> writer.removeReplaced(checkpoint, this::inUse));
+                && !directories(checkpoint).containsAll(directories(previous))) {
+            execute(sharedExecutor, () -> writer.removeReplaced(checkpoint, this::directoriesInUse));
         }
     }
 
@@ -128,7 +128,7 @@ final class Checkpointer implements AutoCloseable {
     void submit(StateCapture capture) {
         busy.set(true);
         requested = false;
-        run(capture.groupId() == METADATA_GROUP ? thread : shared, () -> {
+        execute(capture.groupId() == METADATA_GROUP ? dedicatedExecutor : sharedExecutor, () -> {
             try {
                 write(capture);
             } finally {
@@ -138,16 +138,16 @@ final class Checkpointer implements AutoCloseable {
     }
 
     private void write(StateCapture capture) {
-        long begunNs = clock.nanoTime();
+        long startNs = clock.nanoTime();
         try {
             Checkpoint written = writer.write(
-                    capture, newest, () -> closing && clock.nanoTime() - closingNs > CLOSE_CHECK_NS, this::pause);
+                    capture, newest, () -> closing && clock.nanoTime() - closingSinceNs > SHUTDOWN_VERIFY_TIMEOUT_NS, this::pause);
             if (written != null) {
                 writtenIndex = written.index();
                 newest = written;
-                writer.removeReplaced(written, this::inUse);
-                counters.durable(written.index(), clock.nanoTime() - begunNs, written.manifestBytes());
-                counters.durableSince(clock.nanoTime());
+                writer.removeReplaced(written, this::directoriesInUse);
+                counters.recordCheckpoint(written.index(), clock.nanoTime() - startNs, written.manifestBytes());
+                counters.setDurableAt(clock.nanoTime());
             }
         } catch (FaultException ex) {
             if (ex.severity() != FaultException.Severity.RETRY) {
@@ -158,7 +158,7 @@ final class Checkpointer implements AutoCloseable {
         }
     }
 
-    private Set<String> inUse() {
+    private Set<String> directoriesInUse() {
         Set<String> inUse = new HashSet<>(openStores.get());
         inUse.addAll(directories(streamed));
         return inUse;
@@ -174,18 +174,18 @@ final class Checkpointer implements AutoCloseable {
         return names;
     }
 
-    private void pause(long ns) {
+    private void pause(long durationNs) {
         if (!closing) {
-            LockSupport.parkNanos(ns);
+            LockSupport.parkNanos(durationNs);
         }
     }
 
     /** Makes an installed snapshot the latest checkpoint. Pipeline thread only. */
-    void installed(Checkpoint checkpoint) {
+    void onSnapshotInstalled(Checkpoint checkpoint) {
         newest = checkpoint;
-        writer.installed();
+        writer.onSnapshotInstalled();
         counters.countInstalled(checkpoint.index());
-        counters.durableSince(clock.nanoTime());
+        counters.setDurableAt(clock.nanoTime());
     }
 
     /** Returns whether shutdown has started, so that tasks should stop waiting. */
@@ -194,13 +194,13 @@ final class Checkpointer implements AutoCloseable {
     }
 
     /** Runs a task after all previously submitted tasks. */
-    void run(Runnable work) {
-        run(thread, work);
+    void execute(Runnable task) {
+        execute(dedicatedExecutor, task);
     }
 
-    private synchronized void run(Executor executor, Runnable work) {
+    private synchronized void execute(Executor executor, Runnable task) {
         // This also reports a failure to start the executor's thread.
-        last = last.thenRunAsync(work, executor).handle((_, failure) -> {
+        lastTask = lastTask.thenRunAsync(task, executor).handle((_, failure) -> {
             if (failure != null) {
                 onFailure.accept(Objects.requireNonNullElse(failure.getCause(), failure));
             }
@@ -209,23 +209,23 @@ final class Checkpointer implements AutoCloseable {
     }
 
     /** Disables throttling for shutdown, so that other groups do not wait for this group's pauses. */
-    void hurry() {
+    void beginShutdown() {
         if (!closing) {
-            closingNs = clock.nanoTime();
+            closingSinceNs = clock.nanoTime();
             closing = true;
         }
     }
 
-    private synchronized Future<?> given() {
-        return last;
+    private synchronized Future<?> lastSubmitted() {
+        return lastTask;
     }
 
     /** Waits for submitted tasks to finish, up to a timeout. */
     @Override
     public void close() {
-        hurry();
+        beginShutdown();
         try {
-            given().get(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
+            lastSubmitted().get(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
         } catch (TimeoutException ex) {
             LOG.error("Checkpoint did not finish within {} s of shutdown", CLOSE_TIMEOUT_S);
         } catch (ExecutionException ex) {
@@ -233,7 +233,7 @@ final class Checkpointer implements AutoCloseable {
         } catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
         } finally {
-            thread.shutdown();
+            dedicatedExecutor.shutdown();
         }
     }
 }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>builds the Raft group with {@link #snapshots};
  *   <li>applies entries through {@link #applier};
- *   <li>wraps the apply agent with {@link #applySide};
- *   <li>runs {@link #pipelineSide} on the pipeline thread after the consensus agent.
+ *   <li>wraps the apply agent with {@link #wrapApplyAgent};
+ *   <li>runs {@link #newLogCompactionAgent} on the pipeline thread after the consensus agent.
  * </ol>
  *
  * <p>Close this object after those threads stop and before closing the stores.
@@ -34,15 +34,15 @@ import org.jspecify.annotations.Nullable;
 public final class GroupCheckpoints implements AutoCloseable {
     private final Setup setup;
     private final @Nullable Checkpoint recovered;
-    private final StoreRenewals renewals;
-    private final LeavingStores leaving;
+    private final CompactionScheduler compactions;
+    private final RetiredStores retiredStores;
     private final Checkpointer checkpointer;
-    private final CheckpointVerifier verification;
+    private final CheckpointVerifier verifier;
     private final SnapshotWorker worker;
     private final SnapshotReceiver receiver;
     private final GroupSnapshots snapshots;
     private final MembershipTracker members;
-    private final Lock verifying = new ReentrantLock();
+    private final Lock verificationLock = new ReentrantLock();
     private volatile boolean closed;
 
     /**
@@ -57,11 +57,11 @@ public final class GroupCheckpoints implements AutoCloseable {
      * Dependencies and settings of a group's checkpoints.
      *
      * @param machine empty state machine, which {@link #open} restores
-     * @param firstMembers membership to use if no checkpoint exists
+     * @param initialMembers membership to use if no checkpoint exists
      * @param shared threads and buffers shared by all groups on the node
      * @param hasPeers whether corrupt state can be restored from another replica
      * @param onFailure receives fatal errors and stops the node
-     * @param steps notified after each checkpoint step
+     * @param stepListener notified after each checkpoint step
      * @param name prefix for thread names
      */
     public record Setup(
@@ -70,16 +70,16 @@ public final class GroupCheckpoints implements AutoCloseable {
             StoreOpener opener,
             Journal journal,
             GroupLog log,
-            Membership firstMembers,
+            Membership initialMembers,
             CheckpointPolicy policy,
             CheckpointResources shared,
             boolean hasPeers,
             NanoClock clock,
             Consumer<Throwable> onFailure,
-            CheckpointStep.Listener steps,
+            CheckpointStep.Listener stepListener,
             String name) {
         CheckpointDirectory directory(CheckpointFiles files) {
-            return new CheckpointDirectory(directories.manifests(), directories.collections(), files, steps);
+            return new CheckpointDirectory(directories.manifests(), directories.collections(), files, stepListener);
         }
     }
 
@@ -87,46 +87,46 @@ public final class GroupCheckpoints implements AutoCloseable {
         this.setup = setup;
         CheckpointRecovery recovery = new CheckpointRecovery(directory, setup.opener());
         recovered = recovery.recover(
-                setup.machine(), setup.log(), setup.hasPeers() ? index -> beginAnew(setup, index) : null);
-        verification = new CheckpointVerifier(recovered == null ? null : recovered.manifest(), directory);
-        leaving = new LeavingStores(setup.shared().writers());
-        setup.machine().disposeBy(leaving);
-        CopyTurn turn =
-                CopyTurn.of(setup.journal().config().nodeId(), setup.log().groupId());
-        renewals = new StoreRenewals(setup.machine(), setup.opener(), directory, setup.clock(), leaving, turn);
+                setup.machine(), setup.log(), setup.hasPeers() ? index -> startRepair(setup, index) : null);
+        verifier = new CheckpointVerifier(recovered == null ? null : recovered.manifest(), directory);
+        retiredStores = new RetiredStores(setup.shared().writers());
+        setup.machine().setDisposal(retiredStores);
+        CompactionWindow window =
+                CompactionWindow.of(setup.journal().config().nodeId(), setup.log().groupId());
+        compactions = new CompactionScheduler(setup.machine(), setup.opener(), directory, setup.clock(), retiredStores, window);
         checkpointer = new Checkpointer(
-                new CheckpointWriter(directory, verification, setup.steps(), setup.journal()::writtenPosition),
-                renewals::directories,
+                new CheckpointWriter(directory, verifier, setup.stepListener(), setup.journal()::writtenPosition),
+                compactions::directories,
                 recovered,
                 setup.onFailure(),
                 setup.clock(),
                 setup.shared().writers(),
                 setup.name());
         if (recovered != null) {
-            long age = System.currentTimeMillis() - directory.writtenAtMs(recovered.index());
-            checkpointer.counters().durableSince(setup.clock().nanoTime() - TimeUnit.MILLISECONDS.toNanos(age));
+            long ageMs = System.currentTimeMillis() - directory.writtenAtMs(recovered.index());
+            checkpointer.counters().setDurableAt(setup.clock().nanoTime() - TimeUnit.MILLISECONDS.toNanos(ageMs));
         }
         worker = new SnapshotWorker(setup.name() + "-blocks", setup.onFailure());
-        receiver = new SnapshotReceiver(directory, recovery, checkpointer, worker, setup.steps(), setup.clock());
+        receiver = new SnapshotReceiver(directory, recovery, checkpointer, worker, setup.stepListener(), setup.clock());
         snapshots = new GroupSnapshots(
                 checkpointer,
                 receiver,
                 setup.log().groupId(),
                         directory,
                         worker,
-                        setup.shared().sending(),
-                        setup.shared().blocks(),
+                        setup.shared().sendLimiter(),
+                        setup.shared().blockCache(),
                 setup.policy().trailing(),
-                setup.steps());
+                setup.stepListener());
         members = new MembershipTracker(
-                setup.machine(), recovered == null ? setup.firstMembers() : recovered.membership());
+                setup.machine(), recovered == null ? setup.initialMembers() : recovered.membership());
     }
 
     /** Durably marks the log as under repair, so that the lost state is fetched from peers. */
-    private static void beginAnew(Setup setup, long index) {
+    private static void startRepair(Setup setup, long index) {
         setup.log().beginRepair(index);
         setup.journal().flush();
-        setup.journal().force();
+        setup.journal().sync();
     }
 
     /**
@@ -149,8 +149,8 @@ public final class GroupCheckpoints implements AutoCloseable {
     }
 
     /** Records that this node was removed from the group, so that the empty replica is not reported as under repair. */
-    public void left() {
-        checkpointer.counters().left();
+    public void markRemoved() {
+        checkpointer.counters().markRemoved();
     }
 
     /** Schedules checksum verification of the recovered stores. A mismatch stops the node. */
@@ -161,17 +161,17 @@ public final class GroupCheckpoints implements AutoCloseable {
     }
 
     private void verify() {
-        verifying.lock();
+        verificationLock.lock();
         try {
             if (!closed) {
-                verification.verifySlowly(() -> closed);
+                verifier.verifyThrottled(() -> closed);
             }
         } catch (RuntimeException | Error ex) {
             if (!closed) {
                 setup.onFailure().accept(ex);
             }
         } finally {
-            verifying.unlock();
+            verificationLock.unlock();
         }
     }
 
@@ -186,23 +186,23 @@ public final class GroupCheckpoints implements AutoCloseable {
     }
 
     /** Returns an agent that runs the apply agent and captures checkpoints between its duty cycles. */
-    public Agent applySide(Agent apply, Sequence applied) {
+    public Agent wrapApplyAgent(Agent applyAgent, Sequence appliedIndex) {
         return new CheckpointAgent(
-                apply,
-                setup.machine(), members, setup.log(), applied,
+                applyAgent,
+                setup.machine(), members, setup.log(), appliedIndex,
                 checkpointer,
-                renewals,
-                leaving,
+                compactions,
+                retiredStores,
                 setup.policy(),
                         setup.journal()::writtenPosition,
                         setup.clock(),
-                        setup.steps(),
-                        verification);
+                        setup.stepListener(),
+                        verifier);
     }
 
     /** Creates the agent that compacts the log after checkpoints. It must run on the pipeline thread. */
-    public Agent pipelineSide(RaftGroup group) {
-        return new CompactionAgent(
+    public Agent newLogCompactionAgent(RaftGroup group) {
+        return new LogCompactionAgent(
                 group, setup.journal(), setup.log(), snapshots, setup.clock());
     }
 
@@ -225,13 +225,13 @@ public final class GroupCheckpoints implements AutoCloseable {
     public void close() {
         closed = true;
         checkpointer.close();
-        leaving.awaitAll();
+        retiredStores.awaitAll();
         snapshots.closeStream();
         worker.close();
         receiver.close();
         try {
-            if (verifying.tryLock(1, TimeUnit.SECONDS)) {
-                verifying.unlock();
+            if (verificationLock.tryLock(1, TimeUnit.SECONDS)) {
+                verificationLock.unlock();
             }
         } catch (InterruptedException ex) {
             Thread.currentThread().interrupt();

@@ -26,16 +26,16 @@ final class GroupSnapshots implements SnapshotStore {
     private final int groupId;
     private final CheckpointDirectory directory;
     private final SnapshotWorker worker;
-    private final SendLimits limits;
-    private final BlockBuffers buffers;
+    private final SnapshotSendLimiter sendLimiter;
+    private final SnapshotBlockCache blockCache;
 
     private final CheckpointPolicy.Trailing trailing;
-    private final CheckpointStep.Listener steps;
+    private final CheckpointStep.Listener stepListener;
     private @Nullable Checkpoint visible;
     private @Nullable SnapshotStream stream;
-    private boolean streams;
-    private long streamedNs;
-    private long compactedFor;
+    private boolean streaming;
+    private long lastStreamedNs;
+    private long lastCompactedCheckpoint;
 
     GroupSnapshots(
             Checkpointer checkpointer,
@@ -43,51 +43,51 @@ final class GroupSnapshots implements SnapshotStore {
             int groupId,
             CheckpointDirectory directory,
             SnapshotWorker worker,
-            SendLimits limits,
-            BlockBuffers buffers,
+            SnapshotSendLimiter sendLimiter,
+            SnapshotBlockCache blockCache,
             CheckpointPolicy.Trailing trailing,
-            CheckpointStep.Listener steps) {
+            CheckpointStep.Listener stepListener) {
         this.checkpointer = checkpointer;
         this.receiver = receiver;
         this.groupId = groupId;
         this.directory = directory;
         this.worker = worker;
-        this.limits = limits;
-        this.buffers = buffers;
+        this.sendLimiter = sendLimiter;
+        this.blockCache = blockCache;
 
         this.trailing = trailing;
-        this.steps = steps;
+        this.stepListener = stepListener;
         this.visible = checkpointer.newest();
-        checkpointer.streams(visible);
+        checkpointer.retainForStreaming(visible);
     }
 
     /**
      * Switches to the latest checkpoint and compacts the log, unless a snapshot transfer is in progress.
      *
      * @param log the group's log
-     * @param room whether the journal batch has space for a snapshot marker
+     * @param hasCapacity whether the journal batch has space for a snapshot marker
      */
     @SuppressWarnings("ReferenceEquality") // detects a newer checkpoint
-    int poll(RaftGroup group, Journal journal, GroupLog log, boolean room, long nowNs) {
+    int poll(RaftGroup group, Journal journal, GroupLog log, boolean hasCapacity, long nowNs) {
         receiver.poll(nowNs);
         // A removed replica does not count as under repair until it rejoins the group.
-        boolean isHere = log.lastIndex() > 0 || !checkpointer.counters().hasLeft();
-        checkpointer.counters().underRepair(log.isUnderRepair() && isHere);
-        checkpointer.counters().sending(stream == null ? 0 : limits.active(groupId, nowNs));
+        boolean isHosted = log.lastIndex() > 0 || !checkpointer.counters().isRemoved();
+        checkpointer.counters().setUnderRepair(log.isUnderRepair() && isHosted);
+        checkpointer.counters().activeStreams(stream == null ? 0 : sendLimiter.activeStreams(groupId, nowNs));
         if (group.streamedSnapshotIndex(nowNs) != Long.MAX_VALUE) {
-            streamedNs = nowNs;
-            streams = true;
+            lastStreamedNs = nowNs;
+            streaming = true;
             return 0;
         }
-        if (streams && nowNs - streamedNs < GRACE_NS) {
+        if (streaming && nowNs - lastStreamedNs < GRACE_NS) {
             return 0;
         }
-        streams = false;
+        streaming = false;
         // Recheck, because a concurrent checkpoint may already be deleting the files of the one just exposed.
         while (checkpointer.newest() != visible) {
-            show(checkpointer.newest());
+            expose(checkpointer.newest());
         }
-        return room && index() != compactedFor ? compact(group, journal, log, nowNs) : 0;
+        return hasCapacity && index() != lastCompactedCheckpoint ? compact(group, journal, log, nowNs) : 0;
     }
 
     /** Compacts the log, retaining trailing entries for slightly lagging followers. */
@@ -95,21 +95,21 @@ final class GroupSnapshots implements SnapshotStore {
         long byCount = index() - trailing.entries();
         long compactTo = Math.max(byCount, journal.firstWithin(log, trailing.journalBytes(), index()) - 1);
         if (compactTo < log.firstIndex()) {
-            compactedFor = index();
+            lastCompactedCheckpoint = index();
             return 0;
         }
         if (!group.compactTo(compactTo, nowNs)) {
             return 0;
         }
-        compactedFor = index();
-        steps.reached(CheckpointStep.COMPACTED);
+        lastCompactedCheckpoint = index();
+        stepListener.reached(CheckpointStep.COMPACTED);
         return 1;
     }
 
-    private void show(@Nullable Checkpoint checkpoint) {
+    private void expose(@Nullable Checkpoint checkpoint) {
         visible = checkpoint;
         closeStream();
-        checkpointer.streams(checkpoint);
+        checkpointer.retainForStreaming(checkpoint);
     }
 
     @Override
@@ -137,19 +137,19 @@ final class GroupSnapshots implements SnapshotStore {
         if (visible == null) {
             return true;
         }
-        SnapshotStream from = stream(visible);
-        if (from.isSeal(offset)) {
-            limits.release(groupId, peerNodeId);
+        SnapshotStream source = stream(visible);
+        if (source.isTrailer(offset)) {
+            sendLimiter.release(groupId, peerNodeId);
             return true;
         }
-        if (!limits.admit(groupId, peerNodeId, offset, nowNs)) {
+        if (!sendLimiter.admit(groupId, peerNodeId, offset, nowNs)) {
             return false;
         }
-        if (!limits.hasTokens(nowNs)) {
+        if (!sendLimiter.hasTokens(nowNs)) {
             checkpointer.counters().countThrottled();
             return false;
         }
-        return from.isAtHand(offset);
+        return source.isAvailable(offset);
     }
 
     @Override
@@ -158,7 +158,7 @@ final class GroupSnapshots implements SnapshotStore {
             return 0;
         }
         int bytes = stream(visible).read(offset, target, targetOffset, maxLength);
-        limits.take(bytes);
+        sendLimiter.consume(bytes);
         checkpointer.counters().countSent(bytes);
         return bytes;
     }
@@ -166,14 +166,14 @@ final class GroupSnapshots implements SnapshotStore {
     private SnapshotStream stream(Checkpoint checkpoint) {
         SnapshotStream current = stream;
         if (current == null) {
-            current = new SnapshotStream(checkpoint, directory, buffers, worker);
+            current = new SnapshotStream(checkpoint, directory, blockCache, worker);
             stream = current;
         }
         return current;
     }
 
     @Override
-    public long begin(long index, long term, long totalLength) {
+    public long startReceive(long index, long term, long totalLength) {
         return receiver.begin(index, term, totalLength);
     }
 
@@ -184,7 +184,7 @@ final class GroupSnapshots implements SnapshotStore {
 
     @Override
     public void install(long index, long term, Membership membership) {
-        show(receiver.install(index, term));
+        expose(receiver.install(index, term));
     }
 
     void closeStream() {

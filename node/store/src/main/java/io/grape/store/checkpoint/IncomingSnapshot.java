@@ -1,6 +1,6 @@
 package io.grape.store.checkpoint;
 
-import io.grape.platform.file.ExclusiveFile;
+import io.grape.platform.file.LockFile;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
@@ -30,58 +30,58 @@ import org.slf4j.LoggerFactory;
  * <p>Every block in use is written, even if all zeros, so that a mapped store never writes into a file hole on a full
  * disk.
  *
- * <p>{@link #fill} and {@link #force} run exclusively on the checkpointer's thread. Complete blocks are verified and
+ * <p>{@link #prefill} and {@link #sync} run exclusively on the checkpointer's thread. Complete blocks are verified and
  * written on the worker thread. Everything else runs on the pipeline thread.
  */
 final class IncomingSnapshot {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingSnapshot.class);
 
     /** Allows blocks to be received while earlier ones are being written. */
-    private static final int BUFFERS = 4;
+    private static final int MAX_BUFFERS = 4;
 
     /** Name of the lock file of an open store. */
-    private static final String LOCK = "lock";
+    private static final String LOCK_FILE = "lock";
 
     private final CheckpointManifest manifest;
     private final SnapshotLayout layout;
     private final CheckpointDirectory directory;
     private final SnapshotWorker worker;
-    private final WriteBehind disk;
-    private final CheckpointStep.Listener steps;
-    private final BitSet present;
+    private final IncrementalSyncWriter writer;
+    private final CheckpointStep.Listener stepListener;
+    private final BitSet stored;
     /** Blocks that are stored or queued for writing. */
-    private final BitSet taken;
+    private final BitSet accepted;
     /** Blocks that have failed checksum verification once. */
     private final BitSet rejected;
 
     private final BlockChecksums reader = new BlockChecksums();
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(StoreSection.BLOCK_BYTES);
-    private final List<ArrivingBlock> arriving = new ArrayList<>();
-    private @Nullable ArrivingBlock gathering;
+    private final List<IncomingBlock> buffers = new ArrayList<>();
+    private @Nullable IncomingBlock receiving;
 
     /**
-     * @param sent the manifest received from the leader
+     * @param leaderManifest the manifest received from the leader
      * @param encodedBytes its encoded length
      * @param directory the group's local checkpoint directory
      */
     IncomingSnapshot(
-            CheckpointManifest sent,
+            CheckpointManifest leaderManifest,
             int encodedBytes,
             CheckpointDirectory directory,
             SnapshotWorker worker,
-            CheckpointStep.Listener steps) {
-        this.layout = new SnapshotLayout(sent, encodedBytes);
-        List<StoreSection> here = new ArrayList<>();
-        sent.stores().forEach(store -> here.add(store.movedTo(sent.index())));
+            CheckpointStep.Listener stepListener) {
+        this.layout = new SnapshotLayout(leaderManifest, encodedBytes);
+        List<StoreSection> localSections = new ArrayList<>();
+        leaderManifest.stores().forEach(store -> localSections.add(store.withInstalledAt(leaderManifest.index())));
         this.manifest = new CheckpointManifest(
-                sent.groupId(), sent.index(), sent.term(), sent.membership(), sent.state(), List.copyOf(here));
+                leaderManifest.groupId(), leaderManifest.index(), leaderManifest.term(), leaderManifest.membership(), leaderManifest.state(), List.copyOf(localSections));
         this.directory = directory;
         this.worker = worker;
-        this.disk = new WriteBehind(directory.files());
-        this.steps = steps;
-        this.present = new BitSet(layout.blocks());
-        this.taken = new BitSet(layout.blocks());
-        this.rejected = new BitSet(layout.blocks());
+        this.writer = new IncrementalSyncWriter(directory.files());
+        this.stepListener = stepListener;
+        this.stored = new BitSet(layout.blockCount());
+        this.accepted = new BitSet(layout.blockCount());
+        this.rejected = new BitSet(layout.blockCount());
     }
 
     /** Returns the manifest with local store directory names. */
@@ -94,22 +94,22 @@ final class IncomingSnapshot {
     }
 
     /** Returns the stream offset of the first missing byte, or of the trailer if no block is missing. */
-    long next() {
-        int missing = taken.nextClearBit(0);
-        if (missing >= layout.blocks()) {
-            return layout.sealStart();
+    long nextOffset() {
+        int missing = accepted.nextClearBit(0);
+        if (missing >= layout.blockCount()) {
+            return layout.trailerOffset();
         }
-        ArrivingBlock now = gathering;
-        return layout.start(missing) + (now != null && now.block() == missing ? now.length() : 0);
+        IncomingBlock current = receiving;
+        return layout.start(missing) + (current != null && current.block() == missing ? current.length() : 0);
     }
 
     /** Returns whether data is missing and a buffer is available for it. */
-    boolean takesMore() {
-        return taken.cardinality() < layout.blocks() && (gathering != null || free() != null);
+    boolean canAccept() {
+        return accepted.cardinality() < layout.blockCount() && (receiving != null || findFreeBuffer() != null);
     }
 
     boolean isComplete() {
-        return present.cardinality() == layout.blocks();
+        return stored.cardinality() == layout.blockCount();
     }
 
     /**
@@ -118,56 +118,56 @@ final class IncomingSnapshot {
      *
      * @return the number of bytes that need not be transferred
      */
-    long fill(@Nullable CheckpointManifest local) throws IOException {
+    long prefill(@Nullable CheckpointManifest local) throws IOException {
         // An abandoned snapshot with the same index may still have writes queued for these files.
-        worker.awaitGiven();
-        long filled = 0;
-        for (int i = 0; i < layout.blocks(); i++) {
+        worker.awaitSubmitted();
+        long reusedBytes = 0;
+        for (int blockIndex = 0; blockIndex < layout.blockCount(); blockIndex++) {
             // Write zeros before checking for staged data, because a file hole would pass that check.
-            if (mayBeHole(i) || writeZeros(i) || isStaged(i) || copyFromOlderAttempt(i) || copyFromLocal(i, local)) {
-                present.set(i);
-                taken.set(i);
-                filled += layout.length(i);
+            if (mayBeHole(blockIndex) || writeZeros(blockIndex) || isStaged(blockIndex) || copyFromOlderAttempt(blockIndex) || copyFromLocal(blockIndex, local)) {
+                stored.set(blockIndex);
+                accepted.set(blockIndex);
+                reusedBytes += layout.length(blockIndex);
             }
         }
-        return filled;
+        return reusedBytes;
     }
 
-    private StoreSection section(int i) {
-        return manifest.stores().get(layout.section(i));
+    private StoreSection section(int blockIndex) {
+        return manifest.stores().get(layout.section(blockIndex));
     }
 
-    private Path path(int i) {
-        StoreImage image = section(i).image(directory.collections());
-        return image.directory().resolve(image.fileName(layout.file(i)));
+    private Path path(int blockIndex) {
+        StoreImage image = section(blockIndex).image(directory.collections());
+        return image.directory().resolve(image.fileName(layout.file(blockIndex)));
     }
 
-    private long fileOffset(int i) {
-        return (long) layout.index(i) * StoreSection.BLOCK_BYTES;
+    private long fileOffset(int blockIndex) {
+        return (long) layout.indexInFile(blockIndex) * StoreSection.BLOCK_BYTES;
     }
 
     /** Returns whether a block may be left unwritten. A file's last block may not, because it sets the file length. */
-    private boolean mayBeHole(int i) {
-        StoreImage image = section(i).image(directory.collections());
-        return fileOffset(i) + layout.length(i) < image.fileBytes(layout.file(i))
-                && image.isUnused(layout.file(i), fileOffset(i), layout.length(i));
+    private boolean mayBeHole(int blockIndex) {
+        StoreImage image = section(blockIndex).image(directory.collections());
+        return fileOffset(blockIndex) + layout.length(blockIndex) < image.fileBytes(layout.file(blockIndex))
+                && image.isUnused(layout.file(blockIndex), fileOffset(blockIndex), layout.length(blockIndex));
     }
 
-    private boolean isStaged(int i) throws IOException {
-        return readMatching(path(i), i);
+    private boolean isStaged(int blockIndex) throws IOException {
+        return readMatching(path(blockIndex), blockIndex);
     }
 
-    private boolean copyFromOlderAttempt(int i) throws IOException {
-        String prefix = section(i).collectionId() + "@";
+    private boolean copyFromOlderAttempt(int blockIndex) throws IOException {
+        String prefix = section(blockIndex).collectionId() + "@";
         List<Path> attempts;
-        try (Stream<Path> all = Files.list(directory.collections())) {
-            attempts = all.filter(path -> path.getFileName().toString().startsWith(prefix))
+        try (Stream<Path> paths = Files.list(directory.collections())) {
+            attempts = paths.filter(path -> path.getFileName().toString().startsWith(prefix))
                     .toList();
         }
         for (Path attempt : attempts) {
-            Path file = attempt.resolve(path(i).getFileName());
-            if (!file.equals(path(i)) && readMatching(file, i)) {
-                put(i, scratch.clear().limit(layout.length(i)));
+            Path file = attempt.resolve(path(blockIndex).getFileName());
+            if (!file.equals(path(blockIndex)) && readMatching(file, blockIndex)) {
+                writeBlock(blockIndex, scratch.clear().limit(layout.length(blockIndex)));
                 return true;
             }
         }
@@ -175,36 +175,36 @@ final class IncomingSnapshot {
     }
 
     /** Reads a block from a file into {@link #scratch}, and returns whether its checksum matches. */
-    private boolean readMatching(Path file, int i) throws IOException {
+    private boolean readMatching(Path file, int blockIndex) throws IOException {
         if (!Files.isRegularFile(file)) {
             return false;
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            scratch.clear().limit(layout.length(i));
-            long at = fileOffset(i);
+            scratch.clear().limit(layout.length(blockIndex));
+            long position = fileOffset(blockIndex);
             while (scratch.hasRemaining()) {
-                int count = channel.read(scratch, at + scratch.position());
+                int count = channel.read(scratch, position + scratch.position());
                 if (count < 0) {
                     return false;
                 }
             }
-            return crc(scratch.flip()) == layout.checksum(i);
+            return crc(scratch.flip()) == layout.checksum(blockIndex);
         }
     }
 
-    private boolean copyFromLocal(int i, @Nullable CheckpointManifest local) throws IOException {
+    private boolean copyFromLocal(int blockIndex, @Nullable CheckpointManifest local) throws IOException {
         if (local == null) {
             return false;
         }
-        for (StoreSection mine : local.stores()) {
-            if (mine.collectionId() != section(i).collectionId() || !sameFiles(mine, section(i))) {
+        for (StoreSection localStore : local.stores()) {
+            if (localStore.collectionId() != section(blockIndex).collectionId() || !hasSameLayout(localStore, section(blockIndex))) {
                 continue;
             }
-            int file = localFile(mine.manifest(), section(i).manifest(), layout.file(i));
+            int file = localFile(localStore.manifest(), section(blockIndex).manifest(), layout.file(blockIndex));
             if (file >= 0
-                    && mine.checksums()[file][layout.index(i)] == layout.checksum(i)
-                    && readLocal(mine, file, i)) {
-                put(i, reader.bytes().clear().limit(layout.length(i)));
+                    && localStore.checksums()[file][layout.indexInFile(blockIndex)] == layout.checksum(blockIndex)
+                    && readLocal(localStore, file, blockIndex)) {
+                writeBlock(blockIndex, reader.bytes().clear().limit(layout.length(blockIndex)));
                 return true;
             }
         }
@@ -212,39 +212,39 @@ final class IncomingSnapshot {
     }
 
     /** Reads a block of the local checkpoint. Missing or corrupt files are skipped; the verifier reports them. */
-    private boolean readLocal(StoreSection mine, int file, int i) {
-        StoreImage image = mine.image(directory.collections());
+    private boolean readLocal(StoreSection localStore, int file, int blockIndex) {
+        StoreImage image = localStore.image(directory.collections());
         try (StoreImage.OpenFile source = image.open(file)) {
-            return reader.read(source, image.fileBytes(file), layout.index(i)) == layout.checksum(i);
+            return reader.read(source, image.fileBytes(file), layout.indexInFile(blockIndex)) == layout.checksum(blockIndex);
         } catch (VectorsException ex) {
             LOG.warn("Cannot reuse a local block for the snapshot: {}", ex.getMessage());
             return false;
         }
     }
 
-    private static boolean sameFiles(StoreSection a, StoreSection b) {
-        return a.shape().equals(b.shape())
+    private static boolean hasSameLayout(StoreSection a, StoreSection b) {
+        return a.params().equals(b.params())
                 && a.manifest().sizes().segmentRows() == b.manifest().sizes().segmentRows()
                 && a.manifest().sizes().extentBytes() == b.manifest().sizes().extentBytes();
     }
 
     /** Maps a remote file number to the local one, or -1. Segments are numbered first, and their count may differ. */
-    private static int localFile(StoreManifest mine, StoreManifest theirs, int file) {
-        int segments = theirs.sizes().segments();
+    private static int localFile(StoreManifest localStore, StoreManifest remoteStore, int file) {
+        int segments = remoteStore.sizes().segments();
         if (file < segments) {
-            return file < mine.sizes().segments() ? file : -1;
+            return file < localStore.sizes().segments() ? file : -1;
         }
         int extent = file - segments;
-        return extent < mine.extentUsed().length ? mine.sizes().segments() + extent : -1;
+        return extent < localStore.extentUsed().length ? localStore.sizes().segments() + extent : -1;
     }
 
-    private boolean writeZeros(int i) throws IOException {
-        int length = layout.length(i);
+    private boolean writeZeros(int blockIndex) throws IOException {
+        int length = layout.length(blockIndex);
         MemorySegment.ofBuffer(scratch.clear()).fill((byte) 0);
-        if (crc(scratch.clear().limit(length)) != layout.checksum(i)) {
+        if (crc(scratch.clear().limit(length)) != layout.checksum(blockIndex)) {
             return false;
         }
-        put(i, scratch.clear().limit(length));
+        writeBlock(blockIndex, scratch.clear().limit(length));
         return true;
     }
 
@@ -255,64 +255,64 @@ final class IncomingSnapshot {
     }
 
     /**
-     * Appends a chunk. Ignores it unless it starts at {@link #next} and a buffer is available.
+     * Appends a chunk. Ignores it unless it starts at {@link #nextOffset} and a buffer is available.
      *
      * @throws IOException if the chunk crosses a block boundary
      */
     void write(long offset, DirectBuffer chunk, int chunkOffset, int length) throws IOException {
-        if (offset != next() || !takesMore()) {
+        if (offset != nextOffset() || !canAccept()) {
             return;
         }
-        int i = layout.blockAt(offset);
-        int at = (int) (offset - layout.start(i));
-        if (at + length > layout.length(i)) {
+        int blockIndex = layout.blockAt(offset);
+        int position = (int) (offset - layout.start(blockIndex));
+        if (position + length > layout.length(blockIndex)) {
             throw new IOException("chunk of " + length + " bytes at " + offset + " crosses the end of its block");
         }
-        ArrivingBlock now = gathering;
-        if (now == null) {
-            now = requireFree();
-            gathering = now;
+        IncomingBlock current = receiving;
+        if (current == null) {
+            current = requireFreeBuffer();
+            receiving = current;
         }
-        if (at == 0) {
-            now.gather(i);
+        if (position == 0) {
+            current.reset(blockIndex);
         }
-        now.add(chunk, chunkOffset, length);
-        if (now.length() == layout.length(i)) {
-            gathering = null;
-            taken.set(i);
-            now.store(worker);
+        current.append(chunk, chunkOffset, length);
+        if (current.length() == layout.length(blockIndex)) {
+            receiving = null;
+            accepted.set(blockIndex);
+            current.store(worker);
         }
     }
 
-    private ArrivingBlock requireFree() {
-        ArrivingBlock free = free();
+    private IncomingBlock requireFreeBuffer() {
+        IncomingBlock free = findFreeBuffer();
         if (free == null) {
             throw new IllegalStateException("all buffers are in use");
         }
         return free;
     }
 
-    private @Nullable ArrivingBlock free() {
-        for (ArrivingBlock block : arriving) {
-            if (block.state() == ArrivingBlock.State.FREE) {
+    private @Nullable IncomingBlock findFreeBuffer() {
+        for (IncomingBlock block : buffers) {
+            if (block.state() == IncomingBlock.State.FREE) {
                 return block;
             }
         }
-        if (arriving.size() == BUFFERS) {
+        if (buffers.size() == MAX_BUFFERS) {
             return null;
         }
-        ArrivingBlock more = new ArrivingBlock(this::store);
-        arriving.add(more);
-        return more;
+        IncomingBlock allocated = new IncomingBlock(this::store);
+        buffers.add(allocated);
+        return allocated;
     }
 
     /** Verifies and writes a block on the worker thread. */
-    private boolean store(int i, ByteBuffer bytes) throws IOException {
-        if (crc(bytes.duplicate()) != layout.checksum(i)) {
+    private boolean store(int blockIndex, ByteBuffer bytes) throws IOException {
+        if (crc(bytes.duplicate()) != layout.checksum(blockIndex)) {
             return false;
         }
-        put(i, bytes);
-        steps.reached(CheckpointStep.INCOMING_BLOCK);
+        writeBlock(blockIndex, bytes);
+        stepListener.reached(CheckpointStep.INCOMING_BLOCK);
         return true;
     }
 
@@ -321,19 +321,19 @@ final class IncomingSnapshot {
      *
      * @throws IOException if a block could not be written or failed verification twice
      */
-    void collect(CheckpointCounters counters) throws IOException {
-        for (ArrivingBlock block : arriving) {
+    void pollCompletions(CheckpointCounters counters) throws IOException {
+        for (IncomingBlock block : buffers) {
             switch (block.state()) {
                 case STORED -> {
-                    present.set(block.block());
+                    stored.set(block.block());
                     counters.countReceived(block.length());
                     block.free();
                 }
                 case REJECTED -> {
                     LOG.warn("Snapshot block checksum mismatch: index={} block={}", manifest.index(), block.block());
                     counters.countRejectedBlock();
-                    requireOneManifest(block.block());
-                    taken.clear(block.block());
+                    failIfRejectedTwice(block.block());
+                    accepted.clear(block.block());
                     block.free();
                 }
                 case FAILED -> throw new IOException(block.failure());
@@ -348,42 +348,42 @@ final class IncomingSnapshot {
      * A repeated mismatch suggests a new leader, whose checkpoint may have the same index and length but a different
      * row order.
      */
-    private void requireOneManifest(int block) throws IOException {
+    private void failIfRejectedTwice(int block) throws IOException {
         if (rejected.get(block)) {
             throw new IOException("block " + block + " failed verification twice; a new leader may be sending a different checkpoint");
         }
         rejected.set(block);
     }
 
-    private void put(int i, ByteBuffer bytes) throws IOException {
-        Path path = path(i);
+    private void writeBlock(int blockIndex, ByteBuffer bytes) throws IOException {
+        Path path = path(blockIndex);
         Path parent = path.getParent();
         if (parent != null) {
             Files.createDirectories(parent);
         }
-        disk.writeAt(path, bytes, fileOffset(i));
+        writer.writeAt(path, bytes, fileOffset(blockIndex));
     }
 
     /** Deletes id maps and graphs built for an earlier snapshot with the same index, whose row order may differ. */
-    private void removeDerived(StoreImage image) throws IOException {
-        Set<String> arrived = new HashSet<>(Set.of(LOCK, ExclusiveFile.guardOf(LOCK)));
+    private void removeDerivedFiles(StoreImage image) throws IOException {
+        Set<String> retained = new HashSet<>(Set.of(LOCK_FILE, LockFile.guardFileName(LOCK_FILE)));
         for (int file = 0; file < image.fileCount(); file++) {
-            arrived.add(image.fileName(file));
+            retained.add(image.fileName(file));
         }
         for (Path file : directory.files().list(image.directory(), "")) {
-            if (!arrived.contains(file.getFileName().toString())) {
+            if (!retained.contains(file.getFileName().toString())) {
                 directory.files().delete(file);
             }
         }
     }
 
     /** Syncs all files and their directory entries. */
-    void force() throws IOException {
+    void sync() throws IOException {
         for (StoreSection store : manifest.stores()) {
             Files.createDirectories(directory.collections().resolve(store.directoryName()));
-            removeDerived(store.image(directory.collections()));
-            directory.files().forceStore(store.image(directory.collections()));
+            removeDerivedFiles(store.image(directory.collections()));
+            directory.files().syncStore(store.image(directory.collections()));
         }
-        directory.files().forceDirectory(directory.collections());
+        directory.files().syncDirectory(directory.collections());
     }
 }

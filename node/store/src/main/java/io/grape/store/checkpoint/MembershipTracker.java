@@ -15,16 +15,16 @@ final class MembershipTracker implements EntryApplier {
     private final EntryApplier machine;
     private byte[] membership;
 
-    MembershipTracker(EntryApplier machine, Membership first) {
+    MembershipTracker(EntryApplier machine, Membership initialMembers) {
         this.machine = machine;
-        this.membership = bytes(ConfigurationCodec.encode(first), 0, -1);
+        this.membership = copyBytes(ConfigurationCodec.encode(initialMembers), 0, -1);
     }
 
     @Override
     @HotPath
     public void apply(long index, short entryType, DirectBuffer payload, int offset, int length) {
         if (entryType == EntryType.CONFIGURATION.value()) {
-            reset(bytes(payload, offset, length));
+            reset(copyBytes(payload, offset, length));
         }
         machine.apply(index, entryType, payload, offset, length);
     }
@@ -39,7 +39,7 @@ final class MembershipTracker implements EntryApplier {
         return membership;
     }
 
-    private static byte[] bytes(DirectBuffer buffer, int offset, int length) {
+    private static byte[] copyBytes(DirectBuffer buffer, int offset, int length) {
         byte[] copy = new byte[length < 0 ? buffer.capacity() - offset : length];
         buffer.getBytes(offset, copy);
         return copy;

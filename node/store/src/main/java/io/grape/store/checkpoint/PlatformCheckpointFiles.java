@@ -33,42 +33,42 @@ final class PlatformCheckpointFiles implements CheckpointFiles {
 
     @Override
     public byte[] read(Path file) throws IOException {
-        return DiskReads.all(file);
+        return DiskReads.readAllBytes(file);
     }
 
     @Override
     public void write(Path file, byte[] bytes) throws IOException {
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer left = ByteBuffer.wrap(bytes);
-            while (left.hasRemaining()) {
-                channel.write(left);
+            ByteBuffer buffer = ByteBuffer.wrap(bytes);
+            while (buffer.hasRemaining()) {
+                channel.write(buffer);
             }
         }
     }
 
     @Override
-    public void makeDirectories(Path directory) throws IOException {
-        DurableFile.makeDirectories(directory);
+    public void createDirectories(Path directory) throws IOException {
+        DurableFile.createDirectories(directory);
     }
 
     @Override
     public void writeAt(Path file, ByteBuffer bytes, long position) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            long at = position;
+            long filePosition = position;
             while (bytes.hasRemaining()) {
-                at += channel.write(bytes, at);
+                filePosition += channel.write(bytes, filePosition);
             }
         }
     }
 
     @Override
-    public void forceStore(StoreImage image) {
-        image.force();
+    public void syncStore(StoreImage image) {
+        image.sync();
     }
 
     @Override
-    public void force(Path file) throws IOException {
+    public void sync(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
@@ -80,8 +80,8 @@ final class PlatformCheckpointFiles implements CheckpointFiles {
     }
 
     @Override
-    public void forceDirectory(Path directory) throws IOException {
-        DurableFile.forceDirectory(directory);
+    public void syncDirectory(Path directory) throws IOException {
+        DurableFile.syncDirectory(directory);
     }
 
     @Override
@@ -94,11 +94,11 @@ final class PlatformCheckpointFiles implements CheckpointFiles {
             }
 
             @Override
-            public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException failure) throws IOException {
+            public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure) throws IOException {
                 if (failure != null) {
                     throw failure;
                 }
-                Files.delete(visited);
+                Files.delete(directory);
                 return FileVisitResult.CONTINUE;
             }
         });

@@ -19,8 +19,8 @@ import java.util.Arrays;
  * to install. Immutable.
  */
 final class SnapshotLayout {
-    static final int SEAL_BYTES = 16;
-    static final long SEAL_MAGIC = 0x444E454550415247L; // "GRAPEEND"
+    static final int TRAILER_BYTES = 16;
+    static final long TRAILER_MAGIC = 0x444E454550415247L; // "GRAPEEND"
 
     private final int manifestBytes;
     private final long[] starts;
@@ -42,24 +42,24 @@ final class SnapshotLayout {
         files = new int[count];
         indexes = new int[count];
         checksums = new int[count];
-        long at = manifestBytes;
+        long position = manifestBytes;
         int block = 0;
         for (int s = 0; s < manifest.stores().size(); s++) {
             StoreSection section = manifest.stores().get(s);
             StoreImage image = section.image(Path.of(""));
             for (int f = 0; f < section.checksums().length; f++) {
                 for (int i = 0; i < section.checksums()[f].length; i++) {
-                    starts[block] = at;
+                    starts[block] = position;
                     sections[block] = s;
                     files[block] = f;
                     indexes[block] = i;
                     checksums[block] = section.checksums()[f][i];
                     block++;
-                    at += Math.min(StoreSection.BLOCK_BYTES, image.fileBytes(f) - (long) i * StoreSection.BLOCK_BYTES);
+                    position += Math.min(StoreSection.BLOCK_BYTES, image.fileBytes(f) - (long) i * StoreSection.BLOCK_BYTES);
                 }
             }
         }
-        starts[count] = at;
+        starts[count] = position;
     }
 
     static int padded(int bytes) {
@@ -71,16 +71,16 @@ final class SnapshotLayout {
         return manifestBytes;
     }
 
-    int blocks() {
+    int blockCount() {
         return sections.length;
     }
 
     /** Returns the length of the stream. */
     long totalBytes() {
-        return sealStart() + SEAL_BYTES;
+        return trailerOffset() + TRAILER_BYTES;
     }
 
-    long sealStart() {
+    long trailerOffset() {
         return starts[sections.length];
     }
 
@@ -106,7 +106,7 @@ final class SnapshotLayout {
         return files[block];
     }
 
-    int index(int block) {
+    int indexInFile(int block) {
         return indexes[block];
     }
 

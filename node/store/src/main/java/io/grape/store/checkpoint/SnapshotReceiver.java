@@ -32,47 +32,47 @@ final class SnapshotReceiver {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
 
     /** Interval between responses to the leader while background work is pending. */
-    private static final long SIGN_OF_LIFE_NS = 50_000_000;
+    private static final long KEEP_ALIVE_INTERVAL_NS = 50_000_000;
 
     /** Time without a message from the leader after which the transfer is abandoned. */
-    private static final long ABANDONED_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long IDLE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** Backoff after a failure, such as a full disk. */
-    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RETRY_DELAY_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final int HOLD_ATTEMPTS = 30_000;
+    private static final int MAX_PAUSE_POLLS = 30_000;
 
     private enum Phase {
         NONE,
         MANIFEST,
-        FILLING,
+        PREFILLING,
         BLOCKS,
         PREPARING,
         READY,
         PUBLISHING,
         PUBLISHED,
-        SEALED
+        COMPLETE
     }
 
     private final CheckpointDirectory directory;
     private final CheckpointRecovery recovery;
     private final Checkpointer checkpointer;
     private final SnapshotWorker worker;
-    private final CheckpointStep.Listener steps;
+    private final CheckpointStep.Listener stepListener;
     private final NanoClock clock;
 
     private Phase phase = Phase.NONE;
     private long index;
     private long term;
     private long totalLength;
-    private byte[] head = new byte[0];
-    private int headLength;
+    private byte[] manifestBuffer = new byte[0];
+    private int manifestLength;
     private @Nullable IncomingSnapshot incoming;
     private volatile @Nullable PreparedState prepared;
     private volatile boolean backgroundDone;
     private volatile @Nullable String failure;
-    private long lastAskedNs;
-    private long lastSignNs;
+    private long lastRequestNs;
+    private long lastKeepAliveNs;
     private long retryAtNs;
 
     SnapshotReceiver(
@@ -80,35 +80,35 @@ final class SnapshotReceiver {
             CheckpointRecovery recovery,
             Checkpointer checkpointer,
             SnapshotWorker worker,
-            CheckpointStep.Listener steps,
+            CheckpointStep.Listener stepListener,
             NanoClock clock) {
         this.directory = directory;
         this.recovery = recovery;
         this.checkpointer = checkpointer;
         this.worker = worker;
-        this.steps = steps;
+        this.stepListener = stepListener;
         this.clock = clock;
         this.retryAtNs = clock.nanoTime();
     }
 
-    /** Implements {@link SnapshotStore#begin}. */
+    /** Implements {@link SnapshotStore#startReceive}. */
     long begin(long newIndex, long newTerm, long newTotalLength) {
         long nowNs = clock.nanoTime();
-        lastAskedNs = nowNs;
+        lastRequestNs = nowNs;
         advance(nowNs);
-        boolean same = index == newIndex && term == newTerm && totalLength == newTotalLength;
-        if (phase == Phase.NONE || !same) {
+        boolean isSameSnapshot = index == newIndex && term == newTerm && totalLength == newTotalLength;
+        if (phase == Phase.NONE || !isSameSnapshot) {
             if (isBusy() || nowNs - retryAtNs < 0) {
-                return SnapshotStore.NOT_NOW;
+                return SnapshotStore.RETRY_LATER;
             }
             start(newIndex, newTerm, newTotalLength);
         }
         return switch (phase) {
-            case MANIFEST -> headLength;
-            case BLOCKS -> requireIncoming().takesMore() ? requireIncoming().next() : signOfLife(nowNs);
-            case READY, PUBLISHED -> requireIncoming().next();
-            case FILLING, PREPARING, PUBLISHING -> signOfLife(nowNs);
-            default -> SnapshotStore.NOT_NOW;
+            case MANIFEST -> manifestLength;
+            case BLOCKS -> requireIncoming().canAccept() ? requireIncoming().nextOffset() : keepAliveOffset(nowNs);
+            case READY, PUBLISHED -> requireIncoming().nextOffset();
+            case PREFILLING, PREPARING, PUBLISHING -> keepAliveOffset(nowNs);
+            default -> SnapshotStore.RETRY_LATER;
         };
     }
 
@@ -117,16 +117,16 @@ final class SnapshotReceiver {
     }
 
     private boolean isInBackground() {
-        return phase == Phase.FILLING || phase == Phase.PREPARING || phase == Phase.PUBLISHING;
+        return phase == Phase.PREFILLING || phase == Phase.PREPARING || phase == Phase.PUBLISHING;
     }
 
-    private long signOfLife(long nowNs) {
-        if (nowNs - lastSignNs < SIGN_OF_LIFE_NS) {
-            return SnapshotStore.NOT_NOW;
+    private long keepAliveOffset(long nowNs) {
+        if (nowNs - lastKeepAliveNs < KEEP_ALIVE_INTERVAL_NS) {
+            return SnapshotStore.RETRY_LATER;
         }
-        lastSignNs = nowNs;
+        lastKeepAliveNs = nowNs;
         // Request the previous byte again. The duplicate is ignored on arrival.
-        return phase == Phase.FILLING ? headLength - 1 : requireIncoming().next() - 1;
+        return phase == Phase.PREFILLING ? manifestLength - 1 : requireIncoming().nextOffset() - 1;
     }
 
     private void start(long newIndex, long newTerm, long newTotalLength) {
@@ -134,21 +134,21 @@ final class SnapshotReceiver {
         index = newIndex;
         term = newTerm;
         totalLength = newTotalLength;
-        head = new byte[CheckpointManifest.HEADER_BYTES];
-        headLength = 0;
+        manifestBuffer = new byte[CheckpointManifest.HEADER_BYTES];
+        manifestLength = 0;
         phase = Phase.MANIFEST;
         LOG.info("Receiving snapshot: index={} term={} bytes={}", index, term, totalLength);
     }
 
     /** Implements {@link SnapshotStore#write}. */
     boolean write(long offset, DirectBuffer chunk, int chunkOffset, int length) {
-        boolean held = true;
+        boolean accepted = true;
         try {
             switch (phase) {
-                case MANIFEST -> writeHead(chunk, chunkOffset, length);
+                case MANIFEST -> appendManifest(chunk, chunkOffset, length);
                 case BLOCKS -> requireIncoming().write(offset, chunk, chunkOffset, length);
-                case READY -> held = !publish(length);
-                case PUBLISHED -> phase = length == SnapshotLayout.SEAL_BYTES ? Phase.SEALED : Phase.PUBLISHED;
+                case READY -> accepted = !publish(length);
+                case PUBLISHED -> phase = length == SnapshotLayout.TRAILER_BYTES ? Phase.COMPLETE : Phase.PUBLISHED;
                 default -> {
                     // Ignore data resent in response to a keep-alive.
                 }
@@ -156,9 +156,9 @@ final class SnapshotReceiver {
         } catch (IOException | FaultException ex) {
             fail(ex.toString());
         }
-        IncomingSnapshot now = incoming;
-        checkpointer.counters().incoming(now == null ? headLength : now.next(), totalLength);
-        return held;
+        IncomingSnapshot snapshot = incoming;
+        checkpointer.counters().setIncomingProgress(snapshot == null ? manifestLength : snapshot.nextOffset(), totalLength);
+        return accepted;
     }
 
     /**
@@ -167,87 +167,87 @@ final class SnapshotReceiver {
      */
     private boolean publish(int length) {
         PreparedState state = prepared;
-        if (length != SnapshotLayout.SEAL_BYTES || state == null) {
+        if (length != SnapshotLayout.TRAILER_BYTES || state == null) {
             return false;
         }
-        inBackground(Phase.PUBLISHING, () -> directory.publish(state.manifest()));
+        runInBackground(Phase.PUBLISHING, () -> directory.publish(state.manifest()));
         return true;
     }
 
-    private void writeHead(DirectBuffer chunk, int chunkOffset, int length) throws IOException {
-        if (headLength + length > head.length) {
-            head = Arrays.copyOf(head, Math.max(headLength + length, 2 * head.length));
+    private void appendManifest(DirectBuffer chunk, int chunkOffset, int length) throws IOException {
+        if (manifestLength + length > manifestBuffer.length) {
+            manifestBuffer = Arrays.copyOf(manifestBuffer, Math.max(manifestLength + length, 2 * manifestBuffer.length));
         }
-        chunk.getBytes(chunkOffset, head, headLength, length);
-        headLength += length;
-        if (headLength < CheckpointManifest.HEADER_BYTES) {
+        chunk.getBytes(chunkOffset, manifestBuffer, manifestLength, length);
+        manifestLength += length;
+        if (manifestLength < CheckpointManifest.HEADER_BYTES) {
             return;
         }
-        int claimed = CheckpointManifest.claimedLength(ByteBuffer.wrap(head));
-        if (claimed == 0 || SnapshotLayout.padded(claimed) > totalLength) {
+        int declaredLength = CheckpointManifest.declaredLength(ByteBuffer.wrap(manifestBuffer));
+        if (declaredLength == 0 || SnapshotLayout.padded(declaredLength) > totalLength) {
             throw new IOException("snapshot " + index + " does not start with a valid checkpoint manifest");
         }
-        if (headLength < SnapshotLayout.padded(claimed)) {
+        if (manifestLength < SnapshotLayout.padded(declaredLength)) {
             return;
         }
-        byte[] encoded = Arrays.copyOf(head, claimed);
-        CheckpointManifest sent = CheckpointManifest.decode(encoded, Path.of("the snapshot sent by the leader"));
-        if (sent.index() != index || sent.term() != term) {
-            throw new IOException("snapshot with index " + index + " and term " + term + " contains a checkpoint with index " + sent.index() + " and term " + sent.term());
+        byte[] encoded = Arrays.copyOf(manifestBuffer, declaredLength);
+        CheckpointManifest manifest = CheckpointManifest.decode(encoded, Path.of("the snapshot sent by the leader"));
+        if (manifest.index() != index || manifest.term() != term) {
+            throw new IOException("snapshot with index " + index + " and term " + term + " contains a checkpoint with index " + manifest.index() + " and term " + manifest.term());
         }
-        IncomingSnapshot next = new IncomingSnapshot(sent, claimed, directory, worker, steps);
-        if (next.totalBytes() != totalLength) {
+        IncomingSnapshot snapshot = new IncomingSnapshot(manifest, declaredLength, directory, worker, stepListener);
+        if (snapshot.totalBytes() != totalLength) {
             throw new IOException(
-                    "snapshot " + index + " has " + totalLength + " bytes, but its manifest describes " + next.totalBytes());
+                    "snapshot " + index + " has " + totalLength + " bytes, but its manifest describes " + snapshot.totalBytes());
         }
-        incoming = next;
-        steps.reached(CheckpointStep.INCOMING_MANIFEST);
-        inBackground(Phase.FILLING, () -> {
+        incoming = snapshot;
+        stepListener.reached(CheckpointStep.INCOMING_MANIFEST);
+        runInBackground(Phase.PREFILLING, () -> {
             Checkpoint local = checkpointer.newest();
-            checkpointer.counters().countSkipped(next.fill(local == null ? null : local.manifest()));
+            checkpointer.counters().countSkipped(snapshot.prefill(local == null ? null : local.manifest()));
         });
     }
 
-    private void prepare(IncomingSnapshot now) {
-        inBackground(Phase.PREPARING, () -> {
-            force(now);
-            directory.stage(now.manifest());
-            steps.reached(CheckpointStep.INCOMING_FORCED);
-            Map<Integer, CollectionStore> stores = recovery.open(now.manifest());
-            ApplyHold hold = checkpointer.hold();
-            hold.request();
-            for (int i = 0; i < HOLD_ATTEMPTS && !hold.isHeld() && !checkpointer.isClosing(); i++) {
+    private void prepare(IncomingSnapshot snapshot) {
+        runInBackground(Phase.PREPARING, () -> {
+            sync(snapshot);
+            directory.stage(snapshot.manifest());
+            stepListener.reached(CheckpointStep.INCOMING_SYNCED);
+            Map<Integer, CollectionStore> stores = recovery.openStores(snapshot.manifest());
+            ApplyBarrier barrier = checkpointer.barrier();
+            barrier.requestPause();
+            for (int i = 0; i < MAX_PAUSE_POLLS && !barrier.isPaused() && !checkpointer.isClosing(); i++) {
                 LockSupport.parkNanos(1_000_000);
             }
-            if (!hold.isHeld()) {
-                hold.release();
+            if (!barrier.isPaused()) {
+                barrier.resume();
                 stores.values().forEach(CollectionStore::close);
                 throw new IOException("the apply thread did not pause for snapshot installation");
             }
-            prepared = new PreparedState(now.manifest(), stores);
+            prepared = new PreparedState(snapshot.manifest(), stores);
         });
     }
 
     /** A sync failure is fatal, because a retry would treat data that may be lost as durable. */
-    private static void force(IncomingSnapshot now) {
+    private static void sync(IncomingSnapshot snapshot) {
         try {
-            now.force();
+            snapshot.sync();
         } catch (IOException ex) {
-            throw CheckpointDirectory.failed("cannot sync the incoming snapshot", ex);
+            throw CheckpointDirectory.ioFailure("cannot sync the incoming snapshot", ex);
         }
     }
 
-    private interface Work {
+    private interface IoTask {
         void run() throws IOException;
     }
 
-    private void inBackground(Phase next, Work work) {
-        phase = next;
+    private void runInBackground(Phase nextPhase, IoTask task) {
+        phase = nextPhase;
         backgroundDone = false;
         failure = null;
-        checkpointer.run(() -> {
+        checkpointer.execute(() -> {
             try {
-                work.run();
+                task.run();
             } catch (IOException ex) {
                 failure = ex.toString();
             } catch (FaultException ex) {
@@ -263,16 +263,16 @@ final class SnapshotReceiver {
 
     private void advance(long nowNs) {
         if (phase == Phase.BLOCKS) {
-            collect();
+            pollBlocks();
             return;
         }
         if (!backgroundDone || !isInBackground()) {
             return;
         }
         backgroundDone = false;
-        String failed = failure;
-        if (failed != null) {
-            fail(failed);
+        String error = failure;
+        if (error != null) {
+            fail(error);
             return;
         }
         if (phase == Phase.PREPARING) {
@@ -281,36 +281,36 @@ final class SnapshotReceiver {
             phase = Phase.PUBLISHED;
         } else {
             phase = Phase.BLOCKS;
-            lastSignNs = nowNs;
-            collect();
+            lastKeepAliveNs = nowNs;
+            pollBlocks();
         }
     }
 
-    private void collect() {
-        IncomingSnapshot now = requireIncoming();
+    private void pollBlocks() {
+        IncomingSnapshot snapshot = requireIncoming();
         try {
-            now.collect(checkpointer.counters());
+            snapshot.pollCompletions(checkpointer.counters());
         } catch (IOException ex) {
             fail(ex.toString());
             return;
         }
-        if (now.isComplete()) {
-            prepare(now);
+        if (snapshot.isComplete()) {
+            prepare(snapshot);
         }
     }
 
     /** Implements {@link SnapshotStore#install}, and returns the installed checkpoint. */
     Checkpoint install(long installedIndex, long installedTerm) {
         PreparedState state = prepared;
-        if (phase != Phase.SEALED || state == null || installedIndex != index || installedTerm != term) {
+        if (phase != Phase.COMPLETE || state == null || installedIndex != index || installedTerm != term) {
             throw new IllegalStateException(
                     "snapshot " + installedIndex + " is not ready to install: phase=" + phase + ", receivingIndex=" + index);
         }
         Checkpoint checkpoint = Checkpoint.of(state.manifest());
-        checkpointer.installed(checkpoint);
-        steps.reached(CheckpointStep.INSTALLED);
+        checkpointer.onSnapshotInstalled(checkpoint);
+        stepListener.reached(CheckpointStep.INSTALLED);
         prepared = null;
-        checkpointer.hold().release(state);
+        checkpointer.barrier().resume(state);
         LOG.info("Snapshot installed: index={} term={}", index, term);
         reset();
         return checkpoint;
@@ -319,30 +319,30 @@ final class SnapshotReceiver {
     /** Processes finished background work, and abandons a transfer that has timed out. */
     void poll(long nowNs) {
         advance(nowNs);
-        if (phase != Phase.NONE && !isBusy() && nowNs - lastAskedNs > ABANDONED_NS) {
+        if (phase != Phase.NONE && !isBusy() && nowNs - lastRequestNs > IDLE_TIMEOUT_NS) {
             abandon("timed out waiting for the leader");
         }
     }
 
-    private void fail(String why) {
-        LOG.error("Snapshot transfer failed: index={} reason=\"{}\"", index, why);
+    private void fail(String reason) {
+        LOG.error("Snapshot transfer failed: index={} reason=\"{}\"", index, reason);
         checkpointer.counters().countFailed();
-        retryAtNs = clock.nanoTime() + RETRY_NS;
-        giveUp();
+        retryAtNs = clock.nanoTime() + RETRY_DELAY_NS;
+        discard();
     }
 
-    private void abandon(String why) {
+    private void abandon(String reason) {
         if (phase != Phase.NONE) {
-            LOG.info("Snapshot transfer abandoned: index={} reason=\"{}\"", index, why);
-            giveUp();
+            LOG.info("Snapshot transfer abandoned: index={} reason=\"{}\"", index, reason);
+            discard();
         }
     }
 
-    private void giveUp() {
+    private void discard() {
         PreparedState state = prepared;
         if (state != null) {
             prepared = null;
-            checkpointer.hold().release();
+            checkpointer.barrier().resume();
             state.close();
         }
         reset();
@@ -352,21 +352,21 @@ final class SnapshotReceiver {
         incoming = null;
         phase = Phase.NONE;
         index = 0;
-        headLength = 0;
-        head = new byte[0];
-        checkpointer.counters().incoming(0, 0);
+        manifestLength = 0;
+        manifestBuffer = new byte[0];
+        checkpointer.counters().setIncomingProgress(0, 0);
     }
 
     /** Discards any snapshot that is prepared but not installed. The apply thread must have stopped. */
     void close() {
-        giveUp();
+        discard();
     }
 
     private IncomingSnapshot requireIncoming() {
-        IncomingSnapshot now = incoming;
-        if (now == null) {
+        IncomingSnapshot snapshot = incoming;
+        if (snapshot == null) {
             throw new IllegalStateException("no incoming snapshot in phase " + phase);
         }
-        return now;
+        return snapshot;
     }
 }

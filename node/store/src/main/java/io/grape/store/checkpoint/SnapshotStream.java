@@ -22,24 +22,24 @@ final class SnapshotStream {
     private final Checkpoint checkpoint;
     private final SnapshotLayout layout;
     private final CheckpointDirectory directory;
-    private final BlockBuffers buffers;
+    private final SnapshotBlockCache blockCache;
     private final SnapshotWorker worker;
-    private final ByteBuffer seal =
-            ByteBuffer.allocate(SnapshotLayout.SEAL_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    private final ByteBuffer trailer =
+            ByteBuffer.allocate(SnapshotLayout.TRAILER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private final byte[] manifest;
     private volatile boolean closed;
-    private StoreImage.@Nullable OpenFile open;
-    private int openSection = NONE;
-    private int openFile = NONE;
+    private StoreImage.@Nullable OpenFile currentFile;
+    private int currentSection = NONE;
+    private int currentFileIndex = NONE;
 
-    SnapshotStream(Checkpoint checkpoint, CheckpointDirectory directory, BlockBuffers buffers, SnapshotWorker worker) {
+    SnapshotStream(Checkpoint checkpoint, CheckpointDirectory directory, SnapshotBlockCache blockCache, SnapshotWorker worker) {
         this.checkpoint = checkpoint;
         this.directory = directory;
-        this.buffers = buffers;
+        this.blockCache = blockCache;
         this.worker = worker;
         this.layout = new SnapshotLayout(checkpoint.manifest(), checkpoint.manifestBytes());
         this.manifest = Arrays.copyOf(checkpoint.manifest().encode(), layout.manifestBytes());
-        seal.putLong(SnapshotLayout.SEAL_MAGIC).putLong(checkpoint.index());
+        trailer.putLong(SnapshotLayout.TRAILER_MAGIC).putLong(checkpoint.index());
     }
 
     /** Returns the worker that loads this stream's blocks. */
@@ -51,18 +51,18 @@ final class SnapshotStream {
         return layout.totalBytes();
     }
 
-    int blocks() {
-        return layout.blocks();
+    int blockCount() {
+        return layout.blockCount();
     }
 
     /** Returns whether an offset is in the trailer. */
-    boolean isSeal(long offset) {
-        return offset >= layout.sealStart();
+    boolean isTrailer(long offset) {
+        return offset >= layout.trailerOffset();
     }
 
     /** Returns whether {@link #read} has data at an offset, and starts loading it if not. */
-    boolean isAtHand(long offset) {
-        return offset < layout.manifestBytes() || isSeal(offset) || buffers.isAtHand(this, layout.blockAt(offset));
+    boolean isAvailable(long offset) {
+        return offset < layout.manifestBytes() || isTrailer(offset) || blockCache.isAvailable(this, layout.blockAt(offset));
     }
 
     /**
@@ -75,16 +75,16 @@ final class SnapshotStream {
             target.putBytes(targetOffset, manifest, (int) offset, length);
             return length;
         }
-        if (isSeal(offset)) {
-            int at = (int) (offset - layout.sealStart());
-            int length = Math.min(maxLength, SnapshotLayout.SEAL_BYTES - at);
-            target.putBytes(targetOffset, seal.array(), at, length);
+        if (isTrailer(offset)) {
+            int position = (int) (offset - layout.trailerOffset());
+            int length = Math.min(maxLength, SnapshotLayout.TRAILER_BYTES - position);
+            target.putBytes(targetOffset, trailer.array(), position, length);
             return length;
         }
         int block = layout.blockAt(offset);
-        int at = (int) (offset - layout.start(block));
-        int length = Math.min(maxLength, layout.length(block) - at);
-        return buffers.copy(this, block, at, target, targetOffset, length);
+        int position = (int) (offset - layout.start(block));
+        int length = Math.min(maxLength, layout.length(block) - position);
+        return blockCache.copy(this, block, position, target, targetOffset, length);
     }
 
     /**
@@ -93,16 +93,16 @@ final class SnapshotStream {
      * @return false if the stream was closed
      * @throws FaultException with {@code DATA_CORRUPT}; the corruption is also recorded for the next startup
      */
-    boolean load(int block, BlockChecksums into) {
+    boolean load(int block, BlockChecksums reader) {
         try {
             if (closed) {
                 return false;
             }
-            read(block, into);
+            read(block, reader);
             return true;
-        } catch (FaultException damage) {
-            directory.noteDamage(damage);
-            throw damage;
+        } catch (FaultException corruption) {
+            directory.markCorrupt(corruption);
+            throw corruption;
         } catch (VectorsException ex) {
             if (closed) {
                 // The files of a closed stream may have been deleted.
@@ -111,46 +111,46 @@ final class SnapshotStream {
             if (ex.reason() != Reason.CORRUPT_FILE) {
                 throw ex;
             }
-            FaultException damage = new FaultException(
+            FaultException corruption = new FaultException(
                     FaultException.Severity.FAIL_NODE, ErrorCode.DATA_CORRUPT, String.valueOf(ex.getMessage()), ex);
-            directory.noteDamage(damage);
-            throw damage;
+            directory.markCorrupt(corruption);
+            throw corruption;
         }
     }
 
-    private void read(int block, BlockChecksums into) {
+    private void read(int block, BlockChecksums reader) {
         StoreSection section = checkpoint.manifest().stores().get(layout.section(block));
         StoreImage image = section.image(directory.collections());
         int file = layout.file(block);
-        StoreImage.OpenFile from = open;
-        if (from == null || openSection != layout.section(block) || openFile != file) {
+        StoreImage.OpenFile source = currentFile;
+        if (source == null || currentSection != layout.section(block) || currentFileIndex != file) {
             closeFile();
-            from = image.open(file);
-            open = from;
-            openSection = layout.section(block);
-            openFile = file;
+            source = image.open(file);
+            currentFile = source;
+            currentSection = layout.section(block);
+            currentFileIndex = file;
         }
-        int actual = into.read(from, image.fileBytes(file), layout.index(block));
+        int actual = reader.read(source, image.fileBytes(file), layout.indexInFile(block));
         if (actual != layout.checksum(block)) {
-            throw CheckpointManifest.damaged(
+            throw CheckpointManifest.corruptionError(
                     image.directory().resolve(image.fileName(file)),
-                    (long) layout.index(block) * StoreSection.BLOCK_BYTES,
+                    (long) layout.indexInFile(block) * StoreSection.BLOCK_BYTES,
                     "CRC32C 0x" + Integer.toHexString(layout.checksum(block)),
                     "0x" + Integer.toHexString(actual));
         }
-        into.bytes().clear();
+        reader.bytes().clear();
     }
 
     private void closeFile() {
-        if (open != null) {
-            open.close();
-            open = null;
+        if (currentFile != null) {
+            currentFile.close();
+            currentFile = null;
         }
     }
 
     /** Stops reading. The worker closes the open file asynchronously. */
     void close() {
         closed = true;
-        worker.run(this::closeFile);
+        worker.execute(this::closeFile);
     }
 }

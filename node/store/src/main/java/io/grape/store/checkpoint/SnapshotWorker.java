@@ -16,20 +16,20 @@ final class SnapshotWorker implements AutoCloseable {
 
     private static final long CLOSE_TIMEOUT_S = 30;
 
-    private final ExecutorService thread;
+    private final ExecutorService executor;
     private final Consumer<Throwable> onFailure;
 
     /** @param onFailure receives task failures and stops the node */
     SnapshotWorker(String threadName, Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
-        this.thread = CheckpointResources.threads(1, threadName);
+        this.executor = CheckpointResources.newOnDemandPool(1, threadName);
     }
 
     /** Runs a task after all previously submitted tasks. */
-    void run(Runnable work) {
-        thread.execute(() -> {
+    void execute(Runnable task) {
+        executor.execute(() -> {
             try {
-                work.run();
+                task.run();
             } catch (RuntimeException | Error ex) {
                 onFailure.accept(ex);
             }
@@ -37,16 +37,16 @@ final class SnapshotWorker implements AutoCloseable {
     }
 
     /** Blocks until all submitted tasks finish, which may involve disk I/O. */
-    void awaitGiven() {
-        CompletableFuture.runAsync(() -> {}, thread).join();
+    void awaitSubmitted() {
+        CompletableFuture.runAsync(() -> {}, executor).join();
     }
 
     /** Waits for submitted tasks, up to a timeout. No more may be submitted. */
     @Override
     public void close() {
-        thread.shutdown();
+        executor.shutdown();
         try {
-            if (!thread.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
+            if (!executor.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
                 LOG.error("Snapshot block I/O did not finish within {} s of shutdown", CLOSE_TIMEOUT_S);
             }
         } catch (InterruptedException ex) {

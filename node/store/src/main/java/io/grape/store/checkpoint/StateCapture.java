@@ -2,7 +2,7 @@ package io.grape.store.checkpoint;
 
 import io.grape.store.state.Collection;
 import io.grape.store.state.MappedStore;
-import io.grape.store.state.NoStore;
+import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.segment.StoreManifest;
@@ -26,28 +26,28 @@ public record StateCapture(
     static StateCapture of(StateMachine machine, int groupId, long index, long term, byte[] membership) {
         List<StoreSection> sections = new ArrayList<>();
         for (Collection collection : machine.catalog().all()) {
-            if (collection.store() instanceof NoStore) {
+            if (collection.store() instanceof PlaceholderStore) {
                 continue;
             }
             if (!(collection.store() instanceof MappedStore mapped)) {
                 throw new IllegalStateException("collection " + collection.id() + " does not have a file-backed store");
             }
             PointStore store = mapped.points();
-            StoreManifest manifest = store.image(index);
+            StoreManifest manifest = store.captureManifest(index);
             sections.add(new StoreSection(
                     collection.id(),
                     StoreSection.installedAt(store.directory()),
-                    store.shape(),
+                    store.params(),
                     manifest,
                     new int[0][]));
         }
         // Checkpoint the graphs too, to limit reindexing after a crash. They need not match this index exactly.
-        requestGraphs(machine);
+        requestIndexCheckpoints(machine);
         return new StateCapture(groupId, index, term, membership, machine.save(), sections);
     }
 
     /** Requests that the index builder make all changed graphs durable. */
-    static void requestGraphs(StateMachine machine) {
+    static void requestIndexCheckpoints(StateMachine machine) {
         for (Collection collection : machine.catalog().all()) {
             if (collection.store() instanceof MappedStore mapped) {
                 mapped.collection().requestIndexCheckpoint();

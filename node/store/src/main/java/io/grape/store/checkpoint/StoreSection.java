@@ -1,6 +1,6 @@
 package io.grape.store.checkpoint;
 
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
 import java.nio.file.Path;
@@ -11,13 +11,13 @@ import java.nio.file.Path;
  * @param collectionId collection id
  * @param installedAt origin of the store's directory: 0 if created locally, the snapshot index if installed from a
  *     snapshot, or the negated sequence number of the source store if created by compaction
- * @param shape dimension and metric
+ * @param params dimension and metric
  * @param manifest row counts, sequence number and files at the checkpoint
  * @param checksums CRC32C of each block of each file, as read through {@link StoreImage}
  */
 @SuppressWarnings("ArrayRecordComponent") // read once, never shared
 public record StoreSection(
-        int collectionId, long installedAt, VectorShape shape, StoreManifest manifest, int[][] checksums) {
+        int collectionId, long installedAt, VectorParams params, StoreManifest manifest, int[][] checksums) {
     /** Size of a checksummed block. */
     public static final int BLOCK_BYTES = 1 << 20;
 
@@ -36,22 +36,22 @@ public record StoreSection(
     /** Parses the {@code installedAt} value from a store's directory name. */
     static long installedAt(Path directory) {
         String name = directory.getFileName().toString();
-        int at = Math.max(name.indexOf('@'), name.indexOf('~'));
-        long number = at < 0 ? 0 : Long.parseLong(name.substring(at + 1));
-        return at >= 0 && name.charAt(at) == '~' ? -number : number;
+        int separator = Math.max(name.indexOf('@'), name.indexOf('~'));
+        long number = separator < 0 ? 0 : Long.parseLong(name.substring(separator + 1));
+        return separator >= 0 && name.charAt(separator) == '~' ? -number : number;
     }
 
     /** Returns a view of the store's files as of the checkpoint. */
     public StoreImage image(Path collections) {
-        return StoreImage.of(collections.resolve(directoryName()), shape, manifest);
+        return StoreImage.of(collections.resolve(directoryName()), params, manifest);
     }
 
     /** Returns a copy that refers to the directory with the given origin. */
-    StoreSection movedTo(long newInstalledAt) {
-        return new StoreSection(collectionId, newInstalledAt, shape, manifest, checksums);
+    StoreSection withInstalledAt(long newInstalledAt) {
+        return new StoreSection(collectionId, newInstalledAt, params, manifest, checksums);
     }
 
-    static int blocks(long fileBytes) {
+    static int blockCount(long fileBytes) {
         return (int) Math.min(Integer.MAX_VALUE, (fileBytes - 1) / BLOCK_BYTES + 1);
     }
 }

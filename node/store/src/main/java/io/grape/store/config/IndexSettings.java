@@ -10,51 +10,51 @@ import io.grape.vectors.graph.GraphConfig;
  *
  * @param enabled whether to build graph indexes; if false, every search is exact
  * @param minRows minimum number of rows before a collection is indexed
- * @param maxTailMib maximum size of unindexed vectors, above which the leader applies backpressure to writes
- * @param builders number of indexing threads, 1 to {@value #MOST_BUILDERS}
- * @param tails limits on deferred indexing during bulk loads
+ * @param maxUnindexedMib maximum size of unindexed vectors, above which the leader applies backpressure to writes
+ * @param builders number of indexing threads, 1 to {@value #MAX_BUILDERS}
+ * @param backlogLimits limits on deferred indexing during bulk loads
  */
-public record IndexSettings(boolean enabled, int minRows, int maxTailMib, int builders, Tails tails) {
-    private static final int MOST_BUILDERS = 64;
+public record IndexSettings(boolean enabled, int minRows, int maxUnindexedMib, int builders, BacklogLimits backlogLimits) {
+    private static final int MAX_BUILDERS = 64;
 
     /**
      * Limits how much indexing is deferred during a bulk load, per collection and group.
      *
      * @param deferredMib size of vectors that may stay unindexed when there are no searches; 0 indexes immediately
-     * @param searchedKib the same limit when there are searches; above twice this size, bulk writes are throttled
+     * @param duringSearchKib the same limit when there are searches; above twice this size, bulk writes are throttled
      *     below the indexing rate
      */
-    public record Tails(int deferredMib, int searchedKib) {
+    public record BacklogLimits(int deferredMib, int duringSearchKib) {
         /** The defaults. The limit during searches is low because every search scans all unindexed rows. */
-        public static final Tails DEFAULT = new Tails(128, 256);
+        public static final BacklogLimits DEFAULT = new BacklogLimits(128, 256);
 
         /** Validates the limits. */
-        public Tails {
-            if (deferredMib < 0 || searchedKib < 1) {
+        public BacklogLimits {
+            if (deferredMib < 0 || duringSearchKib < 1) {
                 throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, 
-                        "index.bulk-unindexed-mib must be at least 0 and index.search-unindexed-kib at least 1, " + "but they are " + deferredMib + " and " + searchedKib);
+                        "index.bulk-unindexed-mib must be at least 0 and index.search-unindexed-kib at least 1, " + "but they are " + deferredMib + " and " + duringSearchKib);
             }
         }
     }
 
     /** Validates the settings. */
     public IndexSettings {
-        if (minRows < 1 || maxTailMib < 1) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "index.min-rows and index.max-unindexed-mib must be at least 1, but are " + minRows + " and " + maxTailMib);
+        if (minRows < 1 || maxUnindexedMib < 1) {
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "index.min-rows and index.max-unindexed-mib must be at least 1, but are " + minRows + " and " + maxUnindexedMib);
         }
-        if (builders < 1 || builders > MOST_BUILDERS) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "index.builders must be within 1.." + MOST_BUILDERS + ", but is " + builders);
+        if (builders < 1 || builders > MAX_BUILDERS) {
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "index.builders must be within 1.." + MAX_BUILDERS + ", but is " + builders);
         }
     }
 
     /** Returns the defaults: indexing starts at 2,000 rows, allows 256 MiB of unindexed vectors and uses one thread. */
     public static IndexSettings defaults() {
         return new IndexSettings(
-                true, IndexConfig.DEFAULT_MIN_ROWS, (int) (IndexConfig.DEFAULT_MAX_TAIL_BYTES >> 20), 1, Tails.DEFAULT);
+                true, IndexConfig.DEFAULT_MIN_ROWS, (int) (IndexConfig.DEFAULT_MAX_UNINDEXED_BYTES >> 20), 1, BacklogLimits.DEFAULT);
     }
 
     /** Returns the index configuration for a collection with the given dimension. */
     public IndexConfig forDimension(int dimension) {
-        return new IndexConfig(enabled, minRows, (long) maxTailMib << 20, GraphConfig.of(dimension));
+        return new IndexConfig(enabled, minRows, (long) maxUnindexedMib << 20, GraphConfig.of(dimension));
     }
 }

@@ -20,26 +20,26 @@ import org.slf4j.LoggerFactory;
  * Computes a replica's shard digests and compares them with the leader's. A mark that is superseded before its scan
  * starts is skipped, which keeps log replay cheap.
  *
- * <p>The apply thread calls {@link #mark} and {@link #expect}. A background thread calls {@link #doWork} and
+ * <p>The apply thread calls {@link #onMark} and {@link #onLeaderResult}. A background thread calls {@link #doWork} and
  * {@link #close}. The other methods are thread-safe.
  */
-public final class GroupDigests implements ShardChecks, AutoCloseable {
+public final class GroupDigests implements ConsistencyCheckListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupDigests.class);
 
     private final int groupId;
     private final int shardBits;
-    private final AtomicReference<@Nullable ShardWalk> next = new AtomicReference<>();
-    private final ConcurrentLinkedQueue<Expected> told = new ConcurrentLinkedQueue<>();
+    private final AtomicReference<@Nullable ShardDigestScan> nextScan = new AtomicReference<>();
+    private final ConcurrentLinkedQueue<LeaderDigest> received = new ConcurrentLinkedQueue<>();
     /** Leader digests whose local scan is still running or queued. */
-    private final Set<Expected> waiting = new HashSet<>();
+    private final Set<LeaderDigest> pending = new HashSet<>();
 
-    private final AtomicIntegerArray damaged;
-    private volatile @Nullable ShardWalk walk;
+    private final AtomicIntegerArray diverged;
+    private volatile @Nullable ShardDigestScan scan;
     private volatile ShardContents contents = ShardContents.NONE;
-    private volatile long compared;
+    private volatile long comparisons;
     private volatile long mismatches;
 
-    private record Expected(long markIndex, int shard, ContentDigest digest) {}
+    private record LeaderDigest(long markIndex, int shard, ContentDigest digest) {}
 
     /**
      * @param shardCount number of shards, a power of two
@@ -47,7 +47,7 @@ public final class GroupDigests implements ShardChecks, AutoCloseable {
     public GroupDigests(int groupId, int shardCount) {
         this.groupId = groupId;
         this.shardBits = Integer.numberOfTrailingZeros(shardCount);
-        this.damaged = new AtomicIntegerArray(shardCount);
+        this.diverged = new AtomicIntegerArray(shardCount);
     }
 
     /** Returns the group id. */
@@ -56,100 +56,100 @@ public final class GroupDigests implements ShardChecks, AutoCloseable {
     }
 
     @Override
-    public void mark(long index, Catalog catalog, IntPredicate owns) {
-        ShardWalk replaced = next.getAndSet(new ShardWalk(index, shardBits, catalog, owns));
+    public void onMark(long index, Catalog catalog, IntPredicate owns) {
+        ShardDigestScan replaced = nextScan.getAndSet(new ShardDigestScan(index, shardBits, catalog, owns));
         if (replaced != null) {
             replaced.close();
         }
     }
 
     @Override
-    public void expect(DigestResultDecoder result) {
+    public void onLeaderResult(DigestResultDecoder result) {
         long markIndex = result.markIndex();
-        for (DigestResultDecoder.ShardsDecoder each : result.shards()) {
-            ContentDigest digest = new ContentDigest(each.rows(), each.digestHigh(), each.digestLow());
-            told.add(new Expected(markIndex, each.shard(), digest));
+        for (DigestResultDecoder.ShardsDecoder entry : result.shards()) {
+            ContentDigest digest = new ContentDigest(entry.rows(), entry.digestHigh(), entry.digestLow());
+            received.add(new LeaderDigest(markIndex, entry.shard(), digest));
         }
     }
 
     /**
      * Advances the scan and compares the digests that are available.
      *
-     * @param rows maximum number of rows to digest
+     * @param maxRows maximum number of rows to digest
      * @return the work count
      */
-    public int doWork(int rows) {
-        int work = walkOn(rows);
-        for (Expected each = told.poll(); each != null; each = told.poll()) {
+    public int doWork(int maxRows) {
+        int work = advanceScan(maxRows);
+        for (LeaderDigest expected = received.poll(); expected != null; expected = received.poll()) {
             work++;
-            waiting.add(each);
+            pending.add(expected);
         }
-        if (!waiting.isEmpty()) {
-            waiting.removeIf(this::isSettled);
+        if (!pending.isEmpty()) {
+            pending.removeIf(this::tryResolve);
         }
         return work;
     }
 
-    private int walkOn(int rows) {
-        if (walk == null) {
-            walk = next.getAndSet(null);
+    private int advanceScan(int maxRows) {
+        if (scan == null) {
+            scan = nextScan.getAndSet(null);
         }
-        ShardWalk going = walk;
-        if (going == null) {
+        ShardDigestScan current = scan;
+        if (current == null) {
             return 0;
         }
         try {
-            if (going.step(rows)) {
-                contents = going.contents();
-                walk = null;
+            if (current.step(maxRows)) {
+                contents = current.contents();
+                scan = null;
             }
-        } catch (VectorsException closed) {
-            if (closed.reason() != Reason.STORE_CLOSED) {
-                throw closed;
+        } catch (VectorsException ex) {
+            if (ex.reason() != Reason.STORE_CLOSED) {
+                throw ex;
             }
             // A collection was dropped or a snapshot was installed. Abandon the scan and wait for the next mark.
-            going.close();
-            walk = null;
+            current.close();
+            scan = null;
         }
         return 1;
     }
 
     /** Compares a digest if possible. Returns false only if its local scan is still pending. */
-    private boolean isSettled(Expected each) {
-        return compare(each) || !(isOf(walk, each) || isOf(next.get(), each));
+    private boolean tryResolve(LeaderDigest expected) {
+        return compare(expected) || !(matchesMark(scan, expected) || matchesMark(nextScan.get(), expected));
     }
 
-    private static boolean isOf(@Nullable ShardWalk walk, Expected each) {
-        return walk != null && walk.index() == each.markIndex();
+    private static boolean matchesMark(@Nullable ShardDigestScan scan, LeaderDigest expected) {
+        return scan != null && scan.index() == expected.markIndex();
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    private boolean compare(Expected each) {
-        ShardContents mine = contents;
-        if (mine.index() != each.markIndex()) {
+    private boolean compare(LeaderDigest expected) {
+        ShardContents localContents = contents;
+        if (localContents.index() != expected.markIndex()) {
             return false;
         }
-        ContentDigest here = mine.digest(each.shard());
-        boolean differs = !here.equals(each.digest());
-        compared++;
+        ContentDigest localDigest = localContents.digest(expected.shard());
+        boolean differs = !localDigest.equals(expected.digest());
+        comparisons++;
         if (differs) {
             mismatches++;
             LOG.error(
                     "Replica diverged from the leader: group={} shard={} index={} rows={} leaderRows={}. " + "Compare both with a third replica and replace the one that differs",
                     groupId,
-                    each.shard(),
-                    each.markIndex(),
-                    here.rows(),
-                    each.digest().rows());
-            StoreEvents.shardDamage(groupId, each.shard(), each.markIndex());
+                    expected.shard(),
+                    expected.markIndex(),
+                    localDigest.rows(),
+                    expected.digest().rows());
+            StoreEvents.shardDivergence(groupId, expected.shard(), expected.markIndex());
         }
-        damaged.set(each.shard(), differs ? 1 : 0);
+        diverged.set(expected.shard(), differs ? 1 : 0);
         return true;
     }
 
     /** Returns whether a scan is running or queued. */
-    public boolean isWalking() {
-        return next.get() != null || walk != null;
+    public boolean isScanning() {
+        return nextScan.get() != null || scan != null;
     }
 
     /** Returns the result of the last completed scan. */
@@ -158,8 +158,8 @@ public final class GroupDigests implements ShardChecks, AutoCloseable {
     }
 
     /** Returns whether the last comparison of a shard found a difference. */
-    public boolean isDamaged(int shard) {
-        return damaged.get(shard) != 0;
+    public boolean hasDiverged(int shard) {
+        return diverged.get(shard) != 0;
     }
 
     /** Returns the number of comparisons that found a difference. */
@@ -168,20 +168,20 @@ public final class GroupDigests implements ShardChecks, AutoCloseable {
     }
 
     /** Returns the number of shard digests compared with the leader's. */
-    public long compared() {
-        return compared;
+    public long comparisons() {
+        return comparisons;
     }
 
     @Override
     public void close() {
-        ShardWalk going = walk;
-        walk = null;
-        if (going != null) {
-            going.close();
+        ShardDigestScan current = scan;
+        scan = null;
+        if (current != null) {
+            current.close();
         }
-        ShardWalk waitingToGo = next.getAndSet(null);
-        if (waitingToGo != null) {
-            waitingToGo.close();
+        ShardDigestScan queued = nextScan.getAndSet(null);
+        if (queued != null) {
+            queued.close();
         }
     }
 }

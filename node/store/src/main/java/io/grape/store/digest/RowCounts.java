@@ -7,54 +7,54 @@ import org.agrona.collections.Long2LongCounterMap;
  * Live and deleted row counts per shard at one point in time. Storage is sparse, because in a cluster with many
  * groups each owns few shards.
  *
- * <p>Not thread-safe; {@link RowCensus} reuses instances.
+ * <p>Not thread-safe; {@link ShardRowCounter} reuses instances.
  */
 public final class RowCounts {
     private final Long2LongCounterMap live = new Long2LongCounterMap(0);
     private final Long2LongCounterMap deleted = new Long2LongCounterMap(0);
 
     /** Shards that have rows. Avoids map lookups for the others, since callers iterate over all shards. */
-    private final BitSet held = new BitSet();
+    private final BitSet nonEmpty = new BitSet();
 
-    private long walk;
+    private long scanNumber;
 
     /** Clears the counts for a new scan. Scans are numbered from 1. */
-    public void begin(long number) {
-        walk = number;
-        held.clear();
+    public void reset(long number) {
+        scanNumber = number;
+        nonEmpty.clear();
         live.clear();
         deleted.clear();
     }
 
     /** Adds to a shard's live row count. */
     public void addLive(int shard, long rows) {
-        held.set(shard);
+        nonEmpty.set(shard);
         live.getAndAdd(shard, rows);
     }
 
     /** Adds to a shard's count of deleted or overwritten rows that await compaction. */
     public void addDeleted(int shard, long rows) {
-        held.set(shard);
+        nonEmpty.set(shard);
         deleted.getAndAdd(shard, rows);
     }
 
     /** Returns the number of the scan that produced these counts. */
-    public long walk() {
-        return walk;
+    public long scanNumber() {
+        return scanNumber;
     }
 
     /** Returns whether a scan has produced counts. */
-    public boolean isKnown() {
-        return walk > 0;
+    public boolean isAvailable() {
+        return scanNumber > 0;
     }
 
     /** Returns a shard's live row count, or 0 before the first scan. */
     public long live(int shard) {
-        return held.get(shard) ? live.get(shard) : 0;
+        return nonEmpty.get(shard) ? live.get(shard) : 0;
     }
 
     /** Returns a shard's count of deleted or overwritten rows, or 0 before the first scan. */
     public long deleted(int shard) {
-        return held.get(shard) ? deleted.get(shard) : 0;
+        return nonEmpty.get(shard) ? deleted.get(shard) : 0;
     }
 }

@@ -3,7 +3,7 @@
  * leader's.
  *
  * <ol>
- *   <li>{@link io.grape.store.digest.DigestDuty} on the leader proposes a {@code DigestMark}.
+ *   <li>{@link io.grape.store.digest.ConsistencyCheckTask} on the leader proposes a {@code DigestMark}.
  *   <li>Each replica pins a read snapshot when it applies the mark.
  *   <li>{@link io.grape.store.digest.GroupDigests} computes a digest per shard on a background thread.
  *   <li>The leader proposes its digests as a {@code DigestResult}.

@@ -11,16 +11,16 @@ public final class StoreEvents {
     private StoreEvents() {}
 
     /** Records that a shard migration step was applied. */
-    public static void handoff(long migration, int shard, String step, long index) {
+    public static void migrationStep(long migration, int shard, String step, long index) {
         if (FlightRecorder.isInitialized()) {
-            HandoffEvent.record(migration, shard, step, index);
+            MigrationEvent.record(migration, shard, step, index);
         }
     }
 
     /** Records that the replicas of a shard have diverged. */
-    public static void shardDamage(int group, int shard, long index) {
+    public static void shardDivergence(int group, int shard, long index) {
         if (FlightRecorder.isInitialized()) {
-            ShardDamageEvent.record(group, shard, index);
+            ShardDivergenceEvent.record(group, shard, index);
         }
     }
 }

@@ -15,14 +15,14 @@ public final class HostedGroups {
     /** Id of the metadata group, which holds the catalog, the shard table and the cluster membership. */
     public static final int METADATA = 0;
 
-    private static final int EVERYWHERE = -1;
+    private static final int MEMBER_OF_ALL = -1;
 
     private final @Nullable HostedGroup[] byId;
     private final List<HostedGroup> all;
-    private final List<HostedGroup> data;
+    private final List<HostedGroup> dataGroups;
     private final ShardRouter router;
     private final int nodeId;
-    private volatile Held held = new Held(-1, new boolean[0], new boolean[0]);
+    private volatile Membership membership = new Membership(-1, new boolean[0], new boolean[0]);
 
     /**
      * This node's group memberships in one version of the shard table.
@@ -32,11 +32,11 @@ public final class HostedGroups {
      * @param present by group id, whether the table lists the group with this node
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Held(long epoch, boolean[] absent, boolean[] present) {}
+    private record Membership(long epoch, boolean[] absent, boolean[] present) {}
 
     /** Creates an instance for a node that is a member of every group. */
     public HostedGroups(List<HostedGroup> groups, ShardRouter router) {
-        this(groups, router, EVERYWHERE);
+        this(groups, router, MEMBER_OF_ALL);
     }
 
     /**
@@ -46,10 +46,10 @@ public final class HostedGroups {
      */
     public HostedGroups(List<HostedGroup> groups, ShardRouter router, int nodeId) {
         this.nodeId = nodeId;
-        int highest = groups.stream().mapToInt(HostedGroup::groupId).max().orElse(METADATA);
-        this.byId = new HostedGroup[highest + 1];
+        int maxGroupId = groups.stream().mapToInt(HostedGroup::groupId).max().orElse(METADATA);
+        this.byId = new HostedGroup[maxGroupId + 1];
         this.all = List.copyOf(groups);
-        this.data = all.stream().filter(group -> group.groupId() != METADATA).toList();
+        this.dataGroups = all.stream().filter(group -> group.groupId() != METADATA).toList();
         this.router = router;
         for (HostedGroup group : groups) {
             byId[group.groupId()] = group;
@@ -69,26 +69,26 @@ public final class HostedGroups {
      * Returns whether this node may serve a group. False only if the latest table lists the group without this node.
      */
     @HotPath
-    public boolean holds(int groupId) {
-        boolean[] absent = held().absent();
-        return nodeId == EVERYWHERE || groupId >= absent.length || !absent[groupId];
+    public boolean mayServe(int groupId) {
+        boolean[] absent = membership().absent();
+        return nodeId == MEMBER_OF_ALL || groupId >= absent.length || !absent[groupId];
     }
 
     /**
      * Returns whether the latest table lists this node as a member of the group. Always true for the metadata group.
      */
-    public boolean serves(int groupId) {
-        boolean[] present = held().present();
-        return nodeId == EVERYWHERE || groupId == METADATA || (groupId < present.length && present[groupId]);
+    public boolean isMember(int groupId) {
+        boolean[] present = membership().present();
+        return nodeId == MEMBER_OF_ALL || groupId == METADATA || (groupId < present.length && present[groupId]);
     }
 
     @HotPath
-    private Held held() {
-        Held known = held;
-        return known.epoch() == router.table().epoch() ? known : look();
+    private Membership membership() {
+        Membership cached = membership;
+        return cached.epoch() == router.table().epoch() ? cached : refreshMembership();
     }
 
-    private Held look() {
+    private Membership refreshMembership() {
         ShardTable table = router.table();
         boolean[] absent = new boolean[byId.length];
         boolean[] present = new boolean[byId.length];
@@ -98,14 +98,14 @@ public final class HostedGroups {
                 absent[group.groupId()] = !present[group.groupId()];
             }
         }
-        Held next = new Held(table.epoch(), absent, present);
-        held = next;
+        Membership next = new Membership(table.epoch(), absent, present);
+        membership = next;
         return next;
     }
 
     /** Given a collection that a data group lacks, returns whether the metadata group has it and will propagate it. */
     @HotPath
-    public boolean isOnItsWay(HostedGroup group, int collectionId) {
+    public boolean isCollectionPropagating(HostedGroup group, int collectionId) {
         return group.groupId() != METADATA && metadata().state().catalog().byId(collectionId) != null;
     }
 
@@ -129,8 +129,8 @@ public final class HostedGroups {
     }
 
     /** Returns the groups that hold points, by ascending id. */
-    public List<HostedGroup> data() {
-        return data;
+    public List<HostedGroup> dataGroups() {
+        return dataGroups;
     }
 
     /** Returns the router for the latest locally applied shard table. */

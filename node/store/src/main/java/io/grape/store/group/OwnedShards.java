@@ -4,22 +4,22 @@ import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.DigestMarkDecoder;
 import io.grape.codecs.sbe.DigestResultDecoder;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.HandoffAction;
-import io.grape.codecs.sbe.HandoffCommandDecoder;
+import io.grape.codecs.sbe.GroupMigrationAction;
+import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardHash;
 import io.grape.shards.ShardTable;
 import io.grape.shards.load.ShardCounters;
-import io.grape.shards.migration.HandoffGuards;
+import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.RowDigest;
-import io.grape.shards.migration.group.Access;
+import io.grape.shards.migration.group.ShardAccess;
 import io.grape.shards.migration.group.ChangeConsumer;
 import io.grape.shards.migration.group.ChunkHeader;
 import io.grape.shards.migration.group.GroupShards;
 import io.grape.shards.migration.group.ShardViews;
-import io.grape.store.digest.ShardChecks;
+import io.grape.store.digest.ConsistencyCheckListener;
 import io.grape.store.migration.ShardRows;
 import io.grape.store.migration.StagedShards;
 import io.grape.store.state.GroupCommands;
@@ -44,12 +44,12 @@ import org.jspecify.annotations.Nullable;
  * ownership and applies migration commands. {@link OwnedShardsCodec} specifies the serialized form.
  *
  * <p>Only the apply thread modifies this object; any thread may read it. Ownership changes are published as immutable
- * snapshots. {@link #coverVersion} acts as a seqlock: it is odd while a shard's rows are being added or removed, so
+ * snapshots. {@link #ownershipVersion} acts as a seqlock: it is odd while a shard's rows are being added or removed, so
  * that a search can detect an inconsistent read.
  */
 public final class OwnedShards implements GroupCommands {
     /** Maximum number of migration commands per log entry, which keeps an entry within 2 KiB. */
-    public static final int MOST_TOGETHER = 30;
+    public static final int MAX_COMMANDS_PER_ENTRY = 30;
 
     /** Maximum number of changed points tracked during an export. Exceeding it aborts the migration. */
     private static final int MAX_CHANGES = 1 << 18;
@@ -74,23 +74,23 @@ public final class OwnedShards implements GroupCommands {
     private final long[] epochs;
     private final OwnershipHash hash;
     /** Whether any shard has changed owner. Until then, computing a version needs no epoch lookup. */
-    private boolean hasMoved;
+    private boolean hasMigrated;
 
     private @Nullable GroupRows rows;
-    private volatile AnsweredShards answered = AnsweredShards.NONE;
-    private volatile long coverVersion;
+    private volatile ReadableShards readableShards = ReadableShards.NONE;
+    private volatile long ownershipVersion;
     private long chunksHash;
-    private Set<Integer> told = Set.of();
-    private ShardChecks checks = ShardChecks.NONE;
+    private Set<Integer> migratedShards = Set.of();
+    private ConsistencyCheckListener checkListener = ConsistencyCheckListener.NONE;
 
     /** Creates the state with the shards that the initial table assigns to the group. */
-    public OwnedShards(int groupId, ShardTable first) {
-        this(groupId, first, HandoffGuards.ALL);
+    public OwnedShards(int groupId, ShardTable initialTable) {
+        this(groupId, initialTable, MigrationGuards.ALL);
     }
 
     /** Creates the state with the given safety guards. Only simulations disable any. */
-    public OwnedShards(int groupId, ShardTable first, HandoffGuards guards) {
-        int shardCount = first.shardCount();
+    public OwnedShards(int groupId, ShardTable initialTable, MigrationGuards guards) {
+        int shardCount = initialTable.shardCount();
         shardBits = Integer.numberOfTrailingZeros(shardCount);
         shardRows = new ShardRows(shardBits);
         staged = new StagedShards(shardRows);
@@ -101,9 +101,9 @@ public final class OwnedShards implements GroupCommands {
         epochs = new long[shardCount];
         hash = new OwnershipHash(shards, epochs);
         for (int shard = 0; shard < shardCount; shard++) {
-            epochs[shard] = first.shardEpoch(shard);
-            if (first.groupOf(shard) == groupId) {
-                shards.found(shard);
+            epochs[shard] = initialTable.shardEpoch(shard);
+            if (initialTable.groupOf(shard) == groupId) {
+                shards.assignInitialShard(shard);
             }
         }
         publishAll();
@@ -122,32 +122,32 @@ public final class OwnedShards implements GroupCommands {
 
     /** Returns the shard of a point. */
     @HotPath
-    public int shardOf(int collectionId, long idMost, long idLeast) {
-        return ShardHash.shardOf(ShardHash.hash(collectionId, idMost, idLeast), shardBits);
+    public int shardOf(int collectionId, long idHigh, long idLow) {
+        return ShardHash.shardOf(ShardHash.hash(collectionId, idHigh, idLow), shardBits);
     }
 
     /** Returns whether the group owns a shard, sealed or not. */
     @HotPath
     public boolean owns(int shard) {
-        return shards.access(shard) != Access.NOT_OWNED;
+        return shards.access(shard) != ShardAccess.NOT_OWNED;
     }
 
     /** Returns the shards that this group's searches cover. Every change produces a new instance. */
     @HotPath
-    public AnsweredShards answered() {
-        return answered;
+    public ReadableShards readableShards() {
+        return readableShards;
     }
 
     /** Returns a version that changes whenever the rows of a shard are added or removed by an ownership change. */
     @HotPath
-    public long coverVersion() {
-        return coverVersion;
+    public long ownershipVersion() {
+        return ownershipVersion;
     }
 
     /** Returns whether the version indicates an ownership change in progress. */
     @HotPath
-    public static boolean isChanging(long coverVersion) {
-        return (coverVersion & 1) != 0;
+    public static boolean isChanging(long ownershipVersion) {
+        return (ownershipVersion & 1) != 0;
     }
 
     /** Returns a shard's migration state for the coordinator. Thread-safe. */
@@ -167,8 +167,8 @@ public final class OwnedShards implements GroupCommands {
 
     @Override
     @HotPath
-    public ErrorCode judge(int collectionId, long idMost, long idLeast) {
-        Access access = shards.access(shardOf(collectionId, idMost, idLeast));
+    public ErrorCode checkOwnership(int collectionId, long idHigh, long idLow) {
+        ShardAccess access = shards.access(shardOf(collectionId, idHigh, idLow));
         return switch (access) {
             case OWNED -> ErrorCode.OK;
             case SEALED -> ErrorCode.MIGRATING;
@@ -179,8 +179,8 @@ public final class OwnedShards implements GroupCommands {
     /** Combines the shard epoch with the log index, so that a later owner always assigns higher versions. */
     @Override
     @HotPath
-    public long versionOf(int collectionId, long idMost, long idLeast, long index) {
-        return hasMoved ? versionOf(epochs[shardOf(collectionId, idMost, idLeast)], index) : index;
+    public long versionOf(int collectionId, long idHigh, long idLow, long index) {
+        return hasMigrated ? versionOf(epochs[shardOf(collectionId, idHigh, idLow)], index) : index;
     }
 
     /** Returns the version of a point written at the given shard epoch and log index. */
@@ -201,19 +201,19 @@ public final class OwnedShards implements GroupCommands {
 
     @Override
     @HotPath
-    public boolean watchesChanges() {
+    public boolean tracksChanges() {
         return shards.isExporting();
     }
 
     @Override
-    public void changed(int collectionId, long idMost, long idLeast, long index) {
-        shards.changed(shardOf(collectionId, idMost, idLeast), collectionId, idMost, idLeast, index);
+    public void onPointChanged(int collectionId, long idHigh, long idLow, long index) {
+        shards.recordChange(shardOf(collectionId, idHigh, idLow), collectionId, idHigh, idLow, index);
     }
 
     @Override
     @HotPath
-    public void wrote(int collectionId, long idMost, long idLeast, int bytes) {
-        counters.wrote(shardOf(collectionId, idMost, idLeast), bytes);
+    public void recordWrite(int collectionId, long idHigh, long idLow, int bytes) {
+        counters.recordWrite(shardOf(collectionId, idHigh, idLow), bytes);
     }
 
     /** Returns the per-shard load counters. */
@@ -224,62 +224,62 @@ public final class OwnedShards implements GroupCommands {
 
     @Override
     public boolean apply(int templateId, long index, DirectBuffer payload, int offset, int length) {
-        told = Set.of();
-        if (templateId == HandoffCommandDecoder.TEMPLATE_ID) {
-            Map<Integer, HandoffPart> parts = HandoffPart.read(payload, offset, length);
-            hash.takeOut(parts.keySet());
-            onParts(HandoffPart.action(payload, offset), parts, index);
-            published(parts.keySet());
+        migratedShards = Set.of();
+        if (templateId == GroupMigrationCommandDecoder.TEMPLATE_ID) {
+            Map<Integer, ShardMigrationCommand> commands = ShardMigrationCommand.read(payload, offset, length);
+            hash.subtract(commands.keySet());
+            applyCommands(ShardMigrationCommand.action(payload, offset), commands, index);
+            publish(commands.keySet());
             return true;
         }
         if (templateId == ImportChunkDecoder.TEMPLATE_ID) {
             chunk.wrapAndApplyHeader(payload, offset, header);
-            hash.takeOut(Set.of(chunk.shard()));
+            hash.subtract(Set.of(chunk.shard()));
             onChunk();
-            published(Set.of(chunk.shard()));
+            publish(Set.of(chunk.shard()));
             return true;
         }
         if (templateId == DigestMarkDecoder.TEMPLATE_ID) {
-            checks.mark(index, rows().catalog(), this::owns);
+            checkListener.onMark(index, rows().catalog(), this::owns);
             return true;
         }
         if (templateId == DigestResultDecoder.TEMPLATE_ID) {
-            checks.expect(new DigestResultDecoder().wrapAndApplyHeader(payload, offset, header));
+            checkListener.onLeaderResult(new DigestResultDecoder().wrapAndApplyHeader(payload, offset, header));
             return true;
         }
         return false;
     }
 
     /** Sets the listener that enables consistency checks. Call before the first entry is applied. */
-    public void checks(ShardChecks with) {
-        checks = with;
+    public void setCheckListener(ConsistencyCheckListener listener) {
+        checkListener = listener;
     }
 
     /** Returns the shards gained or lost by the last command, for which change subscribers must switch logs. */
     @Override
-    public Set<Integer> movedShards() {
-        return told;
+    public Set<Integer> migratedShards() {
+        return migratedShards;
     }
 
-    private void onParts(HandoffAction action, Map<Integer, HandoffPart> parts, long index) {
-        staged.at(index);
+    private void applyCommands(GroupMigrationAction action, Map<Integer, ShardMigrationCommand> commands, long index) {
+        staged.setEntryIndex(index);
         switch (action) {
-            case SEAL -> seal(parts, index);
-            case OWN -> own(parts);
-            case DROP -> drop(parts, index);
-            default -> parts.forEach((shard, part) -> onPart(action, shard, part, index));
+            case SEAL -> seal(commands, index);
+            case OWN -> own(commands);
+            case DROP -> drop(commands, index);
+            default -> commands.forEach((shard, command) -> applyCommand(action, shard, command, index));
         }
     }
 
-    private void onPart(HandoffAction action, int shard, HandoffPart part, long index) {
-        long id = part.migrationId();
+    private void applyCommand(GroupMigrationAction action, int shard, ShardMigrationCommand command, long index) {
+        long id = command.migrationId();
         switch (action) {
             case IMPORT_BEGIN -> {
-                shards.importBegin(shard, id);
+                shards.beginImport(shard, id);
                 stagedBytes.set(shard, 0);
             }
-            case EXPORT_BEGIN -> shards.exportBegin(shard, id);
-            case VERIFY -> shards.verify(shard, id, part.sealedIndex(), part.sealed());
+            case EXPORT_BEGIN -> shards.beginExport(shard, id);
+            case VERIFY -> shards.verify(shard, id, command.sealedIndex(), command.sealedDigest());
             // OPEN is proposed only after the source has released the shard.
             case OPEN -> shards.open(shard, id, true);
             case PURGE -> shards.purge(shard, id);
@@ -300,7 +300,7 @@ public final class OwnedShards implements GroupCommands {
         return bound;
     }
 
-    private void seal(Map<Integer, HandoffPart> parts, long index) {
+    private void seal(Map<Integer, ShardMigrationCommand> commands, long index) {
         TreeMap<Long, byte[]> clients = new TreeMap<>();
         rows().forEachClient((clientId, window, length) -> {
             byte[] bytes = new byte[length];
@@ -308,63 +308,63 @@ public final class OwnedShards implements GroupCommands {
             clients.put(clientId, bytes);
         });
         Map<Integer, RowDigest> digests = new HashMap<>();
-        parts.forEach((shard, part) -> digests.put(shard, new RowDigest()));
-        digests.keySet().removeIf(shard -> shards.access(shard) != Access.OWNED); // Already sealed shards were removed above, so a duplicate command scans no rows.
+        commands.forEach((shard, command) -> digests.put(shard, new RowDigest()));
+        digests.keySet().removeIf(shard -> shards.access(shard) != ShardAccess.OWNED); // Already sealed shards were removed above, so a duplicate command scans no rows.
         shardRows.digest(rows().catalog(), digests);
         digests.forEach((shard, digest) -> {
             StagedShards.addClients(clients, digest);
-            HandoffPart part = Objects.requireNonNull(parts.get(shard));
-            if (shards.seal(shard, part.migrationId(), index, digest.digest())) {
+            ShardMigrationCommand command = Objects.requireNonNull(commands.get(shard));
+            if (shards.seal(shard, command.migrationId(), index, digest.digest())) {
                 sealedClients.put(shard, clients);
             }
         });
     }
 
-    private void own(Map<Integer, HandoffPart> parts) {
+    private void own(Map<Integer, ShardMigrationCommand> commands) {
         Map<Integer, Long> migrationIds = new HashMap<>();
-        parts.forEach((shard, part) -> migrationIds.put(shard, part.migrationId()));
+        commands.forEach((shard, command) -> migrationIds.put(shard, command.migrationId()));
         beginChange();
         // OWN is proposed only after the metadata group has committed the migration.
-        Set<Integer> owned = shards.own(migrationIds, true);
-        told = owned;
-        owned.forEach(shard -> learnEpoch(shard, parts));
+        Set<Integer> owned = shards.takeOwnership(migrationIds, true);
+        migratedShards = owned;
+        owned.forEach(shard -> updateEpoch(shard, commands));
         endChange();
     }
 
     /**
      * Deletes migrated shards, which the destination has verified twice by now. Reads in progress still see the rows.
      */
-    private void drop(Map<Integer, HandoffPart> parts, long index) {
+    private void drop(Map<Integer, ShardMigrationCommand> commands, long index) {
         BitSet dropped = new BitSet();
         beginChange();
-        parts.forEach((shard, part) -> {
-            if (shards.drop(shard, part.migrationId(), part.otherGroup())) {
+        commands.forEach((shard, command) -> {
+            if (shards.drop(shard, command.migrationId(), command.otherGroup())) {
                 dropped.set(shard);
                 sealedClients.remove(shard);
             }
         });
-        told = dropped.stream().boxed().collect(Collectors.toSet());
-        dropped.stream().forEach(shard -> learnEpoch(shard, parts));
-        if (!told.isEmpty()) {
+        migratedShards = dropped.stream().boxed().collect(Collectors.toSet());
+        dropped.stream().forEach(shard -> updateEpoch(shard, commands));
+        if (!migratedShards.isEmpty()) {
             shardRows.delete(rows().catalog(), dropped, index);
         }
         endChange();
     }
 
-    private void learnEpoch(int shard, Map<Integer, HandoffPart> parts) {
-        epochs[shard] = Objects.requireNonNull(parts.get(shard)).shardEpoch();
-        hasMoved = true;
+    private void updateEpoch(int shard, Map<Integer, ShardMigrationCommand> commands) {
+        epochs[shard] = Objects.requireNonNull(commands.get(shard)).shardEpoch();
+        hasMigrated = true;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void beginChange() {
-        coverVersion++;
+        ownershipVersion++;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     private void endChange() {
-        publishAnswered();
-        coverVersion++;
+        publishReadable();
+        ownershipVersion++;
     }
 
     /** Returns the size of the chunks staged for an incoming shard. Thread-safe. */
@@ -374,7 +374,7 @@ public final class OwnedShards implements GroupCommands {
 
     @Override
     @HotPath
-    public long arrivingBytes() {
+    public long incomingBytes() {
         return staged.bytes();
     }
 
@@ -395,49 +395,49 @@ public final class OwnedShards implements GroupCommands {
         chunksHash = chunksHash * 31 + chunkHeader.crc();
     }
 
-    private void published(Set<Integer> changed) {
+    private void publish(Set<Integer> changed) {
         changed.forEach(shard -> views.set(shard, shards.views(shard)));
-        publishAnswered();
-        hash.putIn(changed, chunksHash);
+        publishReadable();
+        hash.add(changed, chunksHash);
     }
 
     private void publishAll() {
         // Most shards have equal views, so share one instance among them.
-        Map<ShardViews, ShardViews> alike = new HashMap<>();
+        Map<ShardViews, ShardViews> interned = new HashMap<>();
         ShardViews last = null;
         for (int shard = 0; shard < shardCount(); shard++) {
-            if (last == null || !shards.restAlike(shard - 1, shard)) {
-                last = alike.computeIfAbsent(shards.views(shard), first -> first);
+            if (last == null || !shards.haveSameIdleState(shard - 1, shard)) {
+                last = interned.computeIfAbsent(shards.views(shard), view -> view);
             }
             views.set(shard, last);
         }
-        publishAnswered();
-        hash.renew(chunksHash);
+        publishReadable();
+        hash.recompute(chunksHash);
     }
 
-    private void publishAnswered() {
-        AnsweredShards next = AnsweredShards.of(shards, shardCount());
-        if (!next.equals(answered)) {
-            answered = next;
+    private void publishReadable() {
+        ReadableShards next = ReadableShards.of(shards, shardCount());
+        if (!next.equals(readableShards)) {
+            readableShards = next;
         }
     }
 
     @Override
     public byte[] save() {
         return OwnedShardsCodec.encode(
-                new OwnedShardsCodec.Saved(epochs, chunksHash, shards.encode(), staged.encode(), sealedClients));
+                new OwnedShardsCodec.State(epochs, chunksHash, shards.encode(), staged.encode(), sealedClients));
     }
 
     /**
-     * Starts an ownership change that lasts until {@link #loaded}, because the stores and the shard set may not match
+     * Starts an ownership change that lasts until {@link #onLoaded}, because the stores and the shard set may not match
      * in between.
      */
     @Override
     public void load(byte[] state) {
         beginChange();
-        OwnedShardsCodec.Saved saved = OwnedShardsCodec.decode(state, shardCount());
+        OwnedShardsCodec.State saved = OwnedShardsCodec.decode(state, shardCount());
         System.arraycopy(saved.epochs(), 0, epochs, 0, epochs.length);
-        hasMoved = Arrays.stream(epochs).anyMatch(epoch -> epoch > ShardTable.FIRST_EPOCH);
+        hasMigrated = Arrays.stream(epochs).anyMatch(epoch -> epoch > ShardTable.FIRST_EPOCH);
         chunksHash = saved.chunksHash();
         shards.decode(new UnsafeBuffer(saved.shards()), 0, saved.shards().length);
         staged.decode(new UnsafeBuffer(saved.staged()), 0, saved.staged().length);
@@ -447,7 +447,7 @@ public final class OwnedShards implements GroupCommands {
     }
 
     @Override
-    public void loaded() {
+    public void onLoaded() {
         endChange();
     }
 

@@ -30,41 +30,41 @@ final class OwnedShardsCodec {
 
     /** The fields of the serialized state. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Saved(
+    record State(
             long[] epochs,
             long chunksHash,
             byte[] shards,
             byte[] staged,
             Map<Integer, TreeMap<Long, byte[]>> sealedClients) {}
 
-    static byte[] encode(Saved saved) {
+    static byte[] encode(State saved) {
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(
                 1024 + Long.BYTES * saved.epochs().length + saved.shards().length + saved.staged().length);
-        int at = putInt(out, 0, VERSION);
-        at = putInt(out, at, saved.epochs().length);
+        int position = putInt(out, 0, VERSION);
+        position = putInt(out, position, saved.epochs().length);
         for (long epoch : saved.epochs()) {
-            at = putLong(out, at, epoch);
+            position = putLong(out, position, epoch);
         }
-        at = putLong(out, at, saved.chunksHash());
-        at = putBytes(out, at, saved.shards());
-        at = putBytes(out, at, saved.staged());
-        at = putInt(out, at, saved.sealedClients().size());
+        position = putLong(out, position, saved.chunksHash());
+        position = putBytes(out, position, saved.shards());
+        position = putBytes(out, position, saved.staged());
+        position = putInt(out, position, saved.sealedClients().size());
         for (Map.Entry<Integer, TreeMap<Long, byte[]>> shard : new TreeMap<>(saved.sealedClients()).entrySet()) {
-            at = putInt(out, at, shard.getKey());
-            at = putInt(out, at, shard.getValue().size());
+            position = putInt(out, position, shard.getKey());
+            position = putInt(out, position, shard.getValue().size());
             for (Map.Entry<Long, byte[]> client : shard.getValue().entrySet()) {
-                at = putLong(out, at, client.getKey());
-                at = putBytes(out, at, client.getValue());
+                position = putLong(out, position, client.getKey());
+                position = putBytes(out, position, client.getValue());
             }
         }
-        byte[] bytes = new byte[at];
+        byte[] bytes = new byte[position];
         out.getBytes(0, bytes);
         return bytes;
     }
 
     /** @throws IllegalArgumentException if the format version or shard count does not match */
-    static Saved decode(byte[] state, int expectedShards) {
-        ByteBuffer in = ByteBuffer.wrap(state).order(ORDER);
+    static State decode(byte[] bytes, int expectedShards) {
+        ByteBuffer in = ByteBuffer.wrap(bytes).order(ORDER);
         int version = in.getInt();
         int shardCount = in.getInt();
         if (version != VERSION || shardCount != expectedShards) {
@@ -78,16 +78,16 @@ final class OwnedShardsCodec {
         byte[] shards = getBytes(in);
         byte[] staged = getBytes(in);
         Map<Integer, TreeMap<Long, byte[]>> sealed = new TreeMap<>();
-        for (int left = in.getInt(); left > 0; left--) {
+        for (int shardsLeft = in.getInt(); shardsLeft > 0; shardsLeft--) {
             int shard = in.getInt();
             TreeMap<Long, byte[]> clients = new TreeMap<>();
-            for (int more = in.getInt(); more > 0; more--) {
+            for (int clientsLeft = in.getInt(); clientsLeft > 0; clientsLeft--) {
                 long clientId = in.getLong();
                 clients.put(clientId, getBytes(in));
             }
             sealed.put(shard, clients);
         }
-        return new Saved(epochs, chunksHash, shards, staged, sealed);
+        return new State(epochs, chunksHash, shards, staged, sealed);
     }
 
     private static byte[] getBytes(ByteBuffer in) {
@@ -96,19 +96,19 @@ final class OwnedShardsCodec {
         return bytes;
     }
 
-    private static int putBytes(ExpandableArrayBuffer out, int at, byte[] bytes) {
-        out.putInt(at, bytes.length, ORDER);
-        out.putBytes(at + Integer.BYTES, bytes);
-        return at + Integer.BYTES + bytes.length;
+    private static int putBytes(ExpandableArrayBuffer out, int position, byte[] bytes) {
+        out.putInt(position, bytes.length, ORDER);
+        out.putBytes(position + Integer.BYTES, bytes);
+        return position + Integer.BYTES + bytes.length;
     }
 
-    private static int putInt(ExpandableArrayBuffer out, int at, int value) {
-        out.putInt(at, value, ORDER);
-        return at + Integer.BYTES;
+    private static int putInt(ExpandableArrayBuffer out, int position, int value) {
+        out.putInt(position, value, ORDER);
+        return position + Integer.BYTES;
     }
 
-    private static int putLong(ExpandableArrayBuffer out, int at, long value) {
-        out.putLong(at, value, ORDER);
-        return at + Long.BYTES;
+    private static int putLong(ExpandableArrayBuffer out, int position, long value) {
+        out.putLong(position, value, ORDER);
+        return position + Long.BYTES;
     }
 }

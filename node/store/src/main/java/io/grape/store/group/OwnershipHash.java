@@ -22,34 +22,34 @@ final class OwnershipHash {
     }
 
     /** Removes shards from the sum before a command changes them. */
-    void takeOut(Set<Integer> changing) {
-        changing.forEach(shard -> sum -= of(shard));
+    void subtract(Set<Integer> changing) {
+        changing.forEach(shard -> sum -= shardHash(shard));
     }
 
     /**
      * Adds changed shards back to the sum and publishes the new value.
      *
-     * @param ofChunks running hash of all applied chunks
+     * @param chunksHash running hash of all applied chunks
      */
-    void putIn(Set<Integer> changed, long ofChunks) {
-        changed.forEach(shard -> sum += of(shard));
-        value = sum + ofChunks;
+    void add(Set<Integer> changed, long chunksHash) {
+        changed.forEach(shard -> sum += shardHash(shard));
+        value = sum + chunksHash;
     }
 
     /** Recomputes the hash from all shards. */
-    void renew(long ofChunks) {
+    void recompute(long chunksHash) {
         sum = 0;
         for (int shard = 0; shard < epochs.length; shard++) {
-            sum += of(shard);
+            sum += shardHash(shard);
         }
-        value = sum + ofChunks;
+        value = sum + chunksHash;
     }
 
     long value() {
         return value;
     }
 
-    private long of(int shard) {
+    private long shardHash(int shard) {
         return shards.hash(shard) * 31L + epochs[shard] * (2 * shard + 1);
     }
 }

@@ -39,12 +39,12 @@ final class ChunkRows {
     /** Receives decoded entries. The vector and payload start at the given position in the buffer. */
     @FunctionalInterface
     interface Consumer {
-        void entry(Entry entry, DirectBuffer buffer, int at);
+        void onEntry(Entry entry, DirectBuffer buffer, int position);
     }
 
     /** The entry header, which precedes the vector and payload. */
     record Entry(
-            int kind, int collectionId, long idMost, long idLeast, long version, int vectorBytes, int payloadBytes) {}
+            int kind, int collectionId, long idHigh, long idLow, long version, int vectorBytes, int payloadBytes) {}
 
     void clear() {
         length = 0;
@@ -66,16 +66,16 @@ final class ChunkRows {
     void put(Entry entry, DirectBuffer vector, DirectBuffer payload) {
         buffer.putInt(length, entry.kind(), ORDER);
         buffer.putInt(length + 4, entry.collectionId(), ORDER);
-        buffer.putLong(length + 8, entry.idMost(), ORDER);
-        buffer.putLong(length + 16, entry.idLeast(), ORDER);
+        buffer.putLong(length + 8, entry.idHigh(), ORDER);
+        buffer.putLong(length + 16, entry.idLow(), ORDER);
         buffer.putLong(length + 24, entry.version(), ORDER);
         buffer.putInt(length + 32, entry.vectorBytes(), ORDER);
         buffer.putInt(length + 36, entry.payloadBytes(), ORDER);
-        int at = length + HEADER_BYTES;
-        buffer.putBytes(at, vector, 0, entry.vectorBytes());
-        at += entry.vectorBytes();
-        buffer.putBytes(at, payload, 0, entry.payloadBytes());
-        length = at + entry.payloadBytes();
+        int position = length + HEADER_BYTES;
+        buffer.putBytes(position, vector, 0, entry.vectorBytes());
+        position += entry.vectorBytes();
+        buffer.putBytes(position, payload, 0, entry.payloadBytes());
+        length = position + entry.payloadBytes();
         count++;
     }
 
@@ -85,27 +85,27 @@ final class ChunkRows {
      * @throws IllegalArgumentException if an entry extends past the end of the chunk
      */
     static void forEach(DirectBuffer rows, int offset, int length, Consumer consumer) {
-        int at = offset;
+        int position = offset;
         int end = offset + length;
-        while (at < end) {
-            if (end - at < HEADER_BYTES) {
+        while (position < end) {
+            if (end - position < HEADER_BYTES) {
                 throw new IllegalArgumentException("chunk of " + length + " bytes ends inside an entry header");
             }
             Entry entry = new Entry(
-                    rows.getInt(at, ORDER),
-                    rows.getInt(at + 4, ORDER),
-                    rows.getLong(at + 8, ORDER),
-                    rows.getLong(at + 16, ORDER),
-                    rows.getLong(at + 24, ORDER),
-                    rows.getInt(at + 32, ORDER),
-                    rows.getInt(at + 36, ORDER));
-            at += HEADER_BYTES;
-            long data = (long) entry.vectorBytes() + entry.payloadBytes();
-            if (entry.vectorBytes() < 0 || entry.payloadBytes() < 0 || data > end - at) {
-                throw new IllegalArgumentException("entry of " + data + " bytes does not fit in the remaining " + (end - at) + " bytes of the chunk");
+                    rows.getInt(position, ORDER),
+                    rows.getInt(position + 4, ORDER),
+                    rows.getLong(position + 8, ORDER),
+                    rows.getLong(position + 16, ORDER),
+                    rows.getLong(position + 24, ORDER),
+                    rows.getInt(position + 32, ORDER),
+                    rows.getInt(position + 36, ORDER));
+            position += HEADER_BYTES;
+            long dataBytes = (long) entry.vectorBytes() + entry.payloadBytes();
+            if (entry.vectorBytes() < 0 || entry.payloadBytes() < 0 || dataBytes > end - position) {
+                throw new IllegalArgumentException("entry of " + dataBytes + " bytes does not fit in the remaining " + (end - position) + " bytes of the chunk");
             }
-            consumer.entry(entry, rows, at);
-            at += (int) data;
+            consumer.onEntry(entry, rows, position);
+            position += (int) dataBytes;
         }
     }
 }

@@ -6,7 +6,7 @@ import io.grape.store.state.Catalog;
 import io.grape.store.state.Collection;
 import io.grape.store.state.StoreReader;
 import io.grape.vectors.PointReader.IdFilter;
-import io.grape.vectors.PointReader.Visit;
+import io.grape.vectors.PointReader.IterationResult;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -35,14 +35,14 @@ public final class ShardRows {
         for (Collection collection : catalog.all()) {
             try (StoreReader reader = collection.store().newReader()) {
                 int vectorBytes = collection.dimension() * Float.BYTES;
-                IdFilter ofShards = filter(shards, collection.id());
+                IdFilter shardFilter = filter(shards, collection.id());
                 reader.rewindTo(shards);
-                while (next(reader, ofShards)) {
-                    int shard = shardOf(collection.id(), reader.idMost(), reader.idLeast());
+                while (next(reader, shardFilter)) {
+                    int shard = shardOf(collection.id(), reader.idHigh(), reader.idLow());
                     Objects.requireNonNull(digests.get(shard))
-                            .row(collection.id(), reader.idMost(), reader.idLeast(), reader.version())
-                            .bytes(reader.vector(), 0, vectorBytes)
-                            .bytes(reader.payload(), 0, reader.payloadLength())
+                            .beginRow(collection.id(), reader.idHigh(), reader.idLow(), reader.version())
+                            .update(reader.vector(), 0, vectorBytes)
+                            .update(reader.payload(), 0, reader.payloadLength())
                             .add();
                 }
             }
@@ -54,34 +54,34 @@ public final class ShardRows {
         for (Collection collection : catalog.all()) {
             List<long[]> ids = new ArrayList<>();
             try (StoreReader reader = collection.store().newReader()) {
-                IdFilter ofShards = filter(shards, collection.id());
+                IdFilter shardFilter = filter(shards, collection.id());
                 reader.rewindTo(shards);
-                while (next(reader, ofShards)) {
-                    ids.add(new long[] {reader.idMost(), reader.idLeast()});
+                while (next(reader, shardFilter)) {
+                    ids.add(new long[] {reader.idHigh(), reader.idLow()});
                 }
             }
             ids.forEach(id -> collection.store().delete(id[0], id[1], index));
         }
     }
 
-    private static boolean next(StoreReader reader, IdFilter ofShard) {
-        Visit visit = reader.next(Integer.MAX_VALUE, ofShard);
-        while (visit == Visit.PAUSE) {
-            visit = reader.next(Integer.MAX_VALUE, ofShard);
+    private static boolean next(StoreReader reader, IdFilter shardFilter) {
+        IterationResult visit = reader.next(Integer.MAX_VALUE, shardFilter);
+        while (visit == IterationResult.PAUSE) {
+            visit = reader.next(Integer.MAX_VALUE, shardFilter);
         }
-        return visit == Visit.POINT;
+        return visit == IterationResult.POINT;
     }
 
     /** Returns a filter that accepts a collection's points in the given shard. */
     IdFilter filter(int shard, int collectionId) {
-        return (most, least) -> shardOf(collectionId, most, least) == shard;
+        return (idHigh, idLow) -> shardOf(collectionId, idHigh, idLow) == shard;
     }
 
     private IdFilter filter(BitSet shards, int collectionId) {
-        return (most, least) -> shards.get(shardOf(collectionId, most, least));
+        return (idHigh, idLow) -> shards.get(shardOf(collectionId, idHigh, idLow));
     }
 
-    private int shardOf(int collectionId, long most, long least) {
-        return ShardHash.shardOf(ShardHash.hash(collectionId, most, least), shardBits);
+    private int shardOf(int collectionId, long idHigh, long idLow) {
+        return ShardHash.shardOf(ShardHash.hash(collectionId, idHigh, idLow), shardBits);
     }
 }

@@ -1,10 +1,10 @@
 package io.grape.store.migration;
 
 import io.grape.platform.HotPath;
-import io.grape.shards.migration.Bytes;
+import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.RowDigest;
-import io.grape.shards.migration.group.Staging;
+import io.grape.shards.migration.group.StagingArea;
 import io.grape.store.state.Collection;
 import io.grape.store.state.GroupRows;
 import java.nio.ByteBuffer;
@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the apply thread unless noted otherwise.
  */
-public final class StagedShards implements Staging {
-    private static final UnsafeBuffer NOTHING = new UnsafeBuffer(new byte[0]);
+public final class StagedShards implements StagingArea {
+    private static final UnsafeBuffer EMPTY_BUFFER = new UnsafeBuffer(new byte[0]);
 
     private final ShardRows shardRows;
-    private final TreeMap<Integer, Copy> copies = new TreeMap<>();
+    private final TreeMap<Integer, StagedCopy> copies = new TreeMap<>();
     /** Partial digests of published shards that await verification. They cover the data not written to a store. */
-    private final Map<Integer, RowDigest> published = new HashMap<>();
+    private final Map<Integer, RowDigest> publishedDigests = new HashMap<>();
 
     private @Nullable GroupRows rows;
     private long index;
@@ -38,23 +38,23 @@ public final class StagedShards implements Staging {
     private volatile long bytes;
 
     /** The staged rows and deduplication windows of one shard. */
-    private static final class Copy {
+    private static final class StagedCopy {
         final long migrationId;
         final TreeMap<Key, Row> rows = new TreeMap<>();
         final TreeMap<Long, byte[]> clients = new TreeMap<>();
         long bytes;
 
-        Copy(long migrationId) {
+        StagedCopy(long migrationId) {
             this.migrationId = migrationId;
         }
     }
 
-    private record Key(int collectionId, long idMost, long idLeast) implements Comparable<Key> {
+    private record Key(int collectionId, long idHigh, long idLow) implements Comparable<Key> {
         @Override
         public int compareTo(Key other) {
             int byCollection = Integer.compare(collectionId, other.collectionId);
-            int byMost = Long.compare(idMost, other.idMost);
-            int byId = byMost != 0 ? byMost : Long.compare(idLeast, other.idLeast);
+            int byHigh = Long.compare(idHigh, other.idHigh);
+            int byId = byHigh != 0 ? byHigh : Long.compare(idLow, other.idLow);
             return byCollection != 0 ? byCollection : byId;
         }
     }
@@ -73,7 +73,7 @@ public final class StagedShards implements Staging {
     }
 
     /** Sets the index of the entry being applied. */
-    public void at(long entryIndex) {
+    public void setEntryIndex(long entryIndex) {
         index = entryIndex;
     }
 
@@ -85,8 +85,8 @@ public final class StagedShards implements Staging {
         return bound;
     }
 
-    private Copy copy(int shard, long migrationId) {
-        Copy copy = copies.get(shard);
+    private StagedCopy requireCopy(int shard, long migrationId) {
+        StagedCopy copy = copies.get(shard);
         if (copy == null || copy.migrationId != migrationId) {
             throw new IllegalStateException("shard " + shard + " has no staged copy for migration " + migrationId);
         }
@@ -100,43 +100,43 @@ public final class StagedShards implements Staging {
     }
 
     /** Returns the maximum number of points of the given dimension that fit in {@code bytes} of staged data. */
-    public static long mostPoints(long bytes, int dimension) {
+    public static long maxPoints(long bytes, int dimension) {
         return bytes / (ChunkRows.HEADER_BYTES + (long) dimension * Float.BYTES);
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
-    private void changeBytes(long by) {
-        bytes += by;
+    private void addBytes(long delta) {
+        bytes += delta;
     }
 
     private void remove(int shard) {
-        Copy gone = copies.remove(shard);
-        changeBytes(gone == null ? 0 : -gone.bytes);
+        StagedCopy removed = copies.remove(shard);
+        addBytes(removed == null ? 0 : -removed.bytes);
     }
 
     @Override
     public void begin(int shard, long migrationId) {
         remove(shard);
-        copies.put(shard, new Copy(migrationId));
+        copies.put(shard, new StagedCopy(migrationId));
     }
 
     @Override
-    public void take(int shard, long migrationId, DirectBuffer chunk, int offset, int length) {
-        Copy copy = copy(shard, migrationId);
+    public void applyChunk(int shard, long migrationId, DirectBuffer chunk, int offset, int length) {
+        StagedCopy copy = requireCopy(shard, migrationId);
         copy.bytes += length;
-        changeBytes(length);
-        ChunkRows.forEach(chunk, offset, length, (entry, buffer, at) -> {
-            Key key = new Key(entry.collectionId(), entry.idMost(), entry.idLeast());
+        addBytes(length);
+        ChunkRows.forEach(chunk, offset, length, (entry, buffer, position) -> {
+            Key key = new Key(entry.collectionId(), entry.idHigh(), entry.idLow());
             byte[] payload = new byte[entry.payloadBytes()];
-            buffer.getBytes(at + entry.vectorBytes(), payload);
+            buffer.getBytes(position + entry.vectorBytes(), payload);
             switch (entry.kind()) {
                 case ChunkRows.ROW -> {
                     byte[] vector = new byte[entry.vectorBytes()];
-                    buffer.getBytes(at, vector);
+                    buffer.getBytes(position, vector);
                     copy.rows.put(key, new Row(entry.version(), vector, payload));
                 }
                 case ChunkRows.DELETED -> copy.rows.remove(key);
-                case ChunkRows.CLIENT -> copy.clients.put(entry.idLeast(), payload);
+                case ChunkRows.CLIENT -> copy.clients.put(entry.idLow(), payload);
                 default -> throw new IllegalStateException("unknown chunk entry kind: " + entry.kind());
             }
         });
@@ -144,31 +144,31 @@ public final class StagedShards implements Staging {
 
     @Override
     public ContentDigest digest(int shard, long migrationId) {
-        Copy copy = copy(shard, migrationId);
+        StagedCopy copy = requireCopy(shard, migrationId);
         RowDigest digest = new RowDigest();
         copy.rows.forEach((key, row) -> add(key, row, digest));
         addClients(copy.clients, digest);
         return digest.digest();
     }
 
-    private static void add(Key key, Row row, RowDigest into) {
-        into.row(key.collectionId(), key.idMost(), key.idLeast(), row.version())
-                .bytes(new UnsafeBuffer(row.vector()), 0, row.vector().length)
-                .bytes(new UnsafeBuffer(row.payload()), 0, row.payload().length)
+    private static void add(Key key, Row row, RowDigest target) {
+        target.beginRow(key.collectionId(), key.idHigh(), key.idLow(), row.version())
+                .update(new UnsafeBuffer(row.vector()), 0, row.vector().length)
+                .update(new UnsafeBuffer(row.payload()), 0, row.payload().length)
                 .add();
     }
 
     /** Adds deduplication windows to a digest. */
-    public static void addClients(SortedMap<Long, byte[]> clients, RowDigest into) {
-        clients.forEach((clientId, window) -> into.row(0, 0, clientId, 0)
-                .bytes(NOTHING, 0, 0)
-                .bytes(new UnsafeBuffer(window), 0, window.length)
+    public static void addClients(SortedMap<Long, byte[]> clients, RowDigest target) {
+        clients.forEach((clientId, window) -> target.beginRow(0, 0, clientId, 0)
+                .update(EMPTY_BUFFER, 0, 0)
+                .update(new UnsafeBuffer(window), 0, window.length)
                 .add());
     }
 
     @Override
     public void publish(int shard, long migrationId) {
-        Copy copy = copy(shard, migrationId);
+        StagedCopy copy = requireCopy(shard, migrationId);
         RowDigest digest = new RowDigest();
         copy.rows.forEach((key, row) -> {
             Collection collection = rows().catalog().byId(key.collectionId());
@@ -181,8 +181,8 @@ public final class StagedShards implements Staging {
                 collection
                         .store()
                         .upsert(
-                                key.idMost(),
-                                key.idLeast(),
+                                key.idHigh(),
+                                key.idLow(),
                                 row.version(),
                                 new UnsafeBuffer(row.vector()),
                                 0,
@@ -195,15 +195,15 @@ public final class StagedShards implements Staging {
                 rows().mergeClient(clientId, ByteBuffer.wrap(window).order(ByteOrder.LITTLE_ENDIAN), index));
         remove(shard);
         addClients(copy.clients, digest);
-        published.put(shard, digest);
+        publishedDigests.put(shard, digest);
     }
 
     @Override
-    public Map<Integer, ContentDigest> published() {
-        shardRows.digest(rows().catalog(), published);
+    public Map<Integer, ContentDigest> drainPublishedDigests() {
+        shardRows.digest(rows().catalog(), publishedDigests);
         Map<Integer, ContentDigest> digests = new HashMap<>();
-        published.forEach((shard, digest) -> digests.put(shard, digest.digest()));
-        published.clear();
+        publishedDigests.forEach((shard, digest) -> digests.put(shard, digest.digest()));
+        publishedDigests.clear();
         return digests;
     }
 
@@ -215,7 +215,7 @@ public final class StagedShards implements Staging {
     /** Serializes the staged shards deterministically. */
     public byte[] encode() {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
-        int[] at = {putInt(buffer, 0, copies.size())};
+        int[] position = {putInt(buffer, 0, copies.size())};
         ChunkRows entries = new ChunkRows();
         copies.forEach((shard, copy) -> {
             entries.clear();
@@ -223,29 +223,29 @@ public final class StagedShards implements Staging {
                     new ChunkRows.Entry(
                             ChunkRows.ROW,
                             key.collectionId(),
-                            key.idMost(),
-                            key.idLeast(),
+                            key.idHigh(),
+                            key.idLow(),
                             row.version(),
                             row.vector().length,
                             row.payload().length),
                     new UnsafeBuffer(row.vector()),
                     new UnsafeBuffer(row.payload())));
             copy.clients.forEach((clientId, window) -> putClient(entries, clientId, window));
-            at[0] = putInt(buffer, at[0], shard);
-            buffer.putLong(at[0], copy.migrationId, ByteOrder.LITTLE_ENDIAN);
-            at[0] = putInt(buffer, at[0] + Long.BYTES, entries.length());
-            buffer.putBytes(at[0], entries.buffer(), 0, entries.length());
-            at[0] += entries.length();
+            position[0] = putInt(buffer, position[0], shard);
+            buffer.putLong(position[0], copy.migrationId, ByteOrder.LITTLE_ENDIAN);
+            position[0] = putInt(buffer, position[0] + Long.BYTES, entries.length());
+            buffer.putBytes(position[0], entries.buffer(), 0, entries.length());
+            position[0] += entries.length();
         });
-        byte[] bytes = new byte[at[0]];
+        byte[] bytes = new byte[position[0]];
         buffer.getBytes(0, bytes);
         return bytes;
     }
 
-    static void putClient(ChunkRows into, long clientId, byte[] window) {
-        into.put(
+    static void putClient(ChunkRows target, long clientId, byte[] window) {
+        target.put(
                 new ChunkRows.Entry(ChunkRows.CLIENT, 0, 0, clientId, 0, 0, window.length),
-                NOTHING,
+                EMPTY_BUFFER,
                 new UnsafeBuffer(window));
     }
 
@@ -253,20 +253,20 @@ public final class StagedShards implements Staging {
     public void decode(DirectBuffer state, int offset, int length) {
         copies.clear();
         bytes = 0;
-        int count = new Bytes(state, offset, length).getInt();
-        int at = offset + Integer.BYTES;
+        int count = new ByteCursor(state, offset, length).getInt();
+        int position = offset + Integer.BYTES;
         for (int i = 0; i < count; i++) {
-            int shard = state.getInt(at, ByteOrder.LITTLE_ENDIAN);
-            long migrationId = state.getLong(at + 4, ByteOrder.LITTLE_ENDIAN);
-            int bytes = state.getInt(at + 12, ByteOrder.LITTLE_ENDIAN);
+            int shard = state.getInt(position, ByteOrder.LITTLE_ENDIAN);
+            long migrationId = state.getLong(position + 4, ByteOrder.LITTLE_ENDIAN);
+            int bytes = state.getInt(position + 12, ByteOrder.LITTLE_ENDIAN);
             begin(shard, migrationId);
-            take(shard, migrationId, state, at + 16, bytes);
-            at += 16 + bytes;
+            applyChunk(shard, migrationId, state, position + 16, bytes);
+            position += 16 + bytes;
         }
     }
 
-    private static int putInt(ExpandableArrayBuffer buffer, int at, int value) {
-        buffer.putInt(at, value, ByteOrder.LITTLE_ENDIAN);
-        return at + Integer.BYTES;
+    private static int putInt(ExpandableArrayBuffer buffer, int position, int value) {
+        buffer.putInt(position, value, ByteOrder.LITTLE_ENDIAN);
+        return position + Integer.BYTES;
     }
 }

@@ -3,7 +3,7 @@
  * published to the destination's stores.
  *
  * <p>{@link io.grape.store.migration.ShardRows} and {@link io.grape.store.migration.StagedShards} run on the apply
- * thread, and {@link io.grape.store.migration.RoundSender} on the proposing thread. The migration protocol is in
+ * thread, and {@link io.grape.store.migration.CopyRoundSender} on the proposing thread. The migration protocol is in
  * {@code io.grape.shards.migration}.
  */
 @NullMarked

@@ -18,12 +18,12 @@ final class CountHandler implements ReadHandler {
     private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
     private final CountReplyEncoder countReply = new CountReplyEncoder();
 
-    private final CoverPin ownership;
+    private final ShardOwnershipGuard ownership;
 
     CountHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
         this.replies = replies;
-        this.ownership = new CoverPin(context.groups().metadata());
+        this.ownership = new ShardOwnershipGuard(context.groups().metadata());
     }
 
     @Override
@@ -32,7 +32,7 @@ final class CountHandler implements ReadHandler {
         ownership.begin(group);
         Collection collection = group.state().catalog().byId(request.collectionId());
         if (collection == null) {
-            return context.absent(group, request.collectionId());
+            return context.missingCollectionError(group, request.collectionId());
         }
         long index = group.appliedIndex().getAsLong();
         long points = collection.store().size();
@@ -46,8 +46,8 @@ final class CountHandler implements ReadHandler {
                 .groupId(group.groupId())
                 .index(index)
                 .points(points)
-                .shardCount(ownership.cover().count())
-                .shardsHash(ownership.cover().hash());
+                .shardCount(ownership.coverage().count())
+                .shardsHash(ownership.coverage().hash());
         replies.send(request.sessionId(), reply, MessageHeaderEncoder.ENCODED_LENGTH + countReply.encodedLength());
         return ErrorCode.OK;
     }

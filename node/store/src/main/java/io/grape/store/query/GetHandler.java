@@ -26,20 +26,20 @@ final class GetHandler implements ReadHandler {
 
     private final QueryContext context;
     private final ResponseSender replies;
-    private final StoreReaders<StoreReader> readers;
+    private final StoreReaderCache<StoreReader> readers;
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer vectors = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer payloads = new ExpandableDirectByteBuffer(4096);
     private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
     private final GetDecoder get = new GetDecoder();
-    private final GetReplyEncoder found = new GetReplyEncoder();
+    private final GetReplyEncoder getReply = new GetReplyEncoder();
 
     private int vectorsLength;
     private int payloadsLength;
 
     GetHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
-        this.readers = new StoreReaders<>(context.groups(), CollectionStore::newReader, StoreReader::close);
+        this.readers = new StoreReaderCache<>(context.groups(), CollectionStore::newReader, StoreReader::close);
         this.replies = replies;
     }
 
@@ -51,7 +51,7 @@ final class GetHandler implements ReadHandler {
         long correlationId = get.correlationId();
         Collection collection = group.state().catalog().byId(get.collectionId());
         if (collection == null) {
-            return context.absent(group, get.collectionId());
+            return context.missingCollectionError(group, get.collectionId());
         }
         boolean withVectors = get.withVectors() == BooleanType.TRUE;
         GetDecoder.PointsDecoder points = get.points();
@@ -60,28 +60,28 @@ final class GetHandler implements ReadHandler {
             return count == 0 ? ErrorCode.EMPTY_BATCH : ErrorCode.BATCH_TOO_LARGE;
         }
         long index = group.appliedIndex().getAsLong();
-        GetReplyEncoder.PointsEncoder each = found.wrapAndApplyHeader(reply, 0, replyHeader)
+        GetReplyEncoder.PointsEncoder entries = getReply.wrapAndApplyHeader(reply, 0, replyHeader)
                 .sessionId(sessionId)
                 .correlationId(correlationId)
                 .groupId(group.groupId())
                 .index(index)
                 .dimension(withVectors ? collection.dimension() : 0)
-                .moment(GetReplyEncoder.momentNullValue())
+                .readSnapshot(GetReplyEncoder.readSnapshotNullValue())
                 .more(GetReplyEncoder.moreNullValue())
                 .shardCount(GetReplyEncoder.shardCountNullValue())
                 .shardsHash(GetReplyEncoder.shardsHashNullValue())
                 .pointsCount(count);
         vectorsLength = 0;
         payloadsLength = 0;
-        StoreReader reader = readers.of(group.groupId(), collection);
+        StoreReader reader = readers.get(group.groupId(), collection);
         while (points.hasNext()) {
             PointIdDecoder id = points.next().id();
             // Check before and after the lookup, because the shard may migrate in between.
-            ErrorCode code = checkOwnership(group, collection, id.most(), id.least());
+            ErrorCode code = checkOwnership(group, collection, id.high(), id.low());
             if (code == ErrorCode.OK) {
-                recordRead(group, collection, id.most(), id.least());
-                put(each.next(), reader, id.most(), id.least(), withVectors, collection.dimension());
-                code = checkOwnership(group, collection, id.most(), id.least());
+                recordRead(group, collection, id.high(), id.low());
+                put(entries.next(), reader, id.high(), id.low(), withVectors, collection.dimension());
+                code = checkOwnership(group, collection, id.high(), id.low());
             }
             if (code != ErrorCode.OK) {
                 return code;
@@ -90,8 +90,8 @@ final class GetHandler implements ReadHandler {
                 return ErrorCode.BATCH_TOO_LARGE;
             }
         }
-        found.putVectors(vectors, 0, vectorsLength).putPayloads(payloads, 0, payloadsLength);
-        int length = MessageHeaderEncoder.ENCODED_LENGTH + found.encodedLength();
+        getReply.putVectors(vectors, 0, vectorsLength).putPayloads(payloads, 0, payloadsLength);
+        int length = MessageHeaderEncoder.ENCODED_LENGTH + getReply.encodedLength();
         if (length > context.maxReplyLength()) {
             return ErrorCode.BATCH_TOO_LARGE;
         }
@@ -100,16 +100,16 @@ final class GetHandler implements ReadHandler {
     }
 
     @HotPath
-    private static void recordRead(HostedGroup group, Collection collection, long most, long least) {
+    private static void recordRead(HostedGroup group, Collection collection, long idHigh, long idLow) {
         if (group.state().commands() instanceof OwnedShards owned) {
-            owned.counters().read(owned.shardOf(collection.id(), most, least));
+            owned.counters().recordRead(owned.shardOf(collection.id(), idHigh, idLow));
         }
     }
 
     /** A migrating shard stays readable, because no other group accepts writes to it while this group owns it. */
     @HotPath
-    private static ErrorCode checkOwnership(HostedGroup group, Collection collection, long most, long least) {
-        ErrorCode code = group.state().commands().judge(collection.id(), most, least);
+    private static ErrorCode checkOwnership(HostedGroup group, Collection collection, long idHigh, long idLow) {
+        ErrorCode code = group.state().commands().checkOwnership(collection.id(), idHigh, idLow);
         return code == ErrorCode.MIGRATING ? ErrorCode.OK : code;
     }
 
@@ -117,12 +117,12 @@ final class GetHandler implements ReadHandler {
     private void put(
             GetReplyEncoder.PointsEncoder point,
             StoreReader reader,
-            long most,
-            long least,
+            long idHigh,
+            long idLow,
             boolean withVectors,
             int dimension) {
-        point.id().most(most).least(least);
-        if (!reader.get(most, least)) {
+        point.id().high(idHigh).low(idLow);
+        if (!reader.get(idHigh, idLow)) {
             point.version(ABSENT).payloadLength(0);
             return;
         }

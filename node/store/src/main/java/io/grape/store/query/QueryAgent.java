@@ -19,7 +19,7 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
  * <p>Runs on the query thread. Searches do not allocate; status and collection listings do.
  */
 public final class QueryAgent implements Agent {
-    private static final int LIMIT = 16;
+    private static final int MAX_REQUESTS_PER_CYCLE = 16;
 
     private final RingBuffer requests;
     private final QueryContext context;
@@ -28,7 +28,7 @@ public final class QueryAgent implements Agent {
     private final RequestView request = new RequestView();
     private final MessageHandler onRequest = this::onRequest;
 
-    private volatile long searched;
+    private volatile long searchCount;
 
     /**
      * @param requests complete request frames whose consistency requirement is already met
@@ -45,7 +45,7 @@ public final class QueryAgent implements Agent {
     @Override
     @HotPath
     public int doWork() {
-        return requests.read(onRequest, LIMIT);
+        return requests.read(onRequest, MAX_REQUESTS_PER_CYCLE);
     }
 
     /** Returns the ring buffer message type for a group's reads. Message types must be positive. */
@@ -55,8 +55,8 @@ public final class QueryAgent implements Agent {
     }
 
     /** Returns the number of search requests started. Thread-safe. */
-    public long searched() {
-        return searched;
+    public long searchCount() {
+        return searchCount;
     }
 
     @HotPath
@@ -71,11 +71,11 @@ public final class QueryAgent implements Agent {
         }
         ReadHandler handler = handlers.get(request.operation());
         if (handler.isSearch()) {
-            searched++;
+            searchCount++;
         }
         ErrorCode code = execute(handler, group);
         if (code != ErrorCode.OK) {
-            replies.refused(request.sessionId(), request.correlationId(), code);
+            replies.rejected(request.sessionId(), request.correlationId(), code);
         }
     }
 

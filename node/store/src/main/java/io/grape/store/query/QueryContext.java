@@ -20,7 +20,7 @@ public record QueryContext(NodeIdentity identity, HostedGroups groups, NodeLimit
      * still propagating from the metadata group.
      */
     @HotPath
-    ErrorCode absent(HostedGroup group, int collectionId) {
-        return groups.isOnItsWay(group, collectionId) ? ErrorCode.BACK_PRESSURE : ErrorCode.UNKNOWN_COLLECTION;
+    ErrorCode missingCollectionError(HostedGroup group, int collectionId) {
+        return groups.isCollectionPropagating(group, collectionId) ? ErrorCode.BACK_PRESSURE : ErrorCode.UNKNOWN_COLLECTION;
     }
 }

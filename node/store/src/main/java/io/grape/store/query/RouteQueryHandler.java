@@ -51,8 +51,8 @@ final class RouteQueryHandler implements ReadHandler, ShardTableCodec.Leaders {
                 .wrapAndApplyHeader(reply, 0, replyHeader)
                 .sessionId(route.sessionId())
                 .correlationId(route.correlationId());
-        boolean takesChanges = route.takesChanges() == BooleanType.TRUE;
-        ShardTableCodec.encode(context.groups().router(), route.heldEpoch(), takesChanges, this, routeReply);
+        boolean acceptsDelta = route.acceptsDelta() == BooleanType.TRUE;
+        ShardTableCodec.encode(context.groups().router(), route.knownEpoch(), acceptsDelta, this, routeReply);
         replies.send(route.sessionId(), reply, MessageHeaderEncoder.ENCODED_LENGTH + routeReply.encodedLength());
         return ErrorCode.OK;
     }

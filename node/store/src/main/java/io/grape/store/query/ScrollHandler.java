@@ -15,7 +15,7 @@ import org.agrona.ExpandableDirectByteBuffer;
 
 /** Reads one page of points. A page is truncated to the maximum message length, and the next page resumes from there. */
 final class ScrollHandler implements ReadHandler {
-    private static final long NEWEST = -1;
+    private static final long LATEST_SNAPSHOT = -1;
     private static final int NO_MORE = 0;
     private static final int MORE = 1;
     private static final int POINT_BYTES = GetReplyEncoder.PointsEncoder.sbeBlockLength();
@@ -23,7 +23,7 @@ final class ScrollHandler implements ReadHandler {
 
     private final QueryContext context;
     private final ResponseSender replies;
-    private final StoreReaders<StoreScanner> scanners;
+    private final StoreReaderCache<StoreScanner> scanners;
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer vectors = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer payloads = new ExpandableDirectByteBuffer(4096);
@@ -31,13 +31,13 @@ final class ScrollHandler implements ReadHandler {
     private final ScrollDecoder scroll = new ScrollDecoder();
     private final GetReplyEncoder page = new GetReplyEncoder();
 
-    private final CoverPin ownership;
+    private final ShardOwnershipGuard ownership;
 
     ScrollHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
-        this.scanners = new StoreReaders<>(context.groups(), CollectionStore::newScanner, StoreScanner::close);
+        this.scanners = new StoreReaderCache<>(context.groups(), CollectionStore::newScanner, StoreScanner::close);
         this.replies = replies;
-        this.ownership = new CoverPin(context.groups().metadata());
+        this.ownership = new ShardOwnershipGuard(context.groups().metadata());
     }
 
     @Override
@@ -45,38 +45,38 @@ final class ScrollHandler implements ReadHandler {
         request.decode(scroll);
         Collection collection = group.state().catalog().byId(scroll.collectionId());
         if (collection == null) {
-            return context.absent(group, scroll.collectionId());
+            return context.missingCollectionError(group, scroll.collectionId());
         }
         int limit = scroll.pageSize();
         if (limit < 1 || limit > context.limits().maxBatchPoints()) {
             return limit < 1 ? ErrorCode.EMPTY_BATCH : ErrorCode.BATCH_TOO_LARGE;
         }
-        if (scroll.moment() < NEWEST) {
+        if (scroll.readSnapshot() < LATEST_SNAPSHOT) {
             return ErrorCode.MALFORMED_MESSAGE;
         }
         long index = group.appliedIndex().getAsLong();
         boolean fromStart = scroll.fromStart() == BooleanType.TRUE;
-        long afterMost = scroll.after().most();
-        long afterLeast = scroll.after().least();
-        StoreScanner scanner = scanners.of(group.groupId(), collection);
+        long afterHigh = scroll.after().high();
+        long afterLow = scroll.after().low();
+        StoreScanner scanner = scanners.get(group.groupId(), collection);
         try {
             ownership.begin(group);
-            int found = scanner.scan(fromStart, afterMost, afterLeast, limit, scroll.moment());
-            if (found < 0) {
-                return found == StoreScanner.OVER ? ErrorCode.COMPACTED : ErrorCode.POSITION_NOT_REACHED;
+            int scannedCount = scanner.scan(fromStart, afterHigh, afterLow, limit, scroll.readSnapshot());
+            if (scannedCount < 0) {
+                return scannedCount == StoreScanner.COMPACTED ? ErrorCode.COMPACTED : ErrorCode.POSITION_NOT_REACHED;
             }
             // Later pages read the first page's snapshot, so migrations since then do not affect them.
-            ErrorCode moved = scroll.moment() == NEWEST ? ownership.end() : ErrorCode.OK;
-            return moved != ErrorCode.OK ? moved : send(group.groupId(), index, collection.dimension(), scanner, found);
+            ErrorCode ownershipCode = scroll.readSnapshot() == LATEST_SNAPSHOT ? ownership.end() : ErrorCode.OK;
+            return ownershipCode != ErrorCode.OK ? ownershipCode : send(group.groupId(), index, collection.dimension(), scanner, scannedCount);
         } finally {
             scanner.finish();
         }
     }
 
-    private ErrorCode send(int groupId, long index, int dimension, StoreScanner scanner, int found) {
+    private ErrorCode send(int groupId, long index, int dimension, StoreScanner scanner, int scannedCount) {
         boolean withVectors = scroll.withVectors() == BooleanType.TRUE;
-        int fitting = fitting(scanner, found, withVectors ? dimension * Float.BYTES : 0, withVectors);
-        if (fitting == 0 && found > 0) {
+        int replyCount = countFitting(scanner, scannedCount, withVectors ? dimension * Float.BYTES : 0, withVectors);
+        if (replyCount == 0 && scannedCount > 0) {
             return ErrorCode.BATCH_TOO_LARGE;
         }
         GetReplyEncoder.PointsEncoder points = page.wrapAndApplyHeader(reply, 0, replyHeader)
@@ -85,17 +85,17 @@ final class ScrollHandler implements ReadHandler {
                 .groupId(groupId)
                 .index(index)
                 .dimension(withVectors ? dimension : 0)
-                .moment(scanner.moment())
-                .more(fitting < found || scanner.hasMore() ? MORE : NO_MORE)
-                .shardCount(ownership.cover().count())
-                .shardsHash(ownership.cover().hash())
-                .pointsCount(fitting);
+                .readSnapshot(scanner.snapshotSequence())
+                .more(replyCount < scannedCount || scanner.hasMore() ? MORE : NO_MORE)
+                .shardCount(ownership.coverage().count())
+                .shardsHash(ownership.coverage().hash())
+                .pointsCount(replyCount);
         int vectorsLength = 0;
         int payloadsLength = 0;
-        for (int i = 0; i < fitting; i++) {
+        for (int i = 0; i < replyCount; i++) {
             int payloadLength = withVectors ? scanner.payloadLength(i) : 0;
             GetReplyEncoder.PointsEncoder point = points.next();
-            point.id().most(scanner.idMost(i)).least(scanner.idLeast(i));
+            point.id().high(scanner.idHigh(i)).low(scanner.idLow(i));
             point.version(scanner.version(i)).payloadLength(payloadLength);
             if (withVectors) {
                 vectors.putBytes(vectorsLength, scanner.vector(i), 0, dimension * Float.BYTES);
@@ -110,14 +110,14 @@ final class ScrollHandler implements ReadHandler {
     }
 
     /** Returns how many of the scanned points fit in one reply. */
-    private int fitting(StoreScanner scanner, int found, int vectorBytes, boolean withPayloads) {
+    private int countFitting(StoreScanner scanner, int scannedCount, int vectorBytes, boolean withPayloads) {
         long bytes = FIXED_BYTES;
-        for (int i = 0; i < found; i++) {
+        for (int i = 0; i < scannedCount; i++) {
             bytes += POINT_BYTES + vectorBytes + (withPayloads ? scanner.payloadLength(i) : 0);
             if (bytes > context.maxReplyLength()) {
                 return i;
             }
         }
-        return found;
+        return scannedCount;
     }
 }

@@ -9,9 +9,9 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.ResponseSender;
-import io.grape.store.state.Shapes;
+import io.grape.store.state.WireConversions;
 import io.grape.store.state.StoreSearcher;
-import io.grape.vectors.model.VectorCheck;
+import io.grape.vectors.model.VectorValidator;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 
@@ -23,10 +23,10 @@ final class SearchBatchHandler implements ReadHandler {
 
     private final QueryContext context;
     private final ResponseSender replies;
-    private final StoreReaders<StoreSearcher> searchers;
+    private final StoreReaderCache<StoreSearcher> searchers;
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
-    private final ExpandableDirectByteBuffer found = new ExpandableDirectByteBuffer(4096);
-    private final VectorCheck vectorCheck = new VectorCheck();
+    private final ExpandableDirectByteBuffer hitBuffer = new ExpandableDirectByteBuffer(4096);
+    private final VectorValidator vectorValidator = new VectorValidator();
     private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
     private final SearchBatchDecoder batch = new SearchBatchDecoder();
     private final SearchBatchReplyEncoder batchReply = new SearchBatchReplyEncoder();
@@ -34,14 +34,14 @@ final class SearchBatchHandler implements ReadHandler {
     private long[] scanned = {};
     private boolean[] exact = {};
     private int[] efs = {};
-    private final SearchWishes options = new SearchWishes();
+    private final SearchParametersReader options = new SearchParametersReader();
 
-    private final CoverPin ownership;
+    private final ShardOwnershipGuard ownership;
 
     SearchBatchHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
-        this.searchers = new StoreReaders<>(context.groups(), CollectionStore::newSearcher, StoreSearcher::close);
-        this.ownership = new CoverPin(context.groups().metadata());
+        this.searchers = new StoreReaderCache<>(context.groups(), CollectionStore::newSearcher, StoreSearcher::close);
+        this.ownership = new ShardOwnershipGuard(context.groups().metadata());
         this.replies = replies;
     }
 
@@ -49,12 +49,12 @@ final class SearchBatchHandler implements ReadHandler {
     public ErrorCode execute(RequestView request, HostedGroup group) {
         Collection collection = group.state().catalog().byId(request.collectionId());
         if (collection == null) {
-            return context.absent(group, request.collectionId());
+            return context.missingCollectionError(group, request.collectionId());
         }
         DirectBuffer message = request.buffer();
         int length = request.decode(batch).vectorsLength();
         int vectors = batch.limit() + SearchBatchDecoder.vectorsHeaderLength();
-        ErrorCode code = check(collection, message, vectors, length);
+        ErrorCode code = validate(collection, message, vectors, length);
         if (code == ErrorCode.OK) {
             batch.limit(vectors + length);
             code = options.read(batch, message);
@@ -68,7 +68,7 @@ final class SearchBatchHandler implements ReadHandler {
         int hits = search(group.groupId(), collection, message, vectors, queries);
         code = ownership.end();
         if (code == ErrorCode.OK) {
-            ownership.searched(queries);
+            ownership.recordSearches(queries);
             send(group.groupId(), index, queries, hits);
         }
         return code;
@@ -79,7 +79,7 @@ final class SearchBatchHandler implements ReadHandler {
         return true;
     }
 
-    private ErrorCode check(Collection collection, DirectBuffer message, int vectors, int length) {
+    private ErrorCode validate(Collection collection, DirectBuffer message, int vectors, int length) {
         int k = batch.k();
         if (k < 1 || k > context.limits().maxK()) {
             return ErrorCode.INVALID_K;
@@ -99,18 +99,18 @@ final class SearchBatchHandler implements ReadHandler {
             return ErrorCode.BATCH_TOO_LARGE;
         }
         for (int i = 0; i < queries; i++) {
-            VectorCheck.Verdict verdict = vectorCheck.check(
-                    message, vectors + i * rowBytes, collection.dimension(), Shapes.metric(collection.metric()));
-            if (verdict != VectorCheck.Verdict.OK) {
-                return Shapes.refusal(verdict);
+            VectorValidator.Result verdict = vectorValidator.validate(
+                    message, vectors + i * rowBytes, collection.dimension(), WireConversions.metric(collection.metric()));
+            if (verdict != VectorValidator.Result.OK) {
+                return WireConversions.errorCode(verdict);
             }
         }
         return ErrorCode.OK;
     }
 
-    /** Runs the queries and stores the id, score and version of each hit in {@link #found}. Returns the number of hits. */
+    /** Runs the queries and stores the id, score and version of each hit in {@link #hitBuffer}. Returns the number of hits. */
     private int search(int groupId, Collection collection, DirectBuffer message, int vectors, int queries) {
-        StoreSearcher searcher = searchers.of(groupId, collection);
+        StoreSearcher searcher = searchers.get(groupId, collection);
         if (hitCounts.length < queries) {
             hitCounts = new int[queries];
             scanned = new long[queries];
@@ -124,13 +124,13 @@ final class SearchBatchHandler implements ReadHandler {
             hitCounts[i] = count;
             scanned[i] = searcher.scanned();
             exact[i] = searcher.exact();
-            efs[i] = searcher.beam();
+            efs[i] = searcher.ef();
             for (int hit = 0; hit < count; hit++) {
-                int at = (hits + hit) * 4 * Long.BYTES;
-                found.putLong(at, searcher.idMost(hit));
-                found.putLong(at + Long.BYTES, searcher.idLeast(hit));
-                found.putLong(at + 2 * Long.BYTES, searcher.version(hit));
-                found.putFloat(at + 3 * Long.BYTES, searcher.score(hit));
+                int position = (hits + hit) * 4 * Long.BYTES;
+                hitBuffer.putLong(position, searcher.idHigh(hit));
+                hitBuffer.putLong(position + Long.BYTES, searcher.idLow(hit));
+                hitBuffer.putLong(position + 2 * Long.BYTES, searcher.version(hit));
+                hitBuffer.putFloat(position + 3 * Long.BYTES, searcher.score(hit));
             }
             hits += count;
         }
@@ -143,11 +143,11 @@ final class SearchBatchHandler implements ReadHandler {
                 .correlationId(batch.correlationId())
                 .groupId(groupId)
                 .index(index)
-                .shardCount(ownership.cover().count())
-                .shardsHash(ownership.cover().hash());
-        SearchBatchReplyEncoder.QueriesEncoder each = batchReply.queriesCount(queries);
+                .shardCount(ownership.coverage().count())
+                .shardsHash(ownership.coverage().hash());
+        SearchBatchReplyEncoder.QueriesEncoder entries = batchReply.queriesCount(queries);
         for (int i = 0; i < queries; i++) {
-            each.next()
+            entries.next()
                     .hitCount(hitCounts[i])
                     .scanned(scanned[i])
                     .exact(exact[i] ? 1 : 0)
@@ -155,9 +155,9 @@ final class SearchBatchHandler implements ReadHandler {
         }
         SearchBatchReplyEncoder.HitsEncoder hit = batchReply.hitsCount(hits);
         for (int i = 0; i < hits; i++) {
-            int at = i * 4 * Long.BYTES;
-            hit.next().id().most(found.getLong(at)).least(found.getLong(at + Long.BYTES));
-            hit.score(found.getFloat(at + 3 * Long.BYTES)).version(found.getLong(at + 2 * Long.BYTES));
+            int position = i * 4 * Long.BYTES;
+            hit.next().id().high(hitBuffer.getLong(position)).low(hitBuffer.getLong(position + Long.BYTES));
+            hit.score(hitBuffer.getFloat(position + 3 * Long.BYTES)).version(hitBuffer.getLong(position + 2 * Long.BYTES));
         }
         replies.send(batch.sessionId(), reply, MessageHeaderEncoder.ENCODED_LENGTH + batchReply.encodedLength());
     }

@@ -7,14 +7,14 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.SearchReplyEncoder;
 import io.grape.platform.HotPath;
-import io.grape.shards.ShardCover;
+import io.grape.shards.ShardCoverage;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.ResponseSender;
-import io.grape.store.state.Shapes;
+import io.grape.store.state.WireConversions;
 import io.grape.store.state.StoreSearcher;
-import io.grape.vectors.model.VectorCheck;
+import io.grape.vectors.model.VectorValidator;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 
@@ -25,20 +25,20 @@ final class SearchHandler implements ReadHandler {
 
     private final QueryContext context;
     private final ResponseSender replies;
-    private final StoreReaders<StoreSearcher> searchers;
+    private final StoreReaderCache<StoreSearcher> searchers;
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
-    private final VectorCheck vectorCheck = new VectorCheck();
+    private final VectorValidator vectorValidator = new VectorValidator();
     private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
     private final SearchDecoder search = new SearchDecoder();
-    private final SearchWishes options = new SearchWishes();
+    private final SearchParametersReader options = new SearchParametersReader();
     private final SearchReplyEncoder hits = new SearchReplyEncoder();
-    private final CoverPin ownership;
+    private final ShardOwnershipGuard ownership;
 
     SearchHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
-        this.searchers = new StoreReaders<>(context.groups(), CollectionStore::newSearcher, StoreSearcher::close);
+        this.searchers = new StoreReaderCache<>(context.groups(), CollectionStore::newSearcher, StoreSearcher::close);
         this.replies = replies;
-        this.ownership = new CoverPin(context.groups().metadata());
+        this.ownership = new ShardOwnershipGuard(context.groups().metadata());
     }
 
     @Override
@@ -50,8 +50,8 @@ final class SearchHandler implements ReadHandler {
         int vectorLength = search.vectorLength();
         int vectorOffset = search.limit() + SearchDecoder.vectorHeaderLength();
         ErrorCode code = collection == null
-                ? context.absent(group, search.collectionId())
-                : check(collection, message, vectorOffset, vectorLength);
+                ? context.missingCollectionError(group, search.collectionId())
+                : validate(collection, message, vectorOffset, vectorLength);
         if (code == ErrorCode.OK) {
             search.limit(vectorOffset + vectorLength);
             code = options.read(search, message);
@@ -60,14 +60,14 @@ final class SearchHandler implements ReadHandler {
             return code;
         }
         long index = group.appliedIndex().getAsLong();
-        StoreSearcher searcher = searchers.of(group.groupId(), collection);
+        StoreSearcher searcher = searchers.get(group.groupId(), collection);
         ownership.begin(group);
         searcher.search(message, vectorOffset, search.k(), options.parameters());
-        ErrorCode moved = ownership.end();
-        if (moved != ErrorCode.OK) {
-            return moved;
+        ErrorCode ownershipCode = ownership.end();
+        if (ownershipCode != ErrorCode.OK) {
+            return ownershipCode;
         }
-        ownership.searched(1);
+        ownership.recordSearches(1);
         send(group.groupId(), index, searcher);
         return ErrorCode.OK;
     }
@@ -78,38 +78,38 @@ final class SearchHandler implements ReadHandler {
     }
 
     @HotPath
-    private ErrorCode check(Collection collection, DirectBuffer message, int vectorOffset, int vectorLength) {
+    private ErrorCode validate(Collection collection, DirectBuffer message, int vectorOffset, int vectorLength) {
         if (search.k() < 1 || search.k() > Math.min(context.limits().maxK(), MAX_HITS)) {
             return ErrorCode.INVALID_K;
         }
         if (vectorLength != collection.dimension() * Float.BYTES) {
             return ErrorCode.DIMENSION_MISMATCH;
         }
-        VectorCheck.Verdict verdict =
-                vectorCheck.check(message, vectorOffset, collection.dimension(), Shapes.metric(collection.metric()));
-        return Shapes.refusal(verdict);
+        VectorValidator.Result verdict =
+                vectorValidator.validate(message, vectorOffset, collection.dimension(), WireConversions.metric(collection.metric()));
+        return WireConversions.errorCode(verdict);
     }
 
     @HotPath
     private void send(int groupId, long index, StoreSearcher searcher) {
         int count = searcher.count();
-        ShardCover covered = ownership.cover();
-        DirectBuffer sealed = ownership.sealed();
-        SearchReplyEncoder.HitsEncoder each = hits.wrapAndApplyHeader(reply, 0, replyHeader)
+        ShardCoverage coverage = ownership.coverage();
+        DirectBuffer sealed = ownership.sealedShards();
+        SearchReplyEncoder.HitsEncoder entries = hits.wrapAndApplyHeader(reply, 0, replyHeader)
                 .sessionId(search.sessionId())
                 .correlationId(search.correlationId())
                 .groupId(groupId)
                 .index(index)
                 .tableEpoch(context.groups().router().table().epoch())
-                .shardCount(covered.count())
-                .shardsHash(covered.hash())
+                .shardCount(coverage.count())
+                .shardsHash(coverage.hash())
                 .scanned(searcher.scanned())
                 .exact(searcher.exact() ? BooleanType.TRUE : BooleanType.FALSE)
-                .ef(searcher.beam())
+                .ef(searcher.ef())
                 .hitsCount(count);
         for (int i = 0; i < count; i++) {
-            SearchReplyEncoder.HitsEncoder hit = each.next();
-            hit.id().most(searcher.idMost(i)).least(searcher.idLeast(i));
+            SearchReplyEncoder.HitsEncoder hit = entries.next();
+            hit.id().high(searcher.idHigh(i)).low(searcher.idLow(i));
             hit.score(searcher.score(i)).version(searcher.version(i));
         }
         hits.putSealedShards(sealed, 0, sealed.capacity());

@@ -61,7 +61,7 @@ final class StatusHandler implements ReadHandler {
             return sample.points();
         }
         long points = 0;
-        for (HostedGroup dataGroup : context.groups().data()) {
+        for (HostedGroup dataGroup : context.groups().dataGroups()) {
             points += dataGroup.state().catalog().points();
         }
         return points;

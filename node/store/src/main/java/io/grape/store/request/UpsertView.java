@@ -27,7 +27,7 @@ public final class UpsertView {
     private int count;
     private int elementsOffset;
     private int elementLength;
-    private boolean namesVersions;
+    private boolean hasExpectedVersions;
     private int vectorsOffset;
     private int vectorsLength;
     private int payloadsOffset;
@@ -47,7 +47,7 @@ public final class UpsertView {
         count = points.count();
         elementsOffset = decoder.limit();
         elementLength = points.actingBlockLength();
-        namesVersions = header.version() >= UpsertDecoder.PointsDecoder.expectedVersionSinceVersion();
+        hasExpectedVersions = header.version() >= UpsertDecoder.PointsDecoder.expectedVersionSinceVersion();
         decoder.limit(elementsOffset + count * elementLength);
         vectorsLength = decoder.vectorsLength();
         vectorsOffset = decoder.limit() + UpsertDecoder.vectorsHeaderLength();
@@ -59,7 +59,7 @@ public final class UpsertView {
 
     /** Returns whether the value is {@link #ANY_VERSION}, {@link #ABSENT_VERSION} or a non-negative version. */
     @HotPath
-    public static boolean isExpectedVersion(long version) {
+    public static boolean isValidExpectedVersion(long version) {
         return version >= ABSENT_VERSION || version == ANY_VERSION;
     }
 
@@ -75,7 +75,7 @@ public final class UpsertView {
         long payloads = 0;
         for (int i = 0; i < count; i++) {
             int length = payloadLength(i);
-            if (length < 0 || !isExpectedVersion(expectedVersion(i))) {
+            if (length < 0 || !isValidExpectedVersion(expectedVersion(i))) {
                 return false;
             }
             payloads += length;
@@ -106,29 +106,29 @@ public final class UpsertView {
 
     /** Returns the high 64 bits of a point's id. */
     @HotPath
-    public long idMost(int i) {
-        return buffer.getLong(element(i) + PointIdDecoder.mostEncodingOffset(), PointIdDecoder.BYTE_ORDER);
+    public long idHigh(int i) {
+        return buffer.getLong(elementOffset(i) + PointIdDecoder.highEncodingOffset(), PointIdDecoder.BYTE_ORDER);
     }
 
     /** Returns the low 64 bits of a point's id. */
     @HotPath
-    public long idLeast(int i) {
-        return buffer.getLong(element(i) + PointIdDecoder.leastEncodingOffset(), PointIdDecoder.BYTE_ORDER);
+    public long idLow(int i) {
+        return buffer.getLong(elementOffset(i) + PointIdDecoder.lowEncodingOffset(), PointIdDecoder.BYTE_ORDER);
     }
 
     /** Returns the length of a point's payload in bytes. */
     @HotPath
     public int payloadLength(int i) {
         return buffer.getInt(
-                element(i) + UpsertDecoder.PointsDecoder.payloadLengthEncodingOffset(), UpsertDecoder.BYTE_ORDER);
+                elementOffset(i) + UpsertDecoder.PointsDecoder.payloadLengthEncodingOffset(), UpsertDecoder.BYTE_ORDER);
     }
 
     /** Returns a point's expected version, which may be {@link #ANY_VERSION} or {@link #ABSENT_VERSION}. */
     @HotPath
     public long expectedVersion(int i) {
-        return namesVersions
+        return hasExpectedVersions
                 ? buffer.getLong(
-                        element(i) + UpsertDecoder.PointsDecoder.expectedVersionEncodingOffset(),
+                        elementOffset(i) + UpsertDecoder.PointsDecoder.expectedVersionEncodingOffset(),
                         UpsertDecoder.BYTE_ORDER)
                 : ANY_VERSION;
     }
@@ -149,7 +149,7 @@ public final class UpsertView {
         return payloadsOffset;
     }
 
-    private int element(int i) {
+    private int elementOffset(int i) {
         return elementsOffset + i * elementLength;
     }
 }

@@ -24,7 +24,7 @@ public final class AppliedEffects {
 
     private final long[] @Nullable [] pages = new long[CAPACITY >> PAGE_BITS][];
     /** The shards gained or lost at each log index. Excludes shards for which the entry had no effect. */
-    private final ConcurrentSkipListMap<Long, Set<Integer>> moved = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Long, Set<Integer>> migrations = new ConcurrentSkipListMap<>();
 
     private volatile long floor;
 
@@ -35,7 +35,7 @@ public final class AppliedEffects {
 
     /** Records whether an entry changed the state. Must be called in log order. */
     @HotPath
-    void note(long index, boolean changed) {
+    void record(long index, boolean changed) {
         long[] page = pages[pageOf(index)];
         if (page == null) {
             page = addPage(index);
@@ -46,17 +46,17 @@ public final class AppliedEffects {
     }
 
     /** Records the shards gained or lost by an entry. An empty set counts as no change. */
-    void noteMoved(long index, Set<Integer> shards) {
+    void recordMigration(long index, Set<Integer> shards) {
         if (!shards.isEmpty()) {
-            moved.headMap(index - CAPACITY).clear();
-            moved.put(index, Set.copyOf(shards));
+            migrations.headMap(index - CAPACITY).clear();
+            migrations.put(index, Set.copyOf(shards));
         }
-        note(index, !shards.isEmpty());
+        record(index, !shards.isEmpty());
     }
 
-    /** Returns the shards gained or lost by an entry. Valid for the same indices as {@link #changed}. */
-    public Set<Integer> movedShards(long index) {
-        return moved.getOrDefault(index, Set.of());
+    /** Returns the shards gained or lost by an entry. Valid for the same indices as {@link #hadEffect}. */
+    public Set<Integer> migratedShards(long index) {
+        return migrations.getOrDefault(index, Set.of());
     }
 
     private long[] addPage(long index) {
@@ -78,18 +78,18 @@ public final class AppliedEffects {
     /**
      * Returns the lowest index that may be queried.
      *
-     * @param applied last applied index
+     * @param appliedIndex last applied index
      */
-    public long firstKnown(long applied) {
-        return Math.max(floor, applied - MARGIN) + 1;
+    public long firstAvailableIndex(long appliedIndex) {
+        return Math.max(floor, appliedIndex - MARGIN) + 1;
     }
 
     /**
      * Returns whether an entry changed the state.
      *
-     * @param index log index between {@link #firstKnown} and the last applied index
+     * @param index log index between {@link #firstAvailableIndex} and the last applied index
      */
-    public boolean changed(long index) {
+    public boolean hadEffect(long index) {
         long[] page = pages[pageOf(index)];
         return page != null && (page[wordOf(index)] & 1L << index) != 0;
     }

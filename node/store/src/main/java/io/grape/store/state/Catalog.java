@@ -63,22 +63,22 @@ public final class Catalog {
     long hash() {
         long hash = 0;
         for (Collection collection : all()) {
-            long shape = collection.id() * 31L + collection.dimension();
-            hash += (collection.store().stateHash() ^ shape) * 0x9E37_79B9_7F4A_7C15L;
+            long schemaHash = collection.id() * 31L + collection.dimension();
+            hash += (collection.store().stateHash() ^ schemaHash) * 0x9E37_79B9_7F4A_7C15L;
         }
         return hash;
     }
 
     /** Returns a catalog in which collections are renamed to match the schemas with the same id. */
-    Catalog renamed(List<CollectionShape> shapes) {
+    Catalog withNamesFrom(List<CollectionSchema> schemas) {
         Catalog next = this;
         List<Collection> renamed = new ArrayList<>();
-        for (CollectionShape shape : shapes) {
-            Collection held = next.byId(shape.id());
-            if (held != null && !held.name().equals(shape.name())) {
+        for (CollectionSchema schema : schemas) {
+            Collection existing = next.byId(schema.id());
+            if (existing != null && !existing.name().equals(schema.name())) {
                 // Remove all renamed collections first, because one may take another's former name.
-                next = next.without(held);
-                renamed.add(held.named(shape.name()));
+                next = next.without(existing);
+                renamed.add(existing.withName(schema.name()));
             }
         }
         for (Collection collection : renamed) {

@@ -18,7 +18,7 @@ import org.agrona.MutableDirectBuffer;
  * @param nextCollectionId id to assign to the next collection
  * @param collections the schemas, by ascending id
  */
-public record CatalogEntry(long revision, int nextCollectionId, List<CollectionShape> collections) {
+public record CatalogEntry(long revision, int nextCollectionId, List<CollectionSchema> collections) {
     /** Copies the list. */
     public CatalogEntry {
         collections = List.copyOf(collections);
@@ -30,10 +30,10 @@ public record CatalogEntry(long revision, int nextCollectionId, List<CollectionS
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .revision(revision)
                 .nextCollectionId(nextCollectionId);
-        SetCatalogEncoder.CollectionsEncoder each = encoder.collectionsCount(collections.size());
-        for (CollectionShape collection : collections) {
+        SetCatalogEncoder.CollectionsEncoder entry = encoder.collectionsCount(collections.size());
+        for (CollectionSchema collection : collections) {
             byte[] name = collection.name().getBytes(StandardCharsets.UTF_8);
-            each.next()
+            entry.next()
                     .collectionId(collection.id())
                     .dimension(collection.dimension())
                     .metric(collection.metric())
@@ -49,9 +49,9 @@ public record CatalogEntry(long revision, int nextCollectionId, List<CollectionS
                 new SetCatalogDecoder().wrapAndApplyHeader(payload, offset, new MessageHeaderDecoder());
         long revision = decoder.revision();
         int nextId = decoder.nextCollectionId();
-        List<CollectionShape> collections = new ArrayList<>();
-        for (SetCatalogDecoder.CollectionsDecoder each : decoder.collections()) {
-            collections.add(new CollectionShape(each.collectionId(), each.name(), each.dimension(), each.metric()));
+        List<CollectionSchema> collections = new ArrayList<>();
+        for (SetCatalogDecoder.CollectionsDecoder entry : decoder.collections()) {
+            collections.add(new CollectionSchema(entry.collectionId(), entry.name(), entry.dimension(), entry.metric()));
         }
         return new CatalogEntry(revision, nextId, collections);
     }

@@ -16,14 +16,14 @@ final class ChangeNodeHandler implements WriteHandler {
     }
 
     @Override
-    public void apply(RequestView request, long index, StateMachine state, ClientWrites outcome) {
+    public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
         request.decode(change);
         boolean isForced = change.isForced() == BooleanType.TRUE;
         ErrorCode code = state.commands().changeNode(change.nodeId(), change.endpoint(), isForced);
         if (code == ErrorCode.OK) {
             outcome.finish(1);
         } else {
-            outcome.finishRefused(code);
+            outcome.finishRejected(code);
         }
     }
 }

@@ -13,7 +13,7 @@ import io.grape.codecs.sbe.Metric;
  */
 public record Collection(int id, String name, int dimension, Metric metric, CollectionStore store) {
     /** Returns a copy with the given name. */
-    Collection named(String newName) {
+    Collection withName(String newName) {
         return new Collection(id, newName, dimension, metric, store);
     }
 }

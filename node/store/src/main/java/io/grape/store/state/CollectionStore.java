@@ -2,7 +2,7 @@ package io.grape.store.state;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
-import io.grape.vectors.RowLists;
+import io.grape.vectors.ShardRowIndex;
 import org.agrona.DirectBuffer;
 
 /**
@@ -19,7 +19,7 @@ public interface CollectionStore extends AutoCloseable {
      * @param vectors contiguous vectors starting at {@code offset}
      */
     @HotPath
-    default void announce(int count, DirectBuffer vectors, int offset) {}
+    default void prepareBatch(int count, DirectBuffer vectors, int offset) {}
 
     /**
      * Inserts a point, or replaces the point with the same id.
@@ -28,8 +28,8 @@ public interface CollectionStore extends AutoCloseable {
      */
     @HotPath
     void upsert(
-            long idMost,
-            long idLeast,
+            long idHigh,
+            long idLow,
             long version,
             DirectBuffer vectors,
             int offset,
@@ -44,21 +44,21 @@ public interface CollectionStore extends AutoCloseable {
      * @return whether the point existed
      */
     @HotPath
-    boolean delete(long idMost, long idLeast, long version);
+    boolean delete(long idHigh, long idLow, long version);
 
     /**
      * Returns {@code OK} if the additional points and payload bytes fit, otherwise {@code MEMORY_LIMIT} or
      * {@code STORAGE_FULL}.
      */
     @HotPath
-    ErrorCode admission(long points, long payloadBytes);
+    ErrorCode checkCapacity(long points, long payloadBytes);
 
     /**
      * Returns whether a write must wait for indexing to catch up. If not, its points are counted as admitted and must
      * be written. Must always be called from the same thread.
      */
     @HotPath
-    default boolean mustWait(int points) {
+    default boolean shouldThrottle(int points) {
         return false;
     }
 
@@ -67,9 +67,9 @@ public interface CollectionStore extends AutoCloseable {
      * same thread with the same shard mapping.
      *
      * @param maxRows maximum number of rows to add
-     * @param shards number of shards
+     * @param shardCount number of shards
      */
-    default void listRows(int maxRows, int shards, RowLists.ListOf shardOf) {}
+    default void updateShardIndex(int maxRows, int shardCount, ShardRowIndex.Partitioner shardOf) {}
 
     /** Returns the number of live points. */
     long size();

@@ -23,21 +23,21 @@ final class CreateCollectionHandler implements WriteHandler {
     }
 
     @Override
-    public void apply(RequestView request, long index, StateMachine state, ClientWrites outcome) {
+    public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
         String name = request.decode(create).name();
         Collection existing = state.catalog().byName(name);
         if (existing != null) {
             boolean same = existing.dimension() == create.dimension() && existing.metric() == create.metric();
             if (same) {
                 outcome.finish(existing.id());
-                outcome.effects().note(index, false);
+                outcome.effects().record(index, false);
             } else {
-                outcome.finishRefused(ErrorCode.COLLECTION_EXISTS);
+                outcome.finishRejected(ErrorCode.COLLECTION_EXISTS);
             }
             return;
         }
         if (state.catalog().size() >= state.limits().maxCollections()) {
-            outcome.finishRefused(ErrorCode.COLLECTION_LIMIT);
+            outcome.finishRejected(ErrorCode.COLLECTION_LIMIT);
             return;
         }
         outcome.finish(state.createCollection(name, create.dimension(), create.metric()));

@@ -15,7 +15,7 @@ final class DeleteHandler implements WriteHandler {
     public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
         DeleteDecoder.PointsDecoder points = request.decode(delete).points();
         while (points.hasNext()) {
-            if (!UpsertView.isExpectedVersion(points.next().expectedVersion())) {
+            if (!UpsertView.isValidExpectedVersion(points.next().expectedVersion())) {
                 return ErrorCode.MALFORMED_MESSAGE;
             }
         }
@@ -27,34 +27,34 @@ final class DeleteHandler implements WriteHandler {
 
     @Override
     @HotPath
-    public void apply(RequestView request, long index, StateMachine state, ClientWrites outcome) {
+    public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
-            outcome.finishRefused(ErrorCode.UNKNOWN_COLLECTION);
+            outcome.finishRejected(ErrorCode.UNKNOWN_COLLECTION);
             return;
         }
         GroupCommands commands = state.commands();
         ErrorCode ownership = Ownership.check(request, commands);
         if (ownership != ErrorCode.OK) {
-            outcome.finishDisowned(ownership);
+            outcome.finishOwnershipError(ownership);
             return;
         }
         int count = request.pointCount();
         for (int i = 0; i < count; i++) {
-            commands.wrote(collection.id(), request.idMost(i), request.idLeast(i), 0);
+            commands.recordWrite(collection.id(), request.idHigh(i), request.idLow(i), 0);
         }
-        ExpectedVersions expected = state.expectedVersions();
-        if (!expected.hold(collection, request.decode(delete).points())) {
-            outcome.finishMismatched(expected.point(), expected.version());
+        ExpectedVersionChecker expected = state.expectedVersions();
+        if (!expected.allMatch(collection, request.decode(delete).points())) {
+            outcome.finishVersionMismatch(expected.mismatchPosition(), expected.actualVersion());
             return;
         }
         int deleted = 0;
-        boolean trackChanges = commands.watchesChanges();
+        boolean trackChanges = commands.tracksChanges();
         for (int i = 0; i < count; i++) {
             if (trackChanges) {
-                commands.changed(collection.id(), request.idMost(i), request.idLeast(i), index);
+                commands.onPointChanged(collection.id(), request.idHigh(i), request.idLow(i), index);
             }
-            if (collection.store().delete(request.idMost(i), request.idLeast(i), index)) {
+            if (collection.store().delete(request.idHigh(i), request.idLow(i), index)) {
                 deleted++;
             }
         }

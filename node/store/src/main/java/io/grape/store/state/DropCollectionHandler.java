@@ -12,10 +12,10 @@ final class DropCollectionHandler implements WriteHandler {
     }
 
     @Override
-    public void apply(RequestView request, long index, StateMachine state, ClientWrites outcome) {
+    public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
-            outcome.finishRefused(ErrorCode.UNKNOWN_COLLECTION);
+            outcome.finishRejected(ErrorCode.UNKNOWN_COLLECTION);
             return;
         }
         state.dropCollection(collection);

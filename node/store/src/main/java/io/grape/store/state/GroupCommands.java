@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
  * a data group.
  *
  * <p>This state is replicated, so implementations must be deterministic. Methods are called on the apply thread
- * unless noted otherwise; {@link #judge} is thread-safe.
+ * unless noted otherwise; {@link #checkOwnership} is thread-safe.
  */
 public interface GroupCommands {
     /** An implementation that owns every point and has no commands or state. */
@@ -22,7 +22,7 @@ public interface GroupCommands {
 
         @Override
         @HotPath
-        public ErrorCode judge(int collectionId, long idMost, long idLeast) {
+        public ErrorCode checkOwnership(int collectionId, long idHigh, long idLow) {
             return ErrorCode.OK;
         }
 
@@ -52,7 +52,7 @@ public interface GroupCommands {
     boolean apply(int templateId, long index, DirectBuffer payload, int offset, int length);
 
     /** Returns the shards gained or lost by the last command, for notifying change subscribers. */
-    default Set<Integer> movedShards() {
+    default Set<Integer> migratedShards() {
         return Set.of();
     }
 
@@ -62,36 +62,36 @@ public interface GroupCommands {
      * @return {@code OK}; {@code NOT_OWNER}, which is final for this write; or {@code MIGRATING}, which is temporary
      */
     @HotPath
-    ErrorCode judge(int collectionId, long idMost, long idLeast);
+    ErrorCode checkOwnership(int collectionId, long idHigh, long idLow);
 
     /**
      * Returns the version of a point written at the given log index. A point's versions strictly increase, even if
      * its shard migrates to a group with a shorter log.
      */
     @HotPath
-    default long versionOf(int collectionId, long idMost, long idLeast, long index) {
+    default long versionOf(int collectionId, long idHigh, long idLow, long index) {
         return index;
     }
 
     /** Provides access to the group's points and deduplication state. Called once, before any other method. */
     default void bind(GroupRows rows) {}
 
-    /** Called for each point that an entry upserts or deletes, while {@link #watchesChanges} is true. */
-    default void changed(int collectionId, long idMost, long idLeast, long index) {}
+    /** Called for each point that an entry upserts or deletes, while {@link #tracksChanges} is true. */
+    default void onPointChanged(int collectionId, long idHigh, long idLow, long index) {}
 
     /** Counts an upsert or delete towards its shard's load. Called before version conditions are checked. */
     @HotPath
-    default void wrote(int collectionId, long idMost, long idLeast, int bytes) {}
+    default void recordWrite(int collectionId, long idHigh, long idLow, int bytes) {}
 
-    /** Returns whether {@link #changed} must be called for each written point. */
+    /** Returns whether {@link #onPointChanged} must be called for each written point. */
     @HotPath
-    default boolean watchesChanges() {
+    default boolean tracksChanges() {
         return false;
     }
 
     /** Returns the size of the staged points that will soon need space in the stores. Thread-safe. */
     @HotPath
-    default long arrivingBytes() {
+    default long incomingBytes() {
         return 0;
     }
 
@@ -114,11 +114,11 @@ public interface GroupCommands {
     /** Serializes the state deterministically. */
     byte[] save();
 
-    /** Replaces the state with the output of {@link #save}. Followed by a call to {@link #loaded}. */
+    /** Replaces the state with the output of {@link #save}. Followed by a call to {@link #onLoaded}. */
     void load(byte[] state);
 
     /** Called once the stores of the loaded state are installed and the previous stores are closed. */
-    default void loaded() {}
+    default void onLoaded() {}
 
     /** Returns a hash of the state. */
     long hash();

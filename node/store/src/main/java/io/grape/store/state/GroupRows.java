@@ -24,6 +24,6 @@ public interface GroupRows {
     @FunctionalInterface
     interface ClientConsumer {
         /** Receives one client's window. The buffer is valid only during the call. */
-        void client(long clientId, DirectBuffer window, int length);
+        void accept(long clientId, DirectBuffer window, int length);
     }
 }

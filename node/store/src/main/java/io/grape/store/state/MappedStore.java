@@ -5,9 +5,9 @@ import io.grape.platform.HotPath;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.PointScanner;
 import io.grape.vectors.PointStore;
-import io.grape.vectors.RowLists;
+import io.grape.vectors.ShardRowIndex;
 import io.grape.vectors.Searcher;
-import io.grape.vectors.StoreRenewal;
+import io.grape.vectors.StoreCompaction;
 import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.query.SearchParameters;
@@ -19,36 +19,36 @@ import org.jspecify.annotations.Nullable;
 /** Adapts a memory-mapped, graph-indexed {@link VectorCollection} to the {@link CollectionStore} interface. */
 public final class MappedStore implements CollectionStore {
     /** Time after its last page for which a scroll counts as active. */
-    private static final long SCROLL_PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SCROLL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** Below this row count, a full scan is as fast as using the shard-to-row index. */
-    private static final int LEAST_LISTED = 4096;
+    private static final int MIN_ROWS_FOR_SHARD_INDEX = 4096;
 
     private final VectorCollection collection;
     private final PointStore store;
     private final NodeBudget budget;
-    private final TailPacing.Gate gate;
+    private final IndexingBackpressure.Gate gate;
     /** The running compaction, which is notified of overwrites and deletes. Writer thread only. */
-    private @Nullable StoreRenewal copy;
+    private @Nullable StoreCompaction compaction;
 
     /**
      * Oldest snapshot sequence that the compacted store can serve. Scrolls at an older snapshot delay the switch to
      * it.
      */
-    private volatile long copyBegun = Long.MAX_VALUE;
+    private volatile long compactionStartSequence = Long.MAX_VALUE;
 
-    private volatile @Nullable RowLists lists;
-    private volatile long scrolledNs = System.nanoTime() - SCROLL_PAUSE_NS;
+    private volatile @Nullable ShardRowIndex shardIndex;
+    private volatile long lastScrollNs = System.nanoTime() - SCROLL_TIMEOUT_NS;
 
     /**
      * Creates a store that counts towards the node's budget.
      *
      * @param collection the underlying collection, closed with this store
      * @param budget limit shared by all stores on the node
-     * @param pacing bounds the indexing backlog
+     * @param backpressure bounds the indexing backlog
      */
-    public MappedStore(VectorCollection collection, NodeBudget budget, TailPacing pacing) {
-        this.gate = pacing.newGate();
+    public MappedStore(VectorCollection collection, NodeBudget budget, IndexingBackpressure backpressure) {
+        this.gate = backpressure.newGate();
         this.collection = collection;
         this.store = collection.points();
         this.budget = budget;
@@ -57,17 +57,17 @@ public final class MappedStore implements CollectionStore {
 
     /** Creates a store with no node budget or bulk load throttling. Takes ownership of the collection. */
     public MappedStore(VectorCollection collection) {
-        this(collection, new NodeBudget(Long.MAX_VALUE), TailPacing.NONE);
+        this(collection, new NodeBudget(Long.MAX_VALUE), IndexingBackpressure.NONE);
     }
 
     /** Creates a store without a graph index, so that every search is exact. Takes ownership of the point store. */
     public MappedStore(PointStore points) {
-        this(VectorCollection.of(points, IndexConfig.none(points.shape().dimension())));
+        this(VectorCollection.of(points, IndexConfig.disabled(points.params().dimension())));
     }
 
     /** Returns the number of rows not yet in the graph, which searches scan linearly. Thread-safe. */
-    public long unlinkedRows() {
-        return collection.unlinkedRows();
+    public long unindexedRows() {
+        return collection.unindexedRows();
     }
 
     /** Returns the underlying point store. */
@@ -82,75 +82,75 @@ public final class MappedStore implements CollectionStore {
 
     @Override
     @HotPath
-    public void announce(int count, DirectBuffer vectors, int offset) {
-        store.announce(count, vectors, offset);
+    public void prepareBatch(int count, DirectBuffer vectors, int offset) {
+        store.prewriteVectors(count, vectors, offset);
     }
 
     @Override
     @HotPath
     public void upsert(
-            long idMost,
-            long idLeast,
+            long idHigh,
+            long idLow,
             long version,
             DirectBuffer vectors,
             int offset,
             DirectBuffer payload,
             int payloadOffset,
             int payloadLength) {
-        store.upsert(idMost, idLeast, version, vectors, offset, payload, payloadOffset, payloadLength);
-        tell(idMost, idLeast);
+        store.upsert(idHigh, idLow, version, vectors, offset, payload, payloadOffset, payloadLength);
+        notifyCompaction(idHigh, idLow);
     }
 
     @Override
     @HotPath
-    public boolean delete(long idMost, long idLeast, long version) {
-        boolean wasThere = store.delete(idMost, idLeast, version);
-        tell(idMost, idLeast);
-        return wasThere;
+    public boolean delete(long idHigh, long idLow, long version) {
+        boolean existed = store.delete(idHigh, idLow, version);
+        notifyCompaction(idHigh, idLow);
+        return existed;
     }
 
     @HotPath
-    private void tell(long idMost, long idLeast) {
-        StoreRenewal hearing = copy;
-        if (hearing != null) {
-            hearing.ended(idMost, idLeast);
+    private void notifyCompaction(long idHigh, long idLow) {
+        StoreCompaction current = compaction;
+        if (current != null) {
+            current.onRowDeleted(idHigh, idLow);
         }
     }
 
     /** Sets the compaction to notify of subsequent overwrites and deletes, or null for none. Writer thread only. */
-    public void copiedBy(@Nullable StoreRenewal renewal) {
-        copy = renewal;
-        copyBegun = renewal == null ? Long.MAX_VALUE : StoreRenewal.begun(store);
+    public void setCompaction(@Nullable StoreCompaction newCompaction) {
+        compaction = newCompaction;
+        compactionStartSequence = newCompaction == null ? Long.MAX_VALUE : StoreCompaction.startSequence(store);
     }
 
     /** Returns whether a scroll recently read a snapshot that the compacted store cannot serve. Thread-safe. */
-    public boolean isScrolled(long nowNs) {
-        return nowNs - scrolledNs < SCROLL_PAUSE_NS;
+    public boolean hasActiveScroll(long nowNs) {
+        return nowNs - lastScrollNs < SCROLL_TIMEOUT_NS;
     }
 
     @Override
     @HotPath
-    public ErrorCode admission(long points, long payloadBytes) {
-        return store.admits(points, payloadBytes)
-                ? budget.admission(store.newFileBytes(points, payloadBytes))
+    public ErrorCode checkCapacity(long points, long payloadBytes) {
+        return store.hasCapacityFor(points, payloadBytes)
+                ? budget.checkCapacity(store.newFileBytes(points, payloadBytes))
                 : ErrorCode.MEMORY_LIMIT;
     }
 
     @Override
     @HotPath
-    public boolean mustWait(int points) {
-        return gate.mustWait(collection, points);
+    public boolean shouldThrottle(int points) {
+        return gate.shouldThrottle(collection, points);
     }
 
     @Override
-    public void listRows(int maxRows, int shards, RowLists.ListOf shardOf) {
-        RowLists known = lists;
-        if (known == null && store.rowCount() >= LEAST_LISTED) {
-            known = new RowLists(store, shards, shardOf);
-            lists = known;
+    public void updateShardIndex(int maxRows, int shardCount, ShardRowIndex.Partitioner shardOf) {
+        ShardRowIndex index = shardIndex;
+        if (index == null && store.rowCount() >= MIN_ROWS_FOR_SHARD_INDEX) {
+            index = new ShardRowIndex(store, shardCount, shardOf);
+            shardIndex = index;
         }
-        if (known != null) {
-            known.follow(maxRows);
+        if (index != null) {
+            index.catchUp(maxRows);
         }
     }
 
@@ -204,18 +204,18 @@ public final class MappedStore implements CollectionStore {
     private record MappedSearcher(Searcher searcher) implements StoreSearcher {
         @Override
         @HotPath
-        public int search(DirectBuffer vector, int offset, int k, SearchParameters how) {
-            return searcher.search(vector, offset, k, how);
+        public int search(DirectBuffer vector, int offset, int k, SearchParameters parameters) {
+            return searcher.search(vector, offset, k, parameters);
         }
 
         @Override
         public boolean exact() {
-            return searcher.exact();
+            return searcher.isExact();
         }
 
         @Override
-        public int beam() {
-            return searcher.beam();
+        public int ef() {
+            return searcher.ef();
         }
 
         @Override
@@ -224,13 +224,13 @@ public final class MappedStore implements CollectionStore {
         }
 
         @Override
-        public long idMost(int i) {
-            return searcher.idMost(i);
+        public long idHigh(int i) {
+            return searcher.idHigh(i);
         }
 
         @Override
-        public long idLeast(int i) {
-            return searcher.idLeast(i);
+        public long idLow(int i) {
+            return searcher.idLow(i);
         }
 
         @Override
@@ -245,7 +245,7 @@ public final class MappedStore implements CollectionStore {
 
         @Override
         public long scanned() {
-            return searcher.scanned();
+            return searcher.scannedRows();
         }
 
         @Override
@@ -254,11 +254,11 @@ public final class MappedStore implements CollectionStore {
         }
     }
 
-    private record MappedReader(PointReader reader, MappedStore read) implements StoreReader {
+    private record MappedReader(PointReader reader, MappedStore owner) implements StoreReader {
         @Override
         @HotPath
-        public boolean get(long idMost, long idLeast) {
-            return reader.get(idMost, idLeast);
+        public boolean get(long idHigh, long idLow) {
+            return reader.get(idHigh, idLow);
         }
 
         @Override
@@ -267,38 +267,38 @@ public final class MappedStore implements CollectionStore {
         }
 
         @Override
-        public void rewindToNow() {
-            reader.rewindToNow();
+        public void rewindToSnapshot() {
+            reader.rewindToSnapshot();
         }
 
         @Override
-        public void rewindTo(BitSet shards) {
-            RowLists known = read.lists;
-            if (known == null) {
+        public void rewindTo(BitSet shardSet) {
+            ShardRowIndex index = owner.shardIndex;
+            if (index == null) {
                 reader.rewind();
             } else {
-                reader.rewindTo(known, shards);
+                reader.rewindTo(index, shardSet);
             }
         }
 
         @Override
-        public PointReader.Visit next(int maxRows) {
+        public PointReader.IterationResult next(int maxRows) {
             return reader.next(maxRows);
         }
 
         @Override
-        public PointReader.Visit next(int maxRows, PointReader.IdFilter filter) {
+        public PointReader.IterationResult next(int maxRows, PointReader.IdFilter filter) {
             return reader.next(maxRows, filter);
         }
 
         @Override
-        public long idMost() {
-            return reader.idMost();
+        public long idHigh() {
+            return reader.idHigh();
         }
 
         @Override
-        public long idLeast() {
-            return reader.idLeast();
+        public long idLow() {
+            return reader.idLow();
         }
 
         @Override
@@ -327,23 +327,23 @@ public final class MappedStore implements CollectionStore {
         }
     }
 
-    private record MappedScanner(PointScanner scanner, MappedStore scanned) implements StoreScanner {
+    private record MappedScanner(PointScanner scanner, MappedStore owner) implements StoreScanner {
         @Override
-        public int scan(boolean fromStart, long afterMost, long afterLeast, int limit, long moment) {
-            int found = scanner.scan(fromStart, afterMost, afterLeast, limit, moment);
-            if (scanner.moment() < scanned.copyBegun) {
-                scanned.scrolledNs = System.nanoTime();
+        public int scan(boolean fromStart, long afterHigh, long afterLow, int limit, long snapshotSequence) {
+            int result = scanner.scan(fromStart, afterHigh, afterLow, limit, snapshotSequence);
+            if (scanner.snapshotSequence() < owner.compactionStartSequence) {
+                owner.lastScrollNs = System.nanoTime();
             }
-            return switch (found) {
-                case PointScanner.NOT_REACHED -> NOT_REACHED;
-                case PointScanner.OVER -> OVER;
-                default -> found;
+            return switch (result) {
+                case PointScanner.SNAPSHOT_NOT_REACHED -> NOT_REACHED;
+                case PointScanner.SNAPSHOT_EXPIRED -> COMPACTED;
+                default -> result;
             };
         }
 
         @Override
-        public long moment() {
-            return scanner.moment();
+        public long snapshotSequence() {
+            return scanner.snapshotSequence();
         }
 
         @Override
@@ -352,13 +352,13 @@ public final class MappedStore implements CollectionStore {
         }
 
         @Override
-        public long idMost(int i) {
-            return scanner.idMost(i);
+        public long idHigh(int i) {
+            return scanner.idHigh(i);
         }
 
         @Override
-        public long idLeast(int i) {
-            return scanner.idLeast(i);
+        public long idLow(int i) {
+            return scanner.idLow(i);
         }
 
         @Override

@@ -15,21 +15,21 @@ import java.util.Arrays;
  */
 public final class NodeBudget {
     private final long limitBytes;
-    private final DiskRoom disk;
+    private final DiskSpaceMonitor disk;
     private volatile PointStore[] stores = {};
 
     /**
      * @param limitBytes maximum total size of the vector, payload and id map files
      * @param disk monitors the volume that holds those files
      */
-    public NodeBudget(long limitBytes, DiskRoom disk) {
+    public NodeBudget(long limitBytes, DiskSpaceMonitor disk) {
         this.limitBytes = limitBytes;
         this.disk = disk;
     }
 
     /** Creates a budget that does not check disk space. */
     public NodeBudget(long limitBytes) {
-        this(limitBytes, DiskRoom.unlimited());
+        this(limitBytes, DiskSpaceMonitor.unlimited());
     }
 
     /**
@@ -37,7 +37,7 @@ public final class NodeBudget {
      * {@code STORAGE_FULL} if they exceed the available disk space.
      */
     @HotPath
-    public ErrorCode admission(long bytes) {
+    public ErrorCode checkCapacity(long bytes) {
         if (usedBytes() > limitBytes - bytes) {
             return ErrorCode.MEMORY_LIMIT;
         }
@@ -45,17 +45,17 @@ public final class NodeBudget {
     }
 
     /** Returns the disk space monitor. */
-    public DiskRoom disk() {
+    public DiskSpaceMonitor disk() {
         return disk;
     }
 
     /** Returns the current total size of the stores. */
     @HotPath
     public long usedBytes() {
-        PointStore[] open = stores;
+        PointStore[] openStores = stores;
         long used = 0;
-        for (int i = 0; i < open.length; i++) {
-            used += open[i].fileBytes();
+        for (int i = 0; i < openStores.length; i++) {
+            used += openStores[i].fileBytes();
         }
         return used;
     }
@@ -66,13 +66,13 @@ public final class NodeBudget {
     }
 
     synchronized void add(PointStore store) {
-        PointStore[] more = Arrays.copyOf(stores, stores.length + 1);
-        more[stores.length] = store;
-        stores = more;
+        PointStore[] updated = Arrays.copyOf(stores, stores.length + 1);
+        updated[stores.length] = store;
+        stores = updated;
     }
 
     @SuppressWarnings("ReferenceEquality") // stores are compared by identity
     synchronized void remove(PointStore store) {
-        stores = Arrays.stream(stores).filter(open -> open != store).toArray(PointStore[]::new);
+        stores = Arrays.stream(stores).filter(candidate -> candidate != store).toArray(PointStore[]::new);
     }
 }

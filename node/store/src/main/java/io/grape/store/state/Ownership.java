@@ -23,7 +23,7 @@ final class Ownership {
         int collectionId = request.collectionId();
         int count = request.pointCount();
         for (int i = 0; i < count; i++) {
-            ErrorCode code = group.judge(collectionId, request.idMost(i), request.idLeast(i));
+            ErrorCode code = group.checkOwnership(collectionId, request.idHigh(i), request.idLow(i));
             if (code != ErrorCode.OK) {
                 return code;
             }

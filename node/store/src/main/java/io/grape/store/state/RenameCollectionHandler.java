@@ -17,16 +17,16 @@ final class RenameCollectionHandler implements WriteHandler {
     }
 
     @Override
-    public void apply(RequestView request, long index, StateMachine state, ClientWrites outcome) {
+    public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
-            outcome.finishRefused(ErrorCode.UNKNOWN_COLLECTION);
+            outcome.finishRejected(ErrorCode.UNKNOWN_COLLECTION);
             return;
         }
         String name = request.decode(rename).name();
         Collection existing = state.catalog().byName(name);
         if (existing != null && existing.id() != collection.id()) {
-            outcome.finishRefused(ErrorCode.COLLECTION_EXISTS);
+            outcome.finishRejected(ErrorCode.COLLECTION_EXISTS);
             return;
         }
         state.renameCollection(collection, name);

@@ -17,7 +17,7 @@ public interface Replies {
     void written(long sessionId, long correlationId, long index, int changed, boolean duplicate);
 
     /** Reports that a committed write was rejected by the state machine. */
-    void refused(long sessionId, long correlationId, ErrorCode code);
+    void rejected(long sessionId, long correlationId, ErrorCode code);
 
     /**
      * Reports that a committed write was rejected because a point did not have the expected version.
@@ -25,7 +25,7 @@ public interface Replies {
      * @param point zero-based position of the first such point in the request
      * @param currentVersion the point's version, or -1 if it does not exist
      */
-    default void mismatched(long sessionId, long correlationId, int point, long currentVersion) {
-        refused(sessionId, correlationId, ErrorCode.VERSION_MISMATCH);
+    default void versionMismatch(long sessionId, long correlationId, int point, long currentVersion) {
+        rejected(sessionId, correlationId, ErrorCode.VERSION_MISMATCH);
     }
 }

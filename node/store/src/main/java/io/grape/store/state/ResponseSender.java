@@ -13,5 +13,5 @@ public interface ResponseSender extends Replies {
      *
      * @param leaderNodeId leader to redirect to for {@code NOT_LEADER}, or -1 if unknown
      */
-    void refused(long sessionId, long correlationId, ErrorCode code, int leaderNodeId, String text);
+    void rejected(long sessionId, long correlationId, ErrorCode code, int leaderNodeId, String text);
 }

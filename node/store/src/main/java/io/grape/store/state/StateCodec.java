@@ -21,7 +21,7 @@ import org.agrona.ExpandableArrayBuffer;
  *      +     *  collection        int id, int dimension, int metric (wire code), int nameBytes, UTF-8 name
  *      +     4  commandBytes      length of the next field
  *      +     *  commands          group-specific state, see GroupCommands
- *      +     *  clients           see ClientTable
+ *      +     *  clients           see DeduplicationTable
  *      +     8  limits            int maxClients, int maxCollections
  * </pre>
  *
@@ -58,41 +58,41 @@ public final class StateCodec {
             long catalogRevision,
             Catalog catalog,
             byte[] commands,
-            ClientTable clients,
+            DeduplicationTable clients,
             StateLimits limits) {
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(4096 + commands.length);
         List<Collection> collections = catalog.all();
-        int at = putInt(out, 0, nextCollectionId);
-        at = putInt(out, at, VERSION);
-        out.putLong(at, catalogRevision, ByteOrder.LITTLE_ENDIAN);
-        at += Long.BYTES;
-        at = putInt(out, at, collections.size());
+        int position = putInt(out, 0, nextCollectionId);
+        position = putInt(out, position, VERSION);
+        out.putLong(position, catalogRevision, ByteOrder.LITTLE_ENDIAN);
+        position += Long.BYTES;
+        position = putInt(out, position, collections.size());
         for (Collection collection : collections) {
             byte[] name = collection.name().getBytes(StandardCharsets.UTF_8);
-            at = putInt(out, at, collection.id());
-            at = putInt(out, at, collection.dimension());
-            at = putInt(out, at, collection.metric().value());
-            at = putInt(out, at, name.length);
-            out.putBytes(at, name);
-            at += name.length;
+            position = putInt(out, position, collection.id());
+            position = putInt(out, position, collection.dimension());
+            position = putInt(out, position, collection.metric().value());
+            position = putInt(out, position, name.length);
+            out.putBytes(position, name);
+            position += name.length;
         }
-        at = putInt(out, at, commands.length);
-        out.putBytes(at, commands);
-        at = clients.encode(out, at + commands.length);
-        at = putInt(out, at, limits.maxClients());
-        at = putInt(out, at, limits.maxCollections());
-        byte[] bytes = new byte[at];
+        position = putInt(out, position, commands.length);
+        out.putBytes(position, commands);
+        position = clients.encode(out, position + commands.length);
+        position = putInt(out, position, limits.maxClients());
+        position = putInt(out, position, limits.maxCollections());
+        byte[] bytes = new byte[position];
         out.getBytes(0, bytes);
         return bytes;
     }
 
-    private static int putInt(ExpandableArrayBuffer out, int at, int value) {
-        out.putInt(at, value, ByteOrder.LITTLE_ENDIAN);
-        return at + Integer.BYTES;
+    private static int putInt(ExpandableArrayBuffer out, int position, int value) {
+        out.putInt(position, value, ByteOrder.LITTLE_ENDIAN);
+        return position + Integer.BYTES;
     }
 
     /** Decodes the schemas and leaves the buffer positioned for {@link #decodeCommands}. */
-    static List<CollectionShape> decodeCollections(ByteBuffer state) {
+    static List<CollectionSchema> decodeCollections(ByteBuffer state) {
         state.order(ByteOrder.LITTLE_ENDIAN).position(VERSION_OFFSET);
         int version = state.getInt();
         if (version != VERSION && version != VERSION_WITHOUT_LIMITS) {
@@ -100,16 +100,16 @@ public final class StateCodec {
         }
         state.getLong();
         int count = state.getInt();
-        List<CollectionShape> found = new ArrayList<>();
+        List<CollectionSchema> schemas = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             int id = state.getInt();
             int dimension = state.getInt();
             Metric metric = Metric.get((short) state.getInt());
             byte[] name = new byte[state.getInt()];
             state.get(name);
-            found.add(new CollectionShape(id, new String(name, StandardCharsets.UTF_8), dimension, metric));
+            schemas.add(new CollectionSchema(id, new String(name, StandardCharsets.UTF_8), dimension, metric));
         }
-        return found;
+        return schemas;
     }
 
     /** Reads the group-specific state and leaves the buffer positioned at the deduplication table. */
@@ -122,7 +122,7 @@ public final class StateCodec {
     /** Decodes the limits that follow the deduplication table. */
     static StateLimits decodeLimits(ByteBuffer state) {
         return state.getInt(VERSION_OFFSET) == VERSION_WITHOUT_LIMITS
-                ? StateLimits.FIRST
+                ? StateLimits.INITIAL
                 : new StateLimits(state.getInt(), state.getInt());
     }
 }

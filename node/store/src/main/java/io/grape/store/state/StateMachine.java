@@ -25,16 +25,16 @@ import org.agrona.DirectBuffer;
  * <p>Only the apply thread modifies the state. {@link #catalog()} and {@link #sample} are thread-safe.
  */
 public final class StateMachine implements EntryApplier, AutoCloseable {
-    private final ClientWrites writes;
-    private final ExpectedVersions expected = new ExpectedVersions();
+    private final WriteDeduplicator deduplicator;
+    private final ExpectedVersionChecker versionChecker = new ExpectedVersionChecker();
     private final StoreFactory stores;
     private final GroupCommands commands;
-    private final HandoffSteps steps = new HandoffSteps();
+    private final MigrationEventRecorder migrationEvents = new MigrationEventRecorder();
     private final HandlerRegistry<WriteHandler> handlers = WriteHandlers.create();
     private final RequestView request = new RequestView();
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final TimeAdvanceDecoder advance = new TimeAdvanceDecoder();
+    private final TimeAdvanceDecoder timeAdvance = new TimeAdvanceDecoder();
 
     private volatile Catalog catalog = Catalog.EMPTY;
     private volatile StateLimits limits;
@@ -47,7 +47,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
 
     private long index;
     private long timeAdvances;
-    private StoreDisposal disposal = StoreDisposal.AT_ONCE;
+    private StoreDisposal disposal = StoreDisposal.IMMEDIATE;
 
     /**
      * @param stores creates the stores of new collections
@@ -64,14 +64,14 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
             StoreFactory stores, Replies replies, int maxClients, int maxCollections, GroupCommands commands) {
         this.commands = commands;
         this.stores = stores;
-        this.writes = new ClientWrites(new ClientTable(maxClients), replies);
+        this.deduplicator = new WriteDeduplicator(new DeduplicationTable(maxClients), replies);
         this.limits = new StateLimits(maxClients, maxCollections);
-        commands.bind(new StateRows(this::catalog, writes));
+        commands.bind(new StateRows(this::catalog, deduplicator));
     }
 
     /** Sets how dropped and replaced stores are closed. Call before the apply thread starts. */
-    public void disposeBy(StoreDisposal other) {
-        disposal = other;
+    public void setDisposal(StoreDisposal newDisposal) {
+        disposal = newDisposal;
     }
 
     /** Returns the collections as of the last applied entry. Thread-safe. */
@@ -86,7 +86,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
 
     /** Returns the record of which entries changed the state. Any thread may query it for applied entries. */
     public AppliedEffects effects() {
-        return writes.effects();
+        return deduplicator.effects();
     }
 
     /** Returns the group-specific state. Its methods document their own thread safety. */
@@ -106,19 +106,19 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     public CatalogEntry catalogEntry() {
         // Read the fields in the reverse of the order in which they are written.
         long revision = catalogRevision;
-        List<CollectionShape> shapes =
-                catalog.all().stream().map(CollectionShape::of).toList();
-        return new CatalogEntry(revision, nextCollectionId, shapes);
+        List<CollectionSchema> schemas =
+                catalog.all().stream().map(CollectionSchema::of).toList();
+        return new CatalogEntry(revision, nextCollectionId, schemas);
     }
 
     /** Returns the number of clients in the deduplication table. Thread-safe. */
     public int clientCount() {
-        return writes.clientCount();
+        return deduplicator.clientCount();
     }
 
     /** Serializes the state held outside the collection stores. Apply thread only. */
     public byte[] save() {
-        return StateCodec.encode(nextCollectionId, catalogRevision, catalog, commands.save(), writes.clients(), limits);
+        return StateCodec.encode(nextCollectionId, catalogRevision, catalog, commands.save(), deduplicator.clients(), limits);
     }
 
     /**
@@ -127,28 +127,28 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
      *
      * @param appliedIndex last log index included in the state
      * @param state output of {@link #save}
-     * @param opened returns the open store for each collection id in the state
+     * @param storesById returns the open store for each collection id in the state
      */
-    public void load(long appliedIndex, byte[] state, IntFunction<CollectionStore> opened) {
+    public void load(long appliedIndex, byte[] state, IntFunction<CollectionStore> storesById) {
         ByteBuffer bytes = ByteBuffer.wrap(state);
         Catalog next = Catalog.EMPTY;
-        for (CollectionShape found : StateCodec.decodeCollections(bytes)) {
-            next = next.with(found.on(opened.apply(found.id())));
+        for (CollectionSchema schema : StateCodec.decodeCollections(bytes)) {
+            next = next.with(schema.withStore(storesById.apply(schema.id())));
         }
         List<Collection> replaced = catalog.all();
-        replaced.forEach(collection -> disposal.announce(collection.store()));
-        expected.close();
+        replaced.forEach(collection -> disposal.beforeDiscard(collection.store()));
+        versionChecker.close();
         version = 2 * appliedIndex - 1;
-        writes.effects().reset(appliedIndex);
+        deduplicator.effects().reset(appliedIndex);
         commands.load(StateCodec.decodeCommands(bytes));
-        writes.load(bytes);
-        limit(StateCodec.decodeLimits(bytes));
+        deduplicator.load(bytes);
+        setLimits(StateCodec.decodeLimits(bytes));
         nextCollectionId = StateCodec.nextCollectionId(state);
         catalog = next;
         catalogRevision = StateCodec.catalogRevision(state);
         version = 2 * appliedIndex;
         replaced.forEach(collection -> disposal.discard(collection.store()));
-        commands.loaded();
+        commands.onLoaded();
     }
 
     @Override
@@ -157,14 +157,14 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     public void apply(long entryIndex, short entryType, DirectBuffer payload, int offset, int length) {
         version++;
         index = entryIndex;
-        writes.effects().note(entryIndex, false);
+        deduplicator.effects().record(entryIndex, false);
         if (entryType == EntryType.COMMAND.value()) {
             boolean isClientWrite = request.tryWrap(payload, offset, length) && request.operation().kind() == Operation.Kind.WRITE;
             if (!isClientWrite) {
                 applyInternalCommand(payload, offset, length);
-            } else if (writes.begin(index, request)) {
-                handlers.get(request.operation()).apply(request, index, this, writes);
-                assert writes.isFinished() : "the handler of " + request.operation() + " recorded no outcome";
+            } else if (deduplicator.begin(index, request)) {
+                handlers.get(request.operation()).apply(request, index, this, deduplicator);
+                assert deduplicator.isFinished() : "the handler of " + request.operation() + " recorded no outcome";
             }
         }
         version++;
@@ -177,15 +177,15 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         switch (templateId) {
             case TimeAdvanceDecoder.TEMPLATE_ID -> onTimeAdvance(payload, offset);
             case SetCatalogDecoder.TEMPLATE_ID -> onSetCatalog(CatalogEntry.decode(payload, offset));
-            case SetLimitsDecoder.TEMPLATE_ID -> limit(StateLimits.decode(payload, offset));
-            default -> onOther(templateId, payload, offset, length);
+            case SetLimitsDecoder.TEMPLATE_ID -> setLimits(StateLimits.decode(payload, offset));
+            default -> applyGroupCommand(templateId, payload, offset, length);
         }
     }
 
-    private void onOther(int templateId, DirectBuffer payload, int offset, int length) {
+    private void applyGroupCommand(int templateId, DirectBuffer payload, int offset, int length) {
         if (commands.apply(templateId, index, payload, offset, length)) {
-            writes.effects().noteMoved(index, commands.movedShards());
-            steps.record(templateId, index, payload, offset, length);
+            deduplicator.effects().recordMigration(index, commands.migratedShards());
+            migrationEvents.record(templateId, index, payload, offset, length);
             return;
         }
         // Skipping the command would make this replica diverge from replicas that support it.
@@ -193,8 +193,8 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     }
 
     /** Returns the checker for conditional writes. Apply thread only. */
-    ExpectedVersions expectedVersions() {
-        return expected;
+    ExpectedVersionChecker expectedVersions() {
+        return versionChecker;
     }
 
     /** Adds a collection as part of the entry being applied, and returns its id. */
@@ -214,7 +214,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
 
     /** Renames a collection as part of the entry being applied. */
     void renameCollection(Collection collection, String name) {
-        catalog = catalog.without(collection).with(collection.named(name));
+        catalog = catalog.without(collection).with(collection.withName(name));
         catalogRevision = index;
     }
 
@@ -222,50 +222,50 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
      * Replaces a collection's store with one that holds the same points, and discards the old store. Call on the
      * apply thread between entries.
      */
-    public void renew(Collection collection, CollectionStore store) {
-        discard(collection, catalog.with(CollectionShape.of(collection).on(store)));
+    public void replaceStore(Collection collection, CollectionStore store) {
+        discard(collection, catalog.with(CollectionSchema.of(collection).withStore(store)));
     }
 
     private void discard(Collection collection, Catalog next) {
-        disposal.announce(collection.store());
+        disposal.beforeDiscard(collection.store());
         catalog = next;
-        expected.forget(collection.id());
+        versionChecker.closeReader(collection.id());
         disposal.discard(collection.store());
     }
 
     /** Creates, renames and drops a data group's collections to match a newer catalog revision. */
-    private void onSetCatalog(CatalogEntry told) {
-        if (told.revision() <= catalogRevision) {
+    private void onSetCatalog(CatalogEntry update) {
+        if (update.revision() <= catalogRevision) {
             return;
         }
-        Set<Integer> live = new HashSet<>();
-        told.collections().forEach(shape -> live.add(shape.id()));
+        Set<Integer> liveIds = new HashSet<>();
+        update.collections().forEach(schema -> liveIds.add(schema.id()));
         for (Collection collection : catalog.all()) {
-            if (!live.contains(collection.id())) {
+            if (!liveIds.contains(collection.id())) {
                 discard(collection, catalog.without(collection));
             }
         }
-        Catalog next = catalog.renamed(told.collections());
-        for (CollectionShape shape : told.collections()) {
-            if (next.byId(shape.id()) == null) {
-                next = next.with(shape.on(stores.create(shape.id(), shape.dimension(), shape.metric())));
+        Catalog next = catalog.withNamesFrom(update.collections());
+        for (CollectionSchema schema : update.collections()) {
+            if (next.byId(schema.id()) == null) {
+                next = next.with(schema.withStore(stores.create(schema.id(), schema.dimension(), schema.metric())));
             }
         }
         catalog = next;
-        nextCollectionId = told.nextCollectionId();
-        catalogRevision = told.revision();
+        nextCollectionId = update.nextCollectionId();
+        catalogRevision = update.revision();
     }
 
     /** Lowering a limit does not remove existing clients or collections. */
-    private void limit(StateLimits next) {
-        writes.clients().maxClients(next.maxClients());
+    private void setLimits(StateLimits next) {
+        deduplicator.clients().setMaxClients(next.maxClients());
         limits = next;
     }
 
     /** Advances replicated time and evicts expired clients. */
     private void onTimeAdvance(DirectBuffer payload, int offset) {
-        advance.wrapAndApplyHeader(payload, offset, header);
-        writes.advance(advance.elapsedMs(), advance.expiryMs());
+        timeAdvance.wrapAndApplyHeader(payload, offset, header);
+        deduplicator.advanceTime(timeAdvance.elapsedMs(), timeAdvance.expiryMs());
         timeAdvances++;
     }
 
@@ -284,7 +284,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
             long before = version;
             if ((before & 1) == 0) {
                 long hash = commands.hash() * 31 + catalogRevision * 0xBF58_476D_1CE4_E5B9L + limits.hash();
-                sample.set(before / 2, catalog.hash() + writes.clients().hash() + hash, catalog.points());
+                sample.set(before / 2, catalog.hash() + deduplicator.clients().hash() + hash, catalog.points());
                 if (version == before) {
                     return true;
                 }
@@ -297,7 +297,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     /** Closes the stores. The apply agent must have stopped. */
     @Override
     public void close() {
-        expected.close();
+        versionChecker.close();
         catalog.all().forEach(collection -> collection.store().close());
     }
 }

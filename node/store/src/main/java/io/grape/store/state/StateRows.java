@@ -6,22 +6,22 @@ import java.util.function.Supplier;
 /**
  * Implements {@link GroupRows} for a state machine.
  *
- * @param newest supplies the catalog as of the last applied entry
- * @param writes the group's deduplication state
+ * @param currentCatalog supplies the catalog as of the last applied entry
+ * @param deduplicator the group's deduplication state
  */
-record StateRows(Supplier<Catalog> newest, ClientWrites writes) implements GroupRows {
+record StateRows(Supplier<Catalog> currentCatalog, WriteDeduplicator deduplicator) implements GroupRows {
     @Override
     public Catalog catalog() {
-        return newest.get();
+        return currentCatalog.get();
     }
 
     @Override
     public void forEachClient(ClientConsumer consumer) {
-        writes.clients().forEach(consumer);
+        deduplicator.clients().forEach(consumer);
     }
 
     @Override
     public void mergeClient(long clientId, ByteBuffer window, long entryIndex) {
-        writes.merge(clientId, window, entryIndex);
+        deduplicator.merge(clientId, window, entryIndex);
     }
 }

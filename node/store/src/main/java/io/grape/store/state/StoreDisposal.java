@@ -3,10 +3,10 @@ package io.grape.store.state;
 /** Closes stores that are removed from the catalog. Called on the apply thread. */
 public interface StoreDisposal {
     /** Closes each store synchronously. */
-    StoreDisposal AT_ONCE = CollectionStore::discard;
+    StoreDisposal IMMEDIATE = CollectionStore::discard;
 
     /** Called just before a store is removed from the catalog. */
-    default void announce(CollectionStore store) {}
+    default void beforeDiscard(CollectionStore store) {}
 
     /** Takes ownership of a removed store. The store rejects all use once this returns, but may be closed later. */
     void discard(CollectionStore store);

@@ -15,7 +15,7 @@ public interface StoreReader extends AutoCloseable {
      * @return whether the point exists, in which case it becomes the current point
      */
     @HotPath
-    boolean get(long idMost, long idLeast);
+    boolean get(long idHigh, long idLow);
 
     /** Starts a scan of all points. */
     void rewind();
@@ -24,7 +24,7 @@ public interface StoreReader extends AutoCloseable {
      * Starts a scan that visits each point of the current read snapshot exactly once. Stores without snapshots fall
      * back to {@link #rewind}.
      */
-    default void rewindToNow() {
+    default void rewindToSnapshot() {
         rewind();
     }
 
@@ -43,25 +43,25 @@ public interface StoreReader extends AutoCloseable {
      *
      * @param maxRows maximum number of rows to examine before returning {@code PAUSE}
      */
-    PointReader.Visit next(int maxRows);
+    PointReader.IterationResult next(int maxRows);
 
     /** Like {@link #next(int)}, but skips points that the filter rejects, possibly without reading them. */
-    default PointReader.Visit next(int maxRows, PointReader.IdFilter filter) {
-        for (int left = maxRows; left > 0; left--) {
-            PointReader.Visit visit = next(1);
-            if (visit == PointReader.Visit.END
-                    || (visit == PointReader.Visit.POINT && filter.takes(idMost(), idLeast()))) {
+    default PointReader.IterationResult next(int maxRows, PointReader.IdFilter filter) {
+        for (int remaining = maxRows; remaining > 0; remaining--) {
+            PointReader.IterationResult visit = next(1);
+            if (visit == PointReader.IterationResult.END
+                    || (visit == PointReader.IterationResult.POINT && filter.accepts(idHigh(), idLow()))) {
                 return visit;
             }
         }
-        return PointReader.Visit.PAUSE;
+        return PointReader.IterationResult.PAUSE;
     }
 
     /** Returns the high 64 bits of the id of the point found by {@link #next}. */
-    long idMost();
+    long idHigh();
 
     /** Returns the low 64 bits of the id of the point found by {@link #next}. */
-    long idLeast();
+    long idLow();
 
     /** Returns the point's version. */
     long version();

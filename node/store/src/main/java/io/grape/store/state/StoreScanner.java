@@ -8,31 +8,31 @@ public interface StoreScanner extends AutoCloseable {
     int NOT_REACHED = -1;
 
     /** Returned by {@link #scan} if the requested snapshot is no longer available. */
-    int OVER = -2;
+    int COMPACTED = -2;
 
     /**
      * Reads a page. Must always be followed by {@link #finish}.
      *
      * @param fromStart whether to start at the lowest id, ignoring the lower bound
-     * @param afterMost high 64 bits of the exclusive lower bound
-     * @param afterLeast low 64 bits of the exclusive lower bound
+     * @param afterHigh high 64 bits of the exclusive lower bound
+     * @param afterLow low 64 bits of the exclusive lower bound
      * @param limit maximum number of points
-     * @param moment the previous page's {@link #moment}, or -1 for the latest snapshot
-     * @return the number of points, {@link #NOT_REACHED} or {@link #OVER}
+     * @param snapshotSequence the previous page's {@link #snapshotSequence}, or -1 for the latest snapshot
+     * @return the number of points, {@link #NOT_REACHED} or {@link #COMPACTED}
      */
-    int scan(boolean fromStart, long afterMost, long afterLeast, int limit, long moment);
+    int scan(boolean fromStart, long afterHigh, long afterLow, int limit, long snapshotSequence);
 
     /** Returns the snapshot sequence at which the page was read. */
-    long moment();
+    long snapshotSequence();
 
     /** Returns whether more points follow this page. */
     boolean hasMore();
 
     /** Returns the high 64 bits of the id of point {@code i}. */
-    long idMost(int i);
+    long idHigh(int i);
 
     /** Returns the low 64 bits of the id of point {@code i}. */
-    long idLeast(int i);
+    long idLow(int i);
 
     /** Returns the version of point {@code i}. */
     long version(int i);

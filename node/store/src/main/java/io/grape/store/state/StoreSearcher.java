@@ -11,26 +11,26 @@ public interface StoreSearcher extends AutoCloseable {
      * parameters and the store's size.
      *
      * @param vector buffer with the little-endian float32 query at {@code offset}
-     * @param how filters and accuracy settings
+     * @param parameters filters and accuracy settings
      * @return the number of results
      */
     @HotPath
-    int search(DirectBuffer vector, int offset, int k, SearchParameters how);
+    int search(DirectBuffer vector, int offset, int k, SearchParameters parameters);
 
     /** Returns whether the last search was exact. */
     boolean exact();
 
     /** Returns the candidate list size of the last search, or 0 if it did not use the graph. */
-    int beam();
+    int ef();
 
     /** Returns the number of results of the last search. */
     int count();
 
     /** Returns the high 64 bits of the id of result {@code i}. */
-    long idMost(int i);
+    long idHigh(int i);
 
     /** Returns the low 64 bits of the id of result {@code i}. */
-    long idLeast(int i);
+    long idLow(int i);
 
     /** Returns the version of result {@code i}. */
     long version(int i);

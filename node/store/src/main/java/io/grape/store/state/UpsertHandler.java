@@ -6,13 +6,13 @@ import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.platform.HotPath;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.request.UpsertView;
-import io.grape.vectors.model.VectorCheck;
+import io.grape.vectors.model.VectorValidator;
 import org.agrona.DirectBuffer;
 
 /** Inserts or replaces a batch of points atomically. */
 final class UpsertHandler implements WriteHandler {
     private final UpsertView upsert = new UpsertView();
-    private final VectorCheck vectorCheck = new VectorCheck();
+    private final VectorValidator vectorValidator = new VectorValidator();
 
     @Override
     @HotPath
@@ -28,7 +28,7 @@ final class UpsertHandler implements WriteHandler {
         if (!upsert.isConsistent()) {
             return ErrorCode.MALFORMED_MESSAGE;
         }
-        ErrorCode code = checkCapacity(collection, limits.maxInFlightBytes() + state.commands().arrivingBytes());
+        ErrorCode code = checkCapacity(collection, limits.maxInFlightBytes() + state.commands().incomingBytes());
         if (code == ErrorCode.OK) {
             code = checkPoints(collection, limits.node());
         }
@@ -36,36 +36,36 @@ final class UpsertHandler implements WriteHandler {
             code = Ownership.checkBeforeAppend(request, state.commands());
         }
         // Back-pressure is checked last, because points that pass it are counted as written.
-        return code == ErrorCode.OK && collection.store().mustWait(upsert.count()) ? ErrorCode.BACK_PRESSURE : code;
+        return code == ErrorCode.OK && collection.store().shouldThrottle(upsert.count()) ? ErrorCode.BACK_PRESSURE : code;
     }
 
     @Override
     @HotPath
-    public void apply(RequestView request, long index, StateMachine state, ClientWrites outcome) {
+    public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
         upsert.wrap(request.buffer(), request.offset());
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
-            outcome.finishRefused(ErrorCode.UNKNOWN_COLLECTION);
+            outcome.finishRejected(ErrorCode.UNKNOWN_COLLECTION);
             return;
         }
         if (collection.dimension() != upsert.dimension()) {
-            outcome.finishRefused(ErrorCode.DIMENSION_MISMATCH);
+            outcome.finishRejected(ErrorCode.DIMENSION_MISMATCH);
             return;
         }
         GroupCommands commands = state.commands();
         ErrorCode ownership = Ownership.check(request, commands);
         if (ownership != ErrorCode.OK) {
-            outcome.finishDisowned(ownership);
+            outcome.finishOwnershipError(ownership);
             return;
         }
         int count = upsert.count();
         for (int i = 0; i < count; i++) {
             int bytes = upsert.dimension() * Float.BYTES + upsert.payloadLength(i);
-            commands.wrote(collection.id(), upsert.idMost(i), upsert.idLeast(i), bytes);
+            commands.recordWrite(collection.id(), upsert.idHigh(i), upsert.idLow(i), bytes);
         }
-        ExpectedVersions expected = state.expectedVersions();
-        if (!expected.hold(collection, upsert)) {
-            outcome.finishMismatched(expected.point(), expected.version());
+        ExpectedVersionChecker expected = state.expectedVersions();
+        if (!expected.allMatch(collection, upsert)) {
+            outcome.finishVersionMismatch(expected.mismatchPosition(), expected.actualVersion());
             return;
         }
         writePoints(collection, commands, index);
@@ -80,7 +80,7 @@ final class UpsertHandler implements WriteHandler {
     private ErrorCode checkCapacity(Collection collection, long pendingBytes) {
         long minPointBytes = UpsertDecoder.PointsDecoder.sbeBlockLength() + (long) collection.dimension() * Float.BYTES;
         long points = upsert.count() + pendingBytes / minPointBytes;
-        return collection.store().admission(points, upsert.payloadsLength() + pendingBytes);
+        return collection.store().checkCapacity(points, upsert.payloadsLength() + pendingBytes);
     }
 
     @HotPath
@@ -89,10 +89,10 @@ final class UpsertHandler implements WriteHandler {
             if (upsert.payloadLength(i) > limits.maxPayloadLength()) {
                 return ErrorCode.PAYLOAD_TOO_LARGE;
             }
-            VectorCheck.Verdict verdict = vectorCheck.check(
-                    upsert.buffer(), upsert.vectorOffset(i), collection.dimension(), Shapes.metric(collection.metric()));
-            if (verdict != VectorCheck.Verdict.OK) {
-                return Shapes.refusal(verdict);
+            VectorValidator.Result verdict = vectorValidator.validate(
+                    upsert.buffer(), upsert.vectorOffset(i), collection.dimension(), WireConversions.metric(collection.metric()));
+            if (verdict != VectorValidator.Result.OK) {
+                return WireConversions.errorCode(verdict);
             }
         }
         return ErrorCode.OK;
@@ -104,13 +104,13 @@ final class UpsertHandler implements WriteHandler {
         CollectionStore store = collection.store();
         int payloadOffset = upsert.payloadsOffset();
         int count = upsert.count();
-        store.announce(count, message, upsert.vectorOffset(0));
+        store.prepareBatch(count, message, upsert.vectorOffset(0));
         for (int i = 0; i < count; i++) {
             int payloadLength = upsert.payloadLength(i);
             store.upsert(
-                    upsert.idMost(i),
-                    upsert.idLeast(i),
-                    commands.versionOf(collection.id(), upsert.idMost(i), upsert.idLeast(i), index),
+                    upsert.idHigh(i),
+                    upsert.idLow(i),
+                    commands.versionOf(collection.id(), upsert.idHigh(i), upsert.idLow(i), index),
                     message,
                     upsert.vectorOffset(i),
                     message,
@@ -118,9 +118,9 @@ final class UpsertHandler implements WriteHandler {
                     payloadLength);
             payloadOffset += payloadLength;
         }
-        if (commands.watchesChanges()) {
+        if (commands.tracksChanges()) {
             for (int i = 0; i < count; i++) {
-                commands.changed(collection.id(), upsert.idMost(i), upsert.idLeast(i), index);
+                commands.onPointChanged(collection.id(), upsert.idHigh(i), upsert.idLow(i), index);
             }
         }
     }

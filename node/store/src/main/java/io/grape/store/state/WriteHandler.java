@@ -27,5 +27,5 @@ interface WriteHandler {
      * @param index the log index of the request
      * @param outcome records the result and replies; call exactly one of its {@code finish} methods
      */
-    void apply(RequestView request, long index, StateMachine state, ClientWrites outcome);
+    void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome);
 }

@@ -12,13 +12,13 @@ class CheckpointPolicyTest {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long MIB = 1 << 20;
 
-    private final CheckpointPolicy usual =
+    private final CheckpointPolicy defaults =
             new CheckpointPolicy(100_000, 256 * MIB, 300 * SECOND_NS, SECOND_NS, new CheckpointPolicy.Trailing(0, 0));
     private final List<CheckpointPolicy> groups =
-            IntStream.rangeClosed(1, 1024).mapToObj(usual::staggered).toList();
+            IntStream.rangeClosed(1, 1024).mapToObj(defaults::staggered).toList();
 
     @Test
-    void fewOfAThousandGroupsBecomeDueInTheSameSecondAndNoneLate() {
+    void staggeringSpreadsGroupsWithinTimeLimit() {
         assertThat(dueAfterSeconds(199)).isZero();
         for (int second = 200; second <= 300; second++) {
             assertThat(dueAfterSeconds(second) - dueAfterSeconds(second - 1)).isLessThanOrEqualTo(11);
@@ -27,7 +27,7 @@ class CheckpointPolicyTest {
     }
 
     @Test
-    void fewBecomeDueWithTheSameMibOfTheJournalAndNoneLate() {
+    void staggeringSpreadsGroupsWithinJournalLimit() {
         for (int mib = 1; mib <= 256; mib++) {
             assertThat(dueAfterMib(mib) - dueAfterMib(mib - 1)).isLessThanOrEqualTo(13);
         }
@@ -35,7 +35,7 @@ class CheckpointPolicyTest {
     }
 
     @Test
-    void theGroupsOfAUsualClusterLoseLessThanASecond() {
+    void staggeringShiftsSmallClusterByLessThanOneSecond() {
         assertThat(groups.subList(0, 9)).noneMatch(group -> group.isDue(1, 0, 299 * SECOND_NS));
     }
 
@@ -47,7 +47,7 @@ class CheckpointPolicyTest {
         return count(group -> group.isDue(1, mib * MIB, SECOND_NS));
     }
 
-    private long count(Predicate<CheckpointPolicy> which) {
-        return groups.stream().filter(which).count();
+    private long count(Predicate<CheckpointPolicy> predicate) {
+        return groups.stream().filter(predicate).count();
     }
 }

@@ -14,8 +14,8 @@ class CheckpointerTest {
     private final List<Throwable> failures = new ArrayList<>();
 
     @Test
-    void aStoreThatWasKeptOnlyForFollowersGoesWithoutAnotherCheckpoint(@TempDir Path home) throws Exception {
-        try (Cluster cluster = new Cluster(home, 1, Cluster.every(1 << 20, 0), Replica.SEGMENT_ROWS)) {
+    void storeRetainedForStreamingIsDeletedWithoutAnotherCheckpoint(@TempDir Path home) throws Exception {
+        try (CheckpointCluster cluster = new CheckpointCluster(home, 1, CheckpointCluster.checkpointEvery(1 << 20, 0), CheckpointReplica.SEGMENT_ROWS)) {
             cluster.start(1);
             cluster.createCollection("a");
             cluster.stop(1);
@@ -28,13 +28,13 @@ class CheckpointerTest {
                 directory, new CheckpointVerifier(null, directory), CheckpointStep.Listener.NONE, () -> 0);
         try (Checkpointer checkpointer = new Checkpointer(
                 writer, Set::of, Checkpoint.of(first), failures::add, () -> 0, Runnable::run, "test")) {
-            checkpointer.streams(checkpointer.newest());
+            checkpointer.retainForStreaming(checkpointer.newest());
             checkpointer.submit(
                     new StateCapture(1, first.index() + 1, first.term(), first.membership(), first.state(), List.of()));
             assertThat(checkpointer.newestIndex()).isEqualTo(first.index() + 1);
             assertThat(stores).isNotEmptyDirectory();
 
-            checkpointer.streams(checkpointer.newest());
+            checkpointer.retainForStreaming(checkpointer.newest());
 
             assertThat(stores).isEmptyDirectory();
         }

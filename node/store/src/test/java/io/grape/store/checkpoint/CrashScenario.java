@@ -29,64 +29,64 @@ class CrashScenario {
     Path directory;
 
     /** Returns a listener that crashes at the given occurrence of a step. */
-    private static CheckpointStep.Listener dieAt(CheckpointStep step, int time) {
-        AtomicInteger seen = new AtomicInteger();
+    private static CheckpointStep.Listener crashAt(CheckpointStep step, int occurrence) {
+        AtomicInteger occurrences = new AtomicInteger();
         return reached -> {
-            if (reached == step && seen.incrementAndGet() >= time) {
-                throw new Died(step);
+            if (reached == step && occurrences.incrementAndGet() >= occurrence) {
+                throw new SimulatedCrashException(step);
             }
         };
     }
 
     @ParameterizedTest(name = "crash at {0}")
-    @MethodSource("io.grape.store.checkpoint.StepTrials#ofACheckpoint")
-    void nothingIsLostByADeathWhileACheckpointIsTaken(CheckpointStep step) throws Exception {
-        for (int time = 1; time <= 2; time++) {
-            try (Cluster cluster = new Cluster(
-                    directory.resolve(Integer.toString(time)), 1, Cluster.every(60, 10), Replica.SEGMENT_ROWS)) {
-                Replica dying = cluster.start(1, dieAt(step, time));
-                StepTrials.untilItDies(step, () -> {
+    @MethodSource("io.grape.store.checkpoint.CrashTestSupport#checkpointSteps")
+    void crashDuringCheckpointLosesNoWrites(CheckpointStep step) throws Exception {
+        for (int occurrence = 1; occurrence <= 2; occurrence++) {
+            try (CheckpointCluster cluster = new CheckpointCluster(
+                    directory.resolve(Integer.toString(occurrence)), 1, CheckpointCluster.checkpointEvery(60, 10), CheckpointReplica.SEGMENT_ROWS)) {
+                CheckpointReplica crashing = cluster.start(1, crashAt(step, occurrence));
+                CrashTestSupport.runUntilCrash(step, () -> {
                     cluster.createCollection("a");
                     for (long written = 0; written < 40_000; written += 20) {
                         cluster.write(1, written % 300, written % 300 + 20);
                     }
                 });
-                long applied = dying.applied();
-                long mark = cluster.newestMark(dying, 1);
+                long applied = crashing.appliedIndex();
+                long stamp = cluster.latestStamp(crashing, 1);
                 cluster.kill(1);
-                Replica after = cluster.start(1);
-                assertThat(after.applied()).isLessThanOrEqualTo(applied);
-                StepTrials.assertHoldsAll(cluster, after, applied, mark, step + ", occurrence " + time);
+                CheckpointReplica restarted = cluster.start(1);
+                assertThat(restarted.appliedIndex()).isLessThanOrEqualTo(applied);
+                CrashTestSupport.assertRecovered(cluster, restarted, applied, stamp, step + ", occurrence " + occurrence);
             }
         }
     }
 
     @ParameterizedTest(name = "crash at {0}")
-    @MethodSource("io.grape.store.checkpoint.StepTrials#ofAnInstall")
-    void nothingIsLostByADeathWhileASnapshotIsInstalled(CheckpointStep step) throws Exception {
-        try (Cluster cluster = new Cluster(directory, 3, Cluster.every(300, 20), 4096)) {
-            int follower = StepTrials.stoppedFollowerBehindTheLog(cluster);
-            cluster.start(follower, dieAt(step, 1));
-            StepTrials.untilItDies(step, cluster::awaitSameState);
+    @MethodSource("io.grape.store.checkpoint.CrashTestSupport#installSteps")
+    void crashDuringSnapshotInstallLosesNoWrites(CheckpointStep step) throws Exception {
+        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 20), 4096)) {
+            int follower = CrashTestSupport.createLaggingFollower(cluster);
+            cluster.start(follower, crashAt(step, 1));
+            CrashTestSupport.runUntilCrash(step, cluster::awaitConvergence);
             cluster.kill(follower);
             cluster.start(follower);
-            cluster.awaitSameState();
+            cluster.awaitConvergence();
         }
     }
 
     @Test
-    void aFlippedBitInTheOnlyManifestIsRefusedWithItsPlaceOrChangesNothing() throws Exception {
-        Path manifest = cleanNode();
+    void corruptOnlyManifestFailsStartup() throws Exception {
+        Path manifest = createStoppedNode();
         byte[] intact = Files.readAllBytes(manifest);
         Random random = new Random(7);
         for (int round = 0; round < 40; round++) {
-            byte[] damaged = intact.clone();
-            int at = round < 8 ? 8 * round : random.nextInt(damaged.length);
-            damaged[at] ^= (byte) (1 << random.nextInt(8));
-            Files.write(manifest, damaged);
-            try (Cluster cluster = new Cluster(directory, 1, Cluster.every(60, 0), Replica.SEGMENT_ROWS)) {
+            byte[] corrupt = intact.clone();
+            int position = round < 8 ? 8 * round : random.nextInt(corrupt.length);
+            corrupt[position] ^= (byte) (1 << random.nextInt(8));
+            Files.write(manifest, corrupt);
+            try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
                 assertThatThrownBy(() -> cluster.start(1))
-                        .as("bit flip in byte %d", at)
+                        .as("bit flip in byte %d", position)
                         .isInstanceOfSatisfying(FaultException.class, fault -> {
                             assertThat(fault.code()).isIn(ErrorCode.DATA_CORRUPT, ErrorCode.DATA_FORMAT_UNSUPPORTED);
                             assertThat(fault).hasMessageContaining(".checkpoint");
@@ -95,50 +95,50 @@ class CrashScenario {
         }
         for (int length : new int[] {0, 7, 48, intact.length - 1}) {
             Files.write(manifest, java.util.Arrays.copyOf(intact, length));
-            try (Cluster cluster = new Cluster(directory, 1, Cluster.every(60, 0), Replica.SEGMENT_ROWS)) {
+            try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
                 assertThatThrownBy(() -> cluster.start(1))
                         .hasMessageContaining("expected")
                         .hasMessageContaining("found");
             }
         }
         Files.write(manifest, intact);
-        try (Cluster cluster = new Cluster(directory, 1, Cluster.every(60, 0), Replica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             assertThat(cluster.start(1).machine().catalog().points()).isEqualTo(200);
         }
     }
 
     @Test
-    void aFlippedBitInAStoreIsFoundByTheVerifierWithItsPlace() throws Exception {
-        Path manifest = cleanNode();
-        CheckpointManifest read = CheckpointManifest.decode(Files.readAllBytes(manifest), manifest);
+    void verifierLocatesBitFlipInStore() throws Exception {
+        Path manifest = createStoppedNode();
+        CheckpointManifest decoded = CheckpointManifest.decode(Files.readAllBytes(manifest), manifest);
         Path collections = directory.resolve("n1").resolve("collections");
-        StoreSection section = read.stores().get(0);
+        StoreSection section = decoded.stores().get(0);
         new BlockChecksums().verify(section, collections, () -> true);
         for (String name : List.of("segment-0", "payload-0")) {
             Path file = collections.resolve("1").resolve(name);
             // The id of the second row, or the second payload.
-            flip(file, 64 + 16 + 8);
+            flipBit(file, 64 + 16 + 8);
             assertThatThrownBy(() -> new BlockChecksums().verify(section, collections, () -> true))
                     .isInstanceOf(FaultException.class)
                     .hasMessageContaining(name)
                     .hasMessageContaining("offset 0")
                     .hasMessageContaining("expected CRC32C")
                     .hasMessageContaining("found 0x");
-            flip(file, 64 + 16 + 8);
+            flipBit(file, 64 + 16 + 8);
         }
-        CheckpointDirectory place = new CheckpointDirectory(
+        CheckpointDirectory checkpointDirectory = new CheckpointDirectory(
                 manifest.getParent(), collections, new PlatformCheckpointFiles(), CheckpointStep.Listener.NONE);
-        new CheckpointVerifier(read, place).verifySlowly(() -> false);
+        new CheckpointVerifier(decoded, checkpointDirectory).verifyThrottled(() -> false);
     }
 
     @Test
-    void aMissingOrTruncatedStoreIsRefusedWithItsName() throws Exception {
-        cleanNode();
+    void missingOrTruncatedSegmentFailsStartupWithFileName() throws Exception {
+        createStoppedNode();
         Path segment =
                 directory.resolve("n1").resolve("collections").resolve("1").resolve("segment-1");
         byte[] intact = Files.readAllBytes(segment);
         Files.write(segment, java.util.Arrays.copyOf(intact, 100));
-        try (Cluster cluster = new Cluster(directory, 1, Cluster.every(60, 0), Replica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             assertThatThrownBy(() -> cluster.start(1))
                     .hasMessageContaining("segment-1")
                     .hasMessageContaining("100 bytes instead of " + intact.length);
@@ -152,29 +152,29 @@ class CrashScenario {
     }
 
     /** Creates a stopped node with 200 points and a compacted log, and returns the path of its manifest. */
-    private Path cleanNode() throws Exception {
-        try (Cluster cluster = new Cluster(directory, 1, Cluster.every(60, 0), Replica.SEGMENT_ROWS)) {
+    private Path createStoppedNode() throws Exception {
+        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             cluster.start(1);
             cluster.createCollection("a");
             cluster.write(1, 0, 200);
-            Replica replica = cluster.at(1);
-            cluster.run("compacted", () -> replica.log().firstIndex() > 60);
+            CheckpointReplica replica = cluster.replica(1);
+            cluster.runUntil("compacted", () -> replica.log().firstIndex() > 60);
             // Let the snapshot marker reach the journal.
-            cluster.turn();
-            cluster.turn();
+            cluster.step();
+            cluster.step();
             cluster.stop(1);
         }
-        try (Stream<Path> all = Files.list(directory.resolve("n1").resolve("checkpoints"))) {
-            return all.findFirst().orElseThrow();
+        try (Stream<Path> paths = Files.list(directory.resolve("n1").resolve("checkpoints"))) {
+            return paths.findFirst().orElseThrow();
         }
     }
 
-    private static void flip(Path file, long at) throws IOException {
+    private static void flipBit(Path file, long position) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            ByteBuffer one = ByteBuffer.allocate(1);
-            channel.read(one, at);
-            one.put(0, (byte) (one.get(0) ^ 4)).flip();
-            channel.write(one, at);
+            ByteBuffer buffer = ByteBuffer.allocate(1);
+            channel.read(buffer, position);
+            buffer.put(0, (byte) (buffer.get(0) ^ 4)).flip();
+            channel.write(buffer, position);
         }
     }
 }

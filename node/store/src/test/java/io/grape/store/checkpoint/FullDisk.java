@@ -14,114 +14,114 @@ import java.util.Map;
  * Also tracks unsynced bytes.
  */
 final class FullDisk implements CheckpointFiles {
-    private final CheckpointFiles platform = new PlatformCheckpointFiles();
-    private long room;
-    private long refused;
-    private final Map<Path, Long> unforced = new HashMap<>();
-    private long mostUnforcedBytes;
-    private volatile boolean refusesForces;
+    private final CheckpointFiles delegate = new PlatformCheckpointFiles();
+    private long remainingWrites;
+    private long rejectedWrites;
+    private final Map<Path, Long> unsynced = new HashMap<>();
+    private long maxUnsyncedBytes;
+    private volatile boolean syncsFail;
 
     /** @param writes number of writes that succeed */
     FullDisk(long writes) {
-        room = writes;
+        remainingWrites = writes;
     }
 
     /** Sets the number of further writes that succeed. */
-    synchronized void room(long writes) {
-        room = writes;
+    synchronized void allowWrites(long writes) {
+        remainingWrites = writes;
     }
 
-    synchronized long refused() {
-        return refused;
+    synchronized long rejectedWrites() {
+        return rejectedWrites;
     }
 
     /** Makes syncs fail, as on a file system with delayed allocation. */
-    void refuseForces() {
-        refusesForces = true;
+    void failSyncs() {
+        syncsFail = true;
     }
 
     /** Returns the peak size of the blocks written but not yet synced. */
-    synchronized long mostUnforcedBytes() {
-        return mostUnforcedBytes;
+    synchronized long maxUnsyncedBytes() {
+        return maxUnsyncedBytes;
     }
 
     private synchronized void countWritten(Path file, long bytes) {
-        unforced.merge(file, bytes, Long::sum);
-        mostUnforcedBytes =
-                Math.max(mostUnforcedBytes, unforced.values().stream().reduce(0L, Long::sum));
+        unsynced.merge(file, bytes, Long::sum);
+        maxUnsyncedBytes =
+                Math.max(maxUnsyncedBytes, unsynced.values().stream().reduce(0L, Long::sum));
     }
 
-    private synchronized boolean takesRoom() {
-        boolean is = room > 0;
-        room = Math.max(0, room - 1);
-        refused += is ? 0 : 1;
-        return is;
+    private synchronized boolean tryConsumeWrite() {
+        boolean allowed = remainingWrites > 0;
+        remainingWrites = Math.max(0, remainingWrites - 1);
+        rejectedWrites += allowed ? 0 : 1;
+        return allowed;
     }
 
-    private static IOException full() {
+    private static IOException diskFull() {
         return new IOException("No space left on device");
     }
 
     @Override
     public List<Path> list(Path directory, String suffix) throws IOException {
-        return platform.list(directory, suffix);
+        return delegate.list(directory, suffix);
     }
 
     @Override
     public byte[] read(Path file) throws IOException {
-        return platform.read(file);
+        return delegate.read(file);
     }
 
     @Override
     public void write(Path file, byte[] bytes) throws IOException {
-        if (!takesRoom()) {
-            platform.write(file, Arrays.copyOf(bytes, bytes.length / 2));
-            throw full();
+        if (!tryConsumeWrite()) {
+            delegate.write(file, Arrays.copyOf(bytes, bytes.length / 2));
+            throw diskFull();
         }
-        platform.write(file, bytes);
+        delegate.write(file, bytes);
     }
 
     @Override
-    public void makeDirectories(Path directory) throws IOException {
-        platform.makeDirectories(directory);
+    public void createDirectories(Path directory) throws IOException {
+        delegate.createDirectories(directory);
     }
 
     @Override
     public void writeAt(Path file, ByteBuffer bytes, long position) throws IOException {
-        if (!takesRoom()) {
-            platform.writeAt(file, bytes.duplicate().limit(bytes.position() + bytes.remaining() / 2), position);
-            throw full();
+        if (!tryConsumeWrite()) {
+            delegate.writeAt(file, bytes.duplicate().limit(bytes.position() + bytes.remaining() / 2), position);
+            throw diskFull();
         }
         countWritten(file, bytes.remaining());
-        platform.writeAt(file, bytes, position);
+        delegate.writeAt(file, bytes, position);
     }
 
     @Override
-    public void forceStore(StoreImage image) {
-        platform.forceStore(image);
+    public void syncStore(StoreImage image) {
+        delegate.syncStore(image);
     }
 
     @Override
-    public synchronized void force(Path file) throws IOException {
-        if (refusesForces) {
-            throw full();
+    public synchronized void sync(Path file) throws IOException {
+        if (syncsFail) {
+            throw diskFull();
         }
-        unforced.remove(file);
-        platform.force(file);
+        unsynced.remove(file);
+        delegate.sync(file);
     }
 
     @Override
     public void rename(Path from, Path to) throws IOException {
-        platform.rename(from, to);
+        delegate.rename(from, to);
     }
 
     @Override
-    public void forceDirectory(Path of) throws IOException {
-        platform.forceDirectory(of);
+    public void syncDirectory(Path directory) throws IOException {
+        delegate.syncDirectory(directory);
     }
 
     @Override
     public void delete(Path path) throws IOException {
-        platform.delete(path);
+        delegate.delete(path);
     }
 }

@@ -17,79 +17,79 @@ class FullDiskScenario {
     Path directory;
 
     @Test
-    void aCheckpointThatFailedIsTriedAgainAlthoughOnlyTimePasses() throws Exception {
+    void failedCheckpointIsRetriedWithoutNewWrites() throws Exception {
         FullDisk files = new FullDisk(Long.MAX_VALUE);
         CheckpointPolicy byTime = new CheckpointPolicy(
                 1L << 40, 1L << 40, TimeUnit.SECONDS.toNanos(10), 0, new CheckpointPolicy.Trailing(0, 0));
-        try (Cluster cluster = new Cluster(directory, 1, byTime, Replica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, byTime, CheckpointReplica.SEGMENT_ROWS)) {
             cluster.files(files);
-            Replica replica = cluster.start(1);
-            files.room(0);
+            CheckpointReplica replica = cluster.start(1);
+            files.allowWrites(0);
             cluster.createCollection("a");
-            cluster.run("a failure", () -> replica.checkpoints().counters().failed() > 0);
-            files.room(Long.MAX_VALUE);
+            cluster.runUntil("a failure", () -> replica.checkpoints().counters().failed() > 0);
+            files.allowWrites(Long.MAX_VALUE);
 
             replica.propose(new Requests().timeAdvance(1, 60_000));
 
-            cluster.run("a checkpoint", () -> replica.checkpoints().counters().taken() > 0);
+            cluster.runUntil("a checkpoint", () -> replica.checkpoints().counters().completed() > 0);
         }
     }
 
     @Test
-    void aDiskWithoutRoomForAManifestCostsThatCheckpointOnly() throws Exception {
+    void fullDiskFailsOnlyCurrentCheckpoint() throws Exception {
         FullDisk files = new FullDisk(Long.MAX_VALUE);
-        try (Cluster cluster = new Cluster(directory, 1, Cluster.every(60, 0), Replica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             cluster.files(files);
-            Replica replica = cluster.start(1);
+            CheckpointReplica replica = cluster.start(1);
             cluster.createCollection("a");
             cluster.write(1, 0, 100);
-            cluster.run("a checkpoint", () -> replica.checkpoints().counters().taken() > 0);
-            files.room(0);
+            cluster.runUntil("a checkpoint", () -> replica.checkpoints().counters().completed() > 0);
+            files.allowWrites(0);
             long before = replica.checkpoints().counters().lastIndex();
             cluster.write(1, 0, 100);
-            cluster.run("a failure", () -> replica.checkpoints().counters().failed() > 0);
+            cluster.runUntil("a failure", () -> replica.checkpoints().counters().failed() > 0);
             assertThat(replica.checkpoints().counters().lastIndex()).isEqualTo(before);
-            files.room(Long.MAX_VALUE);
+            files.allowWrites(Long.MAX_VALUE);
             cluster.write(1, 100, 200);
-            cluster.run("the next checkpoint", () -> replica.checkpoints().counters().lastIndex() > before);
+            cluster.runUntil("the next checkpoint", () -> replica.checkpoints().counters().lastIndex() > before);
             long hash = replica.hash();
-            long applied = replica.applied();
+            long applied = replica.appliedIndex();
             cluster.kill(1);
-            Replica after = cluster.start(1);
-            cluster.run("the replay", () -> after.applied() >= applied);
-            assertThat(after.hash()).isEqualTo(hash);
+            CheckpointReplica restarted = cluster.start(1);
+            cluster.runUntil("the replay", () -> restarted.appliedIndex() >= applied);
+            assertThat(restarted.hash()).isEqualTo(hash);
         }
     }
 
     @Test
-    void aFollowerWithoutRoomAtAnyWriteOfAnInstallGetsTheSnapshotWhenThereIsRoom() throws Exception {
-        try (Cluster cluster = new Cluster(directory, 3, Cluster.every(200, 20), 4096)) {
+    void snapshotInstallRecoversFromFullDiskAtAnyWrite() throws Exception {
+        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(200, 20), 4096)) {
             cluster.startAll();
             cluster.createCollection("a");
             int follower = cluster.leader().nodeId() % 3 + 1;
-            boolean everyWriteHadItsTurn = false;
-            for (long room = 0; !everyWriteHadItsTurn && room < 40; room++) {
+            boolean allWritesTested = false;
+            for (long allowedWrites = 0; !allWritesTested && allowedWrites < 40; allowedWrites++) {
                 cluster.kill(follower);
                 cluster.files(new PlatformCheckpointFiles());
-                Replica leader = cluster.leader();
+                CheckpointReplica leader = cluster.leader();
                 long before = leader.log().lastIndex();
-                cluster.write(1, 600 * room, 600 * room + 600);
-                cluster.run("a compaction", () -> leader.log().firstIndex() > before + 1);
-                FullDisk disk = new FullDisk(room);
+                cluster.write(1, 600 * allowedWrites, 600 * allowedWrites + 600);
+                cluster.runUntil("a compaction", () -> leader.log().firstIndex() > before + 1);
+                FullDisk disk = new FullDisk(allowedWrites);
                 cluster.files(disk);
-                Replica late = cluster.start(follower);
-                CheckpointCounters counters = late.checkpoints().counters();
-                cluster.run("the installation to fail or complete", () -> counters.failed() > 0 || counters.installed() > 0);
-                everyWriteHadItsTurn = counters.failed() == 0;
-                if (!everyWriteHadItsTurn) {
-                    assertThat(disk.refused()).isPositive();
-                    assertThat(late.failure()).isNull();
+                CheckpointReplica lagging = cluster.start(follower);
+                CheckpointCounters counters = lagging.checkpoints().counters();
+                cluster.runUntil("the installation to fail or complete", () -> counters.failed() > 0 || counters.installed() > 0);
+                allWritesTested = counters.failed() == 0;
+                if (!allWritesTested) {
+                    assertThat(disk.rejectedWrites()).isPositive();
+                    assertThat(lagging.failure()).isNull();
                 }
-                disk.room(Long.MAX_VALUE);
-                cluster.awaitSameState();
-                assertThat(counters.installed()).as("disk full after %d writes", room).isEqualTo(1);
+                disk.allowWrites(Long.MAX_VALUE);
+                cluster.awaitConvergence();
+                assertThat(counters.installed()).as("disk full after %d writes", allowedWrites).isEqualTo(1);
             }
-            assertThat(everyWriteHadItsTurn).isTrue();
+            assertThat(allWritesTested).isTrue();
         }
     }
 }

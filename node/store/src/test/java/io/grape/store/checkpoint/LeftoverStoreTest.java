@@ -3,7 +3,7 @@ package io.grape.store.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.store.state.NoStore;
+import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
 import java.io.IOException;
@@ -26,13 +26,13 @@ class LeftoverStoreTest {
     Path home;
 
     private final AtomicReference<CheckpointDirectory> directory = new AtomicReference<>();
-    private final Thread renewal = new Thread(this::beginAgain, "apply");
+    private final Thread compaction = new Thread(this::restartCompaction, "apply");
 
-    private void beginAgain() {
+    private void restartCompaction() {
         try {
-            Path made = directory.get().emptyStore(NAME);
-            Files.createDirectories(made);
-            Files.writeString(made.resolve("segment-0"), "rows");
+            Path storePath = directory.get().prepareStorePath(NAME);
+            Files.createDirectories(storePath);
+            Files.writeString(storePath.resolve("segment-0"), "rows");
         } catch (IOException ex) {
             throw new UncheckedIOException(ex);
         }
@@ -40,19 +40,19 @@ class LeftoverStoreTest {
 
     /** Returns a file system that, before the first deletion, runs the compaction until it finishes or blocks. */
     private CheckpointFiles files() {
-        CheckpointFiles platform = new PlatformCheckpointFiles();
+        CheckpointFiles delegate = new PlatformCheckpointFiles();
         return (CheckpointFiles) Proxy.newProxyInstance(
                 CheckpointFiles.class.getClassLoader(),
                 new Class<?>[] {CheckpointFiles.class},
                 (proxy, method, arguments) -> {
-                    if (method.getName().equals("delete") && renewal.getState() == Thread.State.NEW) {
-                        renewal.start();
-                        while (renewal.isAlive() && renewal.getState() != Thread.State.BLOCKED) {
+                    if (method.getName().equals("delete") && compaction.getState() == Thread.State.NEW) {
+                        compaction.start();
+                        while (compaction.isAlive() && compaction.getState() != Thread.State.BLOCKED) {
                             Thread.onSpinWait();
                         }
                     }
                     try {
-                        return method.invoke(platform, arguments);
+                        return method.invoke(delegate, arguments);
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
                     }
@@ -60,23 +60,23 @@ class LeftoverStoreTest {
     }
 
     @Test
-    void theFilesOfAStoreThatIsBegunAgainAreNotTakenForWhatAnEarlierAttemptHasLeft() throws Exception {
+    void cleanupDoesNotDeleteFilesOfRestartedCompaction() throws Exception {
         Files.createDirectories(home.resolve("collections").resolve(NAME));
         directory.set(new CheckpointDirectory(
                 home.resolve("checkpoints"), home.resolve("collections"), files(), CheckpointStep.Listener.NONE));
-        byte[] state = new StateMachine(NoStore::create, new Unheard(), 10, 10).save();
+        byte[] state = new StateMachine(PlaceholderStore::create, new NoOpReplies(), 10, 10).save();
         CheckpointManifest next = new CheckpointManifest(1, 10, 1, new byte[0], state, List.of());
-        directory.get().removeOthers(next, Set::of);
-        renewal.join();
+        directory.get().removeObsolete(next, Set::of);
+        compaction.join();
         assertThat(home.resolve("collections").resolve(NAME).resolve("segment-0"))
                 .exists();
     }
 
-    private static final class Unheard implements Replies {
+    private static final class NoOpReplies implements Replies {
         @Override
         public void written(long sessionId, long correlationId, long index, int changed, boolean duplicate) {}
 
         @Override
-        public void refused(long sessionId, long correlationId, ErrorCode code) {}
+        public void rejected(long sessionId, long correlationId, ErrorCode code) {}
     }
 }

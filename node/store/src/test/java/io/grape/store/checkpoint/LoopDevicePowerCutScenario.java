@@ -37,9 +37,9 @@ class LoopDevicePowerCutScenario {
     void mount() throws Exception {
         image = directory.resolve("image");
         disk = Files.createDirectory(directory.resolve("disk"));
-        boolean made = run("truncate", "-s", DISK_MIB + "M", image.toString())
+        boolean created = run("truncate", "-s", DISK_MIB + "M", image.toString())
                 && run("mkfs.ext4", "-q", "-F", image.toString());
-        mounted = made && mountDisk(image);
+        mounted = created && mountDisk(image);
         Assumptions.assumeTrue(mounted, "requires permission to mount a file system");
     }
 
@@ -66,11 +66,11 @@ class LoopDevicePowerCutScenario {
                 "OLD_REMOVED",
                 "COMPACTED"
             })
-    void nothingIsLostByAPowerCut(CheckpointStep step) throws Exception {
+    void powerLossLosesNoWrites(CheckpointStep step) throws Exception {
         Path copy = directory.resolve("copy");
-        try (Cluster cluster = new Cluster(disk, 1, Cluster.every(60, 10), Replica.SEGMENT_ROWS)) {
-            Copier copier = new Copier(step, image, copy, () -> cluster.newestMark(cluster.at(1), 1));
-            cluster.beforeTurn(copier::copyIfWanted);
+        try (CheckpointCluster cluster = new CheckpointCluster(disk, 1, CheckpointCluster.checkpointEvery(60, 10), CheckpointReplica.SEGMENT_ROWS)) {
+            Copier copier = new Copier(step, image, copy, () -> cluster.latestStamp(cluster.replica(1), 1));
+            cluster.beforeStep(copier::copyIfRequested);
             cluster.start(1, copier);
             try {
                 cluster.createCollection("a");
@@ -78,21 +78,21 @@ class LoopDevicePowerCutScenario {
                     cluster.write(1, i, i + 20);
                 }
                 throw new AssertionError(step + " was not reached");
-            } catch (Died expected) {
+            } catch (SimulatedCrashException expected) {
                 assertThat(expected).hasMessage(step.name());
             }
-            long mark = copier.mark;
-            assertThat(mark).isPositive();
-            cluster.beforeTurn(() -> {});
+            long stamp = copier.stamp;
+            assertThat(stamp).isPositive();
+            cluster.beforeStep(() -> {});
             cluster.kill(1);
             assertThat(run("umount", disk.toString())).isTrue();
             mounted = mountDisk(copy);
             assertThat(mounted).isTrue();
-            Replica after = cluster.start(1);
-            cluster.run("the replay", () -> after.applied() == after.log().lastIndex());
-            long newest = cluster.newestMark(after, 1);
-            assertThat(newest).isGreaterThanOrEqualTo(mark);
-            cluster.assertHoldsAllThrough(after, 1, newest);
+            CheckpointReplica restarted = cluster.start(1);
+            cluster.runUntil("the replay", () -> restarted.appliedIndex() == restarted.log().lastIndex());
+            long newest = cluster.latestStamp(restarted, 1);
+            assertThat(newest).isGreaterThanOrEqualTo(stamp);
+            cluster.assertContainsWritesThrough(restarted, 1, newest);
             cluster.write(1, 0, 100);
         }
     }
@@ -105,30 +105,30 @@ class LoopDevicePowerCutScenario {
         private final CheckpointStep step;
         private final Path image;
         private final Path copy;
-        private final Thread test = Thread.currentThread();
-        private final AtomicInteger seen = new AtomicInteger();
-        private final AtomicReference<CountDownLatch> wanted = new AtomicReference<>();
-        private final LongSupplier newestMark;
-        private volatile long mark;
+        private final Thread testThread = Thread.currentThread();
+        private final AtomicInteger occurrences = new AtomicInteger();
+        private final AtomicReference<CountDownLatch> copyRequest = new AtomicReference<>();
+        private final LongSupplier latestStamp;
+        private volatile long stamp;
 
-        private Copier(CheckpointStep step, Path image, Path copy, LongSupplier newestMark) {
+        private Copier(CheckpointStep step, Path image, Path copy, LongSupplier latestStamp) {
             this.step = step;
             this.image = image;
             this.copy = copy;
-            this.newestMark = newestMark;
+            this.latestStamp = latestStamp;
         }
 
         @Override
-        public void reached(CheckpointStep now) {
-            if (now != step || seen.incrementAndGet() < 2) {
+        public void reached(CheckpointStep current) {
+            if (current != step || occurrences.incrementAndGet() < 2) {
                 return;
             }
-            if (seen.get() == 2) {
-                if (Thread.currentThread() == test) {
+            if (occurrences.get() == 2) {
+                if (Thread.currentThread() == testThread) {
                     copy();
                 } else {
                     CountDownLatch done = new CountDownLatch(1);
-                    wanted.set(done);
+                    copyRequest.set(done);
                     try {
                         assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();
                     } catch (InterruptedException ex) {
@@ -136,11 +136,11 @@ class LoopDevicePowerCutScenario {
                     }
                 }
             }
-            throw new Died(step);
+            throw new SimulatedCrashException(step);
         }
 
-        private void copyIfWanted() {
-            CountDownLatch done = wanted.getAndSet(null);
+        private void copyIfRequested() {
+            CountDownLatch done = copyRequest.getAndSet(null);
             if (done != null) {
                 copy();
                 done.countDown();
@@ -154,7 +154,7 @@ class LoopDevicePowerCutScenario {
             } catch (Exception ex) {
                 throw new IllegalStateException(ex);
             }
-            mark = newestMark.getAsLong();
+            stamp = latestStamp.getAsLong();
         }
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.segment.StoreManifest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -27,7 +27,7 @@ class ManifestFuzzScenario {
     private static final Path PATH = Path.of("fuzzed.checkpoint");
 
     private static byte[] build() {
-        VectorShape shape = new VectorShape(100, Metric.EUCLIDEAN);
+        VectorParams params = new VectorParams(100, Metric.EUCLIDEAN);
         StoreManifest store = new StoreManifest(
                 77, 300, 190, 5, 200, new StoreManifest.Sizes(2, 128, 1 << 20), 12, new long[] {4096, 1 << 19});
         int[][] checksums = {{1}, {2}, {3}, {4}};
@@ -38,35 +38,35 @@ class ManifestFuzzScenario {
                         new byte[] {1, 2, 3, 4, 5},
                         new byte[64],
                         List.of(
-                                new StoreSection(1, 0, shape, store, checksums),
-                                new StoreSection(2, 70, shape, store, checksums)))
+                                new StoreSection(1, 0, params, store, checksums),
+                                new StoreSection(2, 70, params, store, checksums)))
                 .encode();
     }
 
     @Test
-    void aMutatedManifestIsReadOrRefusedWithAClearError() {
+    void mutatedManifestDecodesOrFailsWithClearError() {
         byte[] intact = build();
         assertThat(CheckpointManifest.decode(intact, PATH).encode()).isEqualTo(intact);
-        int innerAt = new String(intact, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf("GRAPEMAN");
-        int innerBytes = ByteBuffer.wrap(intact).order(ByteOrder.LITTLE_ENDIAN).getInt(innerAt - 12);
+        int innerOffset = new String(intact, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf("GRAPEMAN");
+        int innerBytes = ByteBuffer.wrap(intact).order(ByteOrder.LITTLE_ENDIAN).getInt(innerOffset - 12);
         int cases = Integer.getInteger("grape.fuzz.cases", 20_000);
-        int first = Integer.getInteger("grape.fuzz.first", 0);
-        int refused = 0;
-        for (int seed = first; seed < first + cases; seed++) {
+        int firstSeed = Integer.getInteger("grape.fuzz.first", 0);
+        int rejected = 0;
+        for (int seed = firstSeed; seed < firstSeed + cases; seed++) {
             Random random = new Random(seed);
             byte[] mutated = mutate(intact, random);
-            if (seed % 2 == 0 && mutated.length > innerAt + innerBytes + Integer.BYTES) {
+            if (seed % 2 == 0 && mutated.length > innerOffset + innerBytes + Integer.BYTES) {
                 ByteBuffer bytes = ByteBuffer.wrap(mutated).order(ByteOrder.LITTLE_ENDIAN);
-                byte[] inner = Arrays.copyOfRange(mutated, innerAt, innerAt + innerBytes - Integer.BYTES);
-                bytes.putInt(innerAt + inner.length, CheckpointManifest.crc(inner, inner.length));
-                int crcAt = mutated.length - Integer.BYTES;
-                bytes.putInt(crcAt, CheckpointManifest.crc(mutated, crcAt));
+                byte[] inner = Arrays.copyOfRange(mutated, innerOffset, innerOffset + innerBytes - Integer.BYTES);
+                bytes.putInt(innerOffset + inner.length, CheckpointManifest.crc(inner, inner.length));
+                int crcOffset = mutated.length - Integer.BYTES;
+                bytes.putInt(crcOffset, CheckpointManifest.crc(mutated, crcOffset));
             }
             try {
-                CheckpointManifest read = CheckpointManifest.decode(mutated, PATH);
-                assertThat(read.encode()).as("seed %d", seed).hasSize(mutated.length);
+                CheckpointManifest decoded = CheckpointManifest.decode(mutated, PATH);
+                assertThat(decoded.encode()).as("seed %d", seed).hasSize(mutated.length);
             } catch (FaultException ex) {
-                refused++;
+                rejected++;
                 assertThat(ex.code())
                         .as("seed %d: %s", seed, ex.getMessage())
                         .isIn(ErrorCode.DATA_CORRUPT, ErrorCode.DATA_FORMAT_UNSUPPORTED);
@@ -75,18 +75,18 @@ class ManifestFuzzScenario {
                 throw new AssertionError("seed " + seed, ex);
             }
         }
-        assertThat(refused).isGreaterThan(cases / 2);
+        assertThat(rejected).isGreaterThan(cases / 2);
     }
 
     private static byte[] mutate(byte[] intact, Random random) {
         byte[] mutated = random.nextInt(8) == 0 ? Arrays.copyOf(intact, random.nextInt(intact.length)) : intact.clone();
-        for (int times = 1 + random.nextInt(3); times > 0 && mutated.length > Long.BYTES; times--) {
-            int at = random.nextInt(mutated.length - Integer.BYTES);
+        for (int mutations = 1 + random.nextInt(3); mutations > 0 && mutated.length > Long.BYTES; mutations--) {
+            int position = random.nextInt(mutated.length - Integer.BYTES);
             switch (random.nextInt(3)) {
-                case 0 -> mutated[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-                case 1 -> ByteBuffer.wrap(mutated).putInt(at, random.nextInt());
+                case 0 -> mutated[position] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+                case 1 -> ByteBuffer.wrap(mutated).putInt(position, random.nextInt());
                 default ->
-                    Arrays.fill(mutated, at, Math.min(mutated.length, at + 1 + random.nextInt(16)), (byte)
+                    Arrays.fill(mutated, position, Math.min(mutated.length, position + 1 + random.nextInt(16)), (byte)
                             (random.nextBoolean() ? -1 : 0));
             }
         }

@@ -20,135 +20,135 @@ import org.junit.jupiter.params.provider.MethodSource;
  * entry of checkpoints and stores.
  */
 class PowerCutScenario {
-    private static final String[] PARTS = {"checkpoints", "collections"};
+    private static final String[] SUBDIRECTORIES = {"checkpoints", "collections"};
 
     @TempDir
     Path directory;
 
     /** Simulates a power loss and crash at the given occurrence of a step. */
-    private static final class Cut implements CheckpointStep.Listener {
+    private static final class PowerLossInjector implements CheckpointStep.Listener {
         private final CheckpointStep step;
-        private final int time;
-        private final ForgetfulDisk disk;
-        private final Path left;
+        private final int occurrence;
+        private final PowerLossDisk disk;
+        private final Path surviving;
         private final Random random;
-        private final AtomicInteger seen = new AtomicInteger();
+        private final AtomicInteger occurrences = new AtomicInteger();
 
-        private Cut(CheckpointStep step, int time, ForgetfulDisk disk, Path left, int seed) {
+        private PowerLossInjector(CheckpointStep step, int occurrence, PowerLossDisk disk, Path surviving, int seed) {
             this.step = step;
-            this.time = time;
+            this.occurrence = occurrence;
             this.disk = disk;
-            this.left = left;
+            this.surviving = surviving;
             this.random = new Random(seed);
         }
 
         @Override
-        public void reached(CheckpointStep now) {
-            if (now == step && seen.incrementAndGet() == time) {
+        public void reached(CheckpointStep current) {
+            if (current == step && occurrences.incrementAndGet() == occurrence) {
                 try {
-                    disk.powerCut(random, left, PARTS);
+                    disk.powerCut(random, surviving, SUBDIRECTORIES);
                 } catch (IOException ex) {
                     throw new UncheckedIOException(ex);
                 }
             }
-            if (now == step && seen.get() >= time) {
-                throw new Died(step);
+            if (current == step && occurrences.get() >= occurrence) {
+                throw new SimulatedCrashException(step);
             }
         }
     }
 
     /** Replaces the node's files with those that survived. The journal is tested separately. */
-    private static void restore(Path node, Path left) throws IOException {
-        for (String part : PARTS) {
-            new PlatformCheckpointFiles().delete(node.resolve(part));
-            ForgetfulDisk.copy(left.resolve(part), node.resolve(part));
+    private static void restore(Path node, Path surviving) throws IOException {
+        for (String subdirectory : SUBDIRECTORIES) {
+            new PlatformCheckpointFiles().delete(node.resolve(subdirectory));
+            PowerLossDisk.copy(surviving.resolve(subdirectory), node.resolve(subdirectory));
         }
     }
 
     @ParameterizedTest(name = "power loss at {0}")
-    @MethodSource("io.grape.store.checkpoint.StepTrials#ofACheckpoint")
-    void nothingIsLostByAPowerCutWhileACheckpointIsTaken(CheckpointStep step) throws Exception {
+    @MethodSource("io.grape.store.checkpoint.CrashTestSupport#checkpointSteps")
+    void powerLossDuringCheckpointLosesNoWrites(CheckpointStep step) throws Exception {
         for (int seed = 0; seed < 2; seed++) {
             Path home = directory.resolve(Integer.toString(seed));
-            Path left = home.resolve("left");
-            try (Cluster cluster = new Cluster(home, 1, Cluster.every(60, 10), Replica.SEGMENT_ROWS)) {
-                ForgetfulDisk disk = new ForgetfulDisk(cluster.directory(1));
+            Path surviving = home.resolve("left");
+            try (CheckpointCluster cluster = new CheckpointCluster(home, 1, CheckpointCluster.checkpointEvery(60, 10), CheckpointReplica.SEGMENT_ROWS)) {
+                PowerLossDisk disk = new PowerLossDisk(cluster.directory(1));
                 cluster.files(disk);
-                Replica dying = cluster.start(1, new Cut(step, 1 + seed % 2, disk, left, seed));
-                StepTrials.untilItDies(step, () -> {
+                CheckpointReplica crashing = cluster.start(1, new PowerLossInjector(step, 1 + seed % 2, disk, surviving, seed));
+                CrashTestSupport.runUntilCrash(step, () -> {
                     cluster.createCollection("a");
                     for (int i = 0; i < 2000; i++) {
                         cluster.write(1, i, i + 20);
                     }
                 });
-                long mark = cluster.newestMark(dying, 1);
+                long stamp = cluster.latestStamp(crashing, 1);
                 cluster.kill(1);
-                restore(cluster.directory(1), left);
+                restore(cluster.directory(1), surviving);
                 cluster.files(new PlatformCheckpointFiles());
-                StepTrials.assertHoldsAll(cluster, cluster.start(1), 0, mark, step + ", seed " + seed);
+                CrashTestSupport.assertRecovered(cluster, cluster.start(1), 0, stamp, step + ", seed " + seed);
             }
         }
     }
 
     @Test
-    void nothingIsLostByAPowerCutAtAnyMomentBetweenTwoWrites() throws Exception {
-        List<Long> marks = new ArrayList<>();
+    void powerLossAtRandomTimesLosesNoWrites() throws Exception {
+        List<Long> stamps = new ArrayList<>();
         Path images = directory.resolve("images");
         Random random = new Random(11);
         int rounds = 16;
-        try (Cluster cluster = new Cluster(directory.resolve("run"), 1, Cluster.every(40, 10), Replica.SEGMENT_ROWS)) {
-            ForgetfulDisk disk = new ForgetfulDisk(cluster.directory(1));
+        try (CheckpointCluster cluster = new CheckpointCluster(directory.resolve("run"), 1, CheckpointCluster.checkpointEvery(40, 10), CheckpointReplica.SEGMENT_ROWS)) {
+            PowerLossDisk disk = new PowerLossDisk(cluster.directory(1));
             cluster.files(disk);
-            Replica replica = cluster.start(1);
+            CheckpointReplica replica = cluster.start(1);
             cluster.createCollection("a");
             for (int round = 0; round < rounds; round++) {
                 cluster.write(1, random.nextInt(300), 300 + random.nextInt(40));
                 // Wait for progress, so that on a slow disk not every round interrupts the first checkpoint.
                 int expected = round / 2;
-                cluster.run("checkpoint progress", () -> disk.storesForced() >= expected);
-                for (int turns = random.nextInt(8); turns > 0; turns--) {
-                    cluster.turn();
+                cluster.runUntil("checkpoint progress", () -> disk.storeSyncCount() >= expected);
+                for (int remainingSteps = random.nextInt(8); remainingSteps > 0; remainingSteps--) {
+                    cluster.step();
                 }
                 // Copy the log first, so that its compacted prefix is covered by an already durable checkpoint.
                 Path image = images.resolve(Integer.toString(round)).resolve("n1");
                 Files.createDirectories(image);
-                ForgetfulDisk.copy(cluster.directory(1).resolve("journal"), image.resolve("journal"));
-                disk.powerCut(random, image, PARTS);
-                marks.add(cluster.newestMark(replica, 1));
+                PowerLossDisk.copy(cluster.directory(1).resolve("journal"), image.resolve("journal"));
+                disk.powerCut(random, image, SUBDIRECTORIES);
+                stamps.add(cluster.latestStamp(replica, 1));
             }
             cluster.files(new PlatformCheckpointFiles());
             for (int round = 0; round < rounds; round++) {
-                long mark = marks.get(round);
-                Replica after =
+                long stamp = stamps.get(round);
+                CheckpointReplica restarted =
                         cluster.startIn(images.resolve(Integer.toString(round)).resolve("n1"), 1);
-                cluster.run("the replay", () -> after.applied() == after.log().lastIndex());
-                long newest = cluster.newestMark(after, 1);
-                assertThat(newest).as("image %d", round).isGreaterThanOrEqualTo(mark);
-                cluster.assertHoldsAllThrough(after, 1, newest);
+                cluster.runUntil("the replay", () -> restarted.appliedIndex() == restarted.log().lastIndex());
+                long newest = cluster.latestStamp(restarted, 1);
+                assertThat(newest).as("image %d", round).isGreaterThanOrEqualTo(stamp);
+                cluster.assertContainsWritesThrough(restarted, 1, newest);
                 cluster.kill(1);
             }
         }
     }
 
     @ParameterizedTest(name = "power loss at {0}")
-    @MethodSource("io.grape.store.checkpoint.StepTrials#ofAnInstall")
-    void nothingIsLostByAPowerCutWhileASnapshotIsInstalled(CheckpointStep step) throws Exception {
-        Path left = directory.resolve("left");
-        try (Cluster cluster = new Cluster(directory, 3, Cluster.every(300, 20), 4096)) {
-            int follower = StepTrials.stoppedFollowerBehindTheLog(cluster);
-            ForgetfulDisk disk = new ForgetfulDisk(cluster.directory(follower));
+    @MethodSource("io.grape.store.checkpoint.CrashTestSupport#installSteps")
+    void powerLossDuringSnapshotInstallLosesNoWrites(CheckpointStep step) throws Exception {
+        Path surviving = directory.resolve("left");
+        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 20), 4096)) {
+            int follower = CrashTestSupport.createLaggingFollower(cluster);
+            PowerLossDisk disk = new PowerLossDisk(cluster.directory(follower));
             // Treat the files from the previous run as durable.
-            for (String part : PARTS) {
-                disk.adopt(cluster.directory(follower).resolve(part));
+            for (String subdirectory : SUBDIRECTORIES) {
+                disk.markDurable(cluster.directory(follower).resolve(subdirectory));
             }
             cluster.files(disk);
-            cluster.start(follower, new Cut(step, 1, disk, left, step.ordinal()));
-            StepTrials.untilItDies(step, cluster::awaitSameState);
+            cluster.start(follower, new PowerLossInjector(step, 1, disk, surviving, step.ordinal()));
+            CrashTestSupport.runUntilCrash(step, cluster::awaitConvergence);
             cluster.kill(follower);
-            restore(cluster.directory(follower), left);
+            restore(cluster.directory(follower), surviving);
             cluster.files(new PlatformCheckpointFiles());
             cluster.start(follower);
-            cluster.awaitSameState();
+            cluster.awaitConvergence();
         }
     }
 }

@@ -14,60 +14,60 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that the checkpoint exposed to followers keeps its files while a newer one replaces it. */
 class ReplacedCheckpointTest {
     /** Entries applied per duty cycle. */
-    private static final int A_TURN = 64;
+    private static final int ENTRIES_PER_CYCLE = 64;
 
     @TempDir
     Path directory;
 
     @Test
-    void aCheckpointThatIsShownToFollowersWhileTheNextOneRemovesItsFilesIsNotTheOneWithoutFiles() throws Exception {
+    void exposedCheckpointHasAllFilesDuringCleanup() throws Exception {
         AtomicBoolean armed = new AtomicBoolean();
-        AtomicReference<Replica> running = new AtomicReference<>();
+        AtomicReference<CheckpointReplica> running = new AtomicReference<>();
         AtomicReference<Checkpoint> first = new AtomicReference<>();
-        AtomicReference<String> shown = new AtomicReference<>();
-        CheckpointStep.Listener steps = step -> {
+        AtomicReference<String> exposed = new AtomicReference<>();
+        CheckpointStep.Listener stepListener = step -> {
             if (step == CheckpointStep.OLD_REMOVED && armed.get()) {
                 // The test thread is waiting, so it is safe to run the pipeline here.
-                shown.set(whatIsShown(running.get(), first.get()));
+                exposed.set(describeExposedCheckpoint(running.get(), first.get()));
             }
         };
-        try (Cluster cluster = new Cluster(directory, 1, Cluster.every(1L << 40, 0), 1024)) {
-            Replica replica = cluster.start(1, steps);
+        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(1L << 40, 0), 1024)) {
+            CheckpointReplica replica = cluster.start(1, stepListener);
             running.set(replica);
             cluster.createCollection("a");
             cluster.createCollection("b");
             cluster.write(2, 0, 10);
-            for (int i = 0; i < A_TURN; i++) {
+            for (int i = 0; i < ENTRIES_PER_CYCLE; i++) {
                 replica.propose(new Requests().upsert(7, i + 1, i, 1, i, true, new float[] {i, i}));
             }
-            replica.propose(new Requests().drop(7, A_TURN + 1, 1));
-            long last = replica.log().lastIndex() + A_TURN + 1;
+            replica.propose(new Requests().drop(7, ENTRIES_PER_CYCLE + 1, 1));
+            long lastIndex = replica.log().lastIndex() + ENTRIES_PER_CYCLE + 1;
             for (int i = 0; i < 10; i++) {
-                replica.turnPipeline();
+                replica.stepPipeline();
             }
-            assertThat(replica.group().commitIndex()).isEqualTo(last);
+            assertThat(replica.group().commitIndex()).isEqualTo(lastIndex);
 
-            first.set(checkpoint(replica, 0));
+            first.set(takeCheckpoint(replica, 0));
             assertThat(first.get().manifest().stores()).hasSize(2);
             armed.set(true);
-            Checkpoint second = checkpoint(replica, first.get().index());
+            Checkpoint second = takeCheckpoint(replica, first.get().index());
             assertThat(second.manifest().stores()).hasSize(1);
-            while (shown.get() == null) {
+            while (exposed.get() == null) {
                 Thread.onSpinWait();
             }
-            assertThat(shown.get()).isEqualTo("all files present");
+            assertThat(exposed.get()).isEqualTo("all files present");
         }
     }
 
     /** Takes a checkpoint without running the pipeline. */
-    private static Checkpoint checkpoint(Replica replica, long after) throws Exception {
+    private static Checkpoint takeCheckpoint(CheckpointReplica replica, long previousIndex) throws Exception {
         replica.checkpoints().request();
-        replica.turnApply();
+        replica.stepApply();
         Checkpoint newest = replica.checkpoints().newest();
-        while (newest == null || newest.index() == after) {
+        while (newest == null || newest.index() == previousIndex) {
             if (newest != null) {
                 // The previous checkpoint may still have been in progress during the first cycle.
-                replica.turnApply();
+                replica.stepApply();
             }
             Thread.onSpinWait();
             newest = replica.checkpoints().newest();
@@ -75,16 +75,16 @@ class ReplacedCheckpointTest {
         return newest;
     }
 
-    private String whatIsShown(Replica replica, Checkpoint first) {
+    private String describeExposedCheckpoint(CheckpointReplica replica, Checkpoint first) {
         try {
-            replica.turnPipeline();
+            replica.stepPipeline();
         } catch (Exception ex) {
             return ex.toString();
         }
         long index = replica.checkpoints().snapshots().index();
         Checkpoint newest = Objects.requireNonNull(replica.checkpoints().newest());
-        Checkpoint shown = index == first.index() ? first : newest;
-        return shown.manifest().stores().stream()
+        Checkpoint exposed = index == first.index() ? first : newest;
+        return exposed.manifest().stores().stream()
                         .allMatch(store ->
                                 Files.exists(directory.resolve("n1/collections").resolve(store.directoryName())))
                 ? "all files present"

@@ -34,8 +34,8 @@ class SnapshotBlocksTest {
 
     /** Creates a checkpoint with two collections and about a dozen blocks. */
     @BeforeEach
-    void makeCheckpoint() throws Exception {
-        try (Cluster cluster = new Cluster(directory, 1, Cluster.every(60, 0), Replica.SEGMENT_ROWS)) {
+    void createCheckpoint() throws Exception {
+        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             cluster.start(1);
             cluster.createCollection("a");
             cluster.createCollection("b");
@@ -43,12 +43,12 @@ class SnapshotBlocksTest {
             cluster.write(2, 0, 130);
             cluster.stop(1);
         }
-        source = place(directory.resolve("n1"));
+        source = checkpointDirectory(directory.resolve("n1"));
         CheckpointManifest manifest = source.newest();
         assertThat(manifest).isNotNull();
         checkpoint = Checkpoint.of(manifest);
         layout = new SnapshotLayout(manifest, checkpoint.manifestBytes());
-        assertThat(layout.blocks()).isGreaterThan(10);
+        assertThat(layout.blockCount()).isGreaterThan(10);
     }
 
     @AfterEach
@@ -56,7 +56,7 @@ class SnapshotBlocksTest {
         worker.close();
     }
 
-    private static CheckpointDirectory place(Path home) {
+    private static CheckpointDirectory checkpointDirectory(Path home) {
         return new CheckpointDirectory(
                 home.resolve("checkpoints"),
                 home.resolve("collections"),
@@ -65,16 +65,16 @@ class SnapshotBlocksTest {
     }
 
     /** Blocks the worker until the returned latch is released. */
-    private CountDownLatch busyDisk() {
-        CountDownLatch open = new CountDownLatch(1);
-        worker.run(() -> {
+    private CountDownLatch blockWorker() {
+        CountDownLatch latch = new CountDownLatch(1);
+        worker.execute(() -> {
             try {
-                assertThat(open.await(30, TimeUnit.SECONDS)).isTrue();
+                assertThat(latch.await(30, TimeUnit.SECONDS)).isTrue();
             } catch (InterruptedException ex) {
                 throw new IllegalStateException(ex);
             }
         });
-        return open;
+        return latch;
     }
 
     private static void await(BooleanSupplier condition) {
@@ -86,62 +86,62 @@ class SnapshotBlocksTest {
     }
 
     @Test
-    void aBlockThatIsNotInMemoryIsFetchedWhileThePipelineGoesOnAndTheNextOneWithIt() {
-        BlockBuffers buffers = new BlockBuffers(1);
+    void blocksLoadAsynchronouslyWithReadAhead() {
+        SnapshotBlockCache buffers = new SnapshotBlockCache(1);
         SnapshotStream stream = new SnapshotStream(checkpoint, source, buffers, worker);
-        assertThat(stream.isAtHand(0)).as("the manifest is in memory").isTrue();
-        CountDownLatch disk = busyDisk();
-        assertThat(stream.isAtHand(layout.start(0))).isFalse();
+        assertThat(stream.isAvailable(0)).as("the manifest is in memory").isTrue();
+        CountDownLatch diskLatch = blockWorker();
+        assertThat(stream.isAvailable(layout.start(0))).isFalse();
         assertThat(stream.read(layout.start(0), target, 0, 4096)).isZero();
-        disk.countDown();
-        await(() -> stream.isAtHand(layout.start(0)));
+        diskLatch.countDown();
+        await(() -> stream.isAvailable(layout.start(0)));
         assertThat(stream.read(layout.start(0), target, 0, 4096)).isPositive();
-        await(() -> stream.isAtHand(layout.start(1)));
-        CountDownLatch again = busyDisk();
-        assertThat(stream.isAtHand(layout.start(1))).as("the block was prefetched").isTrue();
-        assertThat(stream.isAtHand(layout.start(7))).isFalse();
-        again.countDown();
-        assertThat(stream.isSeal(layout.sealStart())).isTrue();
-        assertThat(stream.read(layout.sealStart(), target, 0, 4096)).isEqualTo(SnapshotLayout.SEAL_BYTES);
+        await(() -> stream.isAvailable(layout.start(1)));
+        CountDownLatch secondLatch = blockWorker();
+        assertThat(stream.isAvailable(layout.start(1))).as("the block was prefetched").isTrue();
+        assertThat(stream.isAvailable(layout.start(7))).isFalse();
+        secondLatch.countDown();
+        assertThat(stream.isTrailer(layout.trailerOffset())).isTrue();
+        assertThat(stream.read(layout.trailerOffset(), target, 0, 4096)).isEqualTo(SnapshotLayout.TRAILER_BYTES);
         stream.close();
         assertThat(failure.get()).isNull();
     }
 
     @Test
-    void whatIsReadOfAStreamThatWasClosedIsNobodysDamage() throws IOException {
-        SnapshotStream stream = new SnapshotStream(checkpoint, source, new BlockBuffers(1), worker);
-        CountDownLatch disk = busyDisk();
-        assertThat(stream.isAtHand(layout.start(3))).isFalse();
+    void missingFileOfClosedStreamIsNotCorruption() throws IOException {
+        SnapshotStream stream = new SnapshotStream(checkpoint, source, new SnapshotBlockCache(1), worker);
+        CountDownLatch diskLatch = blockWorker();
+        assertThat(stream.isAvailable(layout.start(3))).isFalse();
         stream.close();
         new PlatformCheckpointFiles().delete(source.collections());
-        disk.countDown();
+        diskLatch.countDown();
         worker.close();
         assertThat(failure.get()).isNull();
-        assertThat(source.find().damage()).isNull();
+        assertThat(source.scan().corruption()).isNull();
     }
 
     @Test
-    void aStreamWhoseFileIsGoneStopsTheNodeAndSaysSoToTheNextStart() throws IOException {
-        SnapshotStream stream = new SnapshotStream(checkpoint, source, new BlockBuffers(1), worker);
+    void missingFileOfOpenStreamStopsNodeAndMarksCorruption() throws IOException {
+        SnapshotStream stream = new SnapshotStream(checkpoint, source, new SnapshotBlockCache(1), worker);
         new PlatformCheckpointFiles().delete(source.collections());
-        assertThat(stream.isAtHand(layout.start(3))).isFalse();
+        assertThat(stream.isAvailable(layout.start(3))).isFalse();
         worker.close();
         assertThat(failure.get()).isInstanceOf(FaultException.class).hasMessageContaining("segment-");
-        assertThat(source.find().manifest()).isNull();
-        assertThat(source.find().damage()).hasMessageContaining("recorded in");
+        assertThat(source.scan().manifest()).isNull();
+        assertThat(source.scan().corruption()).hasMessageContaining("recorded in");
     }
 
     /** Delivers a block in two chunks. */
     private void send(IncomingSnapshot incoming, int block, byte[] bytes) throws IOException {
-        assertThat(incoming.next()).isEqualTo(layout.start(block));
+        assertThat(incoming.nextOffset()).isEqualTo(layout.start(block));
         int half = bytes.length / 2;
         incoming.write(layout.start(block), new UnsafeBuffer(bytes), 0, half);
         incoming.write(layout.start(block) + half, new UnsafeBuffer(bytes), half, bytes.length - half);
     }
 
-    private byte[] block(int block) {
+    private byte[] readBlock(int block) {
         BlockChecksums content = new BlockChecksums();
-        SnapshotStream stream = new SnapshotStream(checkpoint, source, new BlockBuffers(1), worker);
+        SnapshotStream stream = new SnapshotStream(checkpoint, source, new SnapshotBlockCache(1), worker);
         assertThat(stream.load(block, content)).isTrue();
         byte[] bytes = new byte[layout.length(block)];
         content.bytes().get(0, bytes);
@@ -150,47 +150,47 @@ class SnapshotBlocksTest {
     }
 
     @Test
-    void blocksThatArriveAreTakenUntilAllBuffersWaitForTheDiskAndASpoiledOneIsAskedForAgain() throws IOException {
-        CheckpointDirectory here = place(directory.resolve("receiver"));
+    void receiverBackPressuresWhenBuffersAreFullAndRefetchesCorruptBlock() throws IOException {
+        CheckpointDirectory receiverDirectory = checkpointDirectory(directory.resolve("receiver"));
         CheckpointCounters counters = new CheckpointCounters();
         IncomingSnapshot incoming = new IncomingSnapshot(
-                checkpoint.manifest(), checkpoint.manifestBytes(), here, worker, CheckpointStep.Listener.NONE);
-        byte[][] blocks = new byte[layout.blocks()][];
+                checkpoint.manifest(), checkpoint.manifestBytes(), receiverDirectory, worker, CheckpointStep.Listener.NONE);
+        byte[][] blocks = new byte[layout.blockCount()][];
         for (int i = 0; i < blocks.length; i++) {
-            blocks[i] = block(i);
+            blocks[i] = readBlock(i);
         }
-        CountDownLatch disk = busyDisk();
+        CountDownLatch diskLatch = blockWorker();
         int sent = 0;
-        while (incoming.takesMore()) {
+        while (incoming.canAccept()) {
             byte[] bytes = blocks[sent].clone();
             bytes[5] ^= (byte) (sent == 1 ? 1 : 0);
             send(incoming, sent++, bytes);
         }
         assertThat(sent).as("blocks in memory").isEqualTo(4);
-        long stands = incoming.next();
-        incoming.write(stands, new UnsafeBuffer(blocks[sent]), 0, 8);
-        assertThat(incoming.next()).as("the chunk is ignored without a free buffer").isEqualTo(stands);
-        incoming.collect(counters);
+        long offset = incoming.nextOffset();
+        incoming.write(offset, new UnsafeBuffer(blocks[sent]), 0, 8);
+        assertThat(incoming.nextOffset()).as("the chunk is ignored without a free buffer").isEqualTo(offset);
+        incoming.pollCompletions(counters);
         assertThat(counters.receivedBytes()).isZero();
-        disk.countDown();
-        await(() -> collected(incoming, counters) && counters.rejectedBlocks() == 1 && incoming.takesMore());
+        diskLatch.countDown();
+        await(() -> poll(incoming, counters) && counters.rejectedBlocks() == 1 && incoming.canAccept());
         send(incoming, 1, blocks[1]);
         for (int i = 4; i < blocks.length; i++) {
-            await(() -> collected(incoming, counters) && incoming.takesMore());
+            await(() -> poll(incoming, counters) && incoming.canAccept());
             send(incoming, i, blocks[i]);
         }
-        await(() -> collected(incoming, counters) && incoming.isComplete());
-        assertThat(incoming.next()).isEqualTo(layout.sealStart());
-        incoming.force();
+        await(() -> poll(incoming, counters) && incoming.isComplete());
+        assertThat(incoming.nextOffset()).isEqualTo(layout.trailerOffset());
+        incoming.sync();
         for (StoreSection store : incoming.manifest().stores()) {
-            assertThat(new BlockChecksums().verify(store, here.collections(), () -> true))
+            assertThat(new BlockChecksums().verify(store, receiverDirectory.collections(), () -> true))
                     .isTrue();
         }
     }
 
-    private static boolean collected(IncomingSnapshot incoming, CheckpointCounters counters) {
+    private static boolean poll(IncomingSnapshot incoming, CheckpointCounters counters) {
         try {
-            incoming.collect(counters);
+            incoming.pollCompletions(counters);
             return true;
         } catch (IOException ex) {
             throw new AssertionError(ex);
@@ -198,10 +198,10 @@ class SnapshotBlocksTest {
     }
 
     @Test
-    void whatANewerCheckpointRemovedIsNoDamageOfTheOneBefore() throws IOException {
+    void filesDeletedByNewerCheckpointAreNotCorruption() throws IOException {
         CheckpointVerifier verifier = new CheckpointVerifier(checkpoint.manifest(), source);
-        assertThat(verifier.isVerified(() -> true)).as("verification was cancelled").isFalse();
-        verifier.verifySlowly(() -> {
+        assertThat(verifier.tryVerify(() -> true)).as("verification was cancelled").isFalse();
+        verifier.verifyThrottled(() -> {
             // Simulate a newer checkpoint that completes between two blocks and deletes the old files.
             verifier.requireVerified();
             try {
@@ -212,18 +212,18 @@ class SnapshotBlocksTest {
             }
             return false;
         });
-        assertThat(source.find().damage()).isNull();
-        assertThat(verifier.isVerified(() -> true)).isTrue();
-        CheckpointVerifier other = new CheckpointVerifier(checkpoint.manifest(), source);
-        other.supersede();
-        other.requireVerified();
+        assertThat(source.scan().corruption()).isNull();
+        assertThat(verifier.tryVerify(() -> true)).isTrue();
+        CheckpointVerifier superseded = new CheckpointVerifier(checkpoint.manifest(), source);
+        superseded.supersede();
+        superseded.requireVerified();
         CheckpointVerifier missing = new CheckpointVerifier(checkpoint.manifest(), source);
         assertThatThrownBy(missing::requireVerified)
                 .isInstanceOf(FaultException.class)
                 .hasMessageContaining("is missing");
-        assertThat(source.find().damage()).isNotNull();
-        try (Stream<Path> all = Files.list(directory.resolve("n1").resolve("checkpoints"))) {
-            assertThat(all.map(path -> path.getFileName().toString())).anyMatch(name -> name.endsWith(".damage"));
+        assertThat(source.scan().corruption()).isNotNull();
+        try (Stream<Path> paths = Files.list(directory.resolve("n1").resolve("checkpoints"))) {
+            assertThat(paths.map(path -> path.getFileName().toString())).anyMatch(name -> name.endsWith(".damage"));
         }
     }
 }

@@ -3,7 +3,7 @@ package io.grape.store.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.store.state.MappedStore;
-import io.grape.store.state.NoStore;
+import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StoreReader;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
@@ -36,7 +36,7 @@ class TwoLeadersSnapshotTest {
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final SnapshotWorker worker = new SnapshotWorker("test-blocks", thrown -> failure.set(thrown));
     private final UnsafeBuffer target = new UnsafeBuffer(new byte[StoreSection.BLOCK_BYTES]);
-    private CheckpointDirectory here;
+    private CheckpointDirectory followerDirectory;
     private Sender first;
     private Sender second;
     private long nowNs = 1;
@@ -44,7 +44,7 @@ class TwoLeadersSnapshotTest {
     /** A leader's checkpoint and its stream. */
     private record Sender(Checkpoint checkpoint, SnapshotLayout layout, SnapshotStream stream) {}
 
-    private static CheckpointDirectory place(Path home) {
+    private static CheckpointDirectory checkpointDirectory(Path home) {
         return new CheckpointDirectory(
                 home.resolve("checkpoints"),
                 home.resolve("collections"),
@@ -52,30 +52,30 @@ class TwoLeadersSnapshotTest {
                 CheckpointStep.Listener.NONE);
     }
 
-    private Sender sender(String name, int begin) throws Exception {
+    private Sender sender(String name, int firstId) throws Exception {
         Path home = directory.resolve(name);
-        try (Cluster cluster = new Cluster(home, 1, Cluster.every(1 << 20, 0), Replica.SEGMENT_ROWS * 4)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(home, 1, CheckpointCluster.checkpointEvery(1 << 20, 0), CheckpointReplica.SEGMENT_ROWS * 4)) {
             cluster.start(1);
             cluster.createCollection("a");
-            cluster.write(1, begin, POINTS);
-            cluster.write(1, 0, begin);
+            cluster.write(1, firstId, POINTS);
+            cluster.write(1, 0, firstId);
             cluster.stop(1);
         }
-        CheckpointDirectory source = place(home.resolve("n1"));
+        CheckpointDirectory source = checkpointDirectory(home.resolve("n1"));
         Checkpoint checkpoint = Checkpoint.of(Objects.requireNonNull(source.newest()));
         return new Sender(
                 checkpoint,
                 new SnapshotLayout(checkpoint.manifest(), checkpoint.manifestBytes()),
-                new SnapshotStream(checkpoint, source, new BlockBuffers(1), worker));
+                new SnapshotStream(checkpoint, source, new SnapshotBlockCache(1), worker));
     }
 
     @BeforeEach
-    void makeTheTwo() throws Exception {
+    void createSenders() throws Exception {
         first = sender("first", 0);
         second = sender("second", POINTS / 2);
         assertThat(second.checkpoint().index()).isEqualTo(first.checkpoint().index());
         assertThat(second.layout().totalBytes()).isEqualTo(first.layout().totalBytes());
-        here = place(directory.resolve("follower"));
+        followerDirectory = checkpointDirectory(directory.resolve("follower"));
     }
 
     @AfterEach
@@ -85,28 +85,28 @@ class TwoLeadersSnapshotTest {
     }
 
     /** Sends one chunk if the follower is ready, and returns the offset that it requested. */
-    private long send(SnapshotReceiver receiver, Sender from) {
+    private long send(SnapshotReceiver receiver, Sender leader) {
         nowNs += MS;
         long offset = receiver.begin(
-                from.checkpoint().index(),
-                from.checkpoint().manifest().term(),
-                from.layout().totalBytes());
-        if (offset >= 0 && offset < from.layout().sealStart() && from.stream().isAtHand(offset)) {
-            int length = from.stream().read(offset, target, 0, StoreSection.BLOCK_BYTES);
+                leader.checkpoint().index(),
+                leader.checkpoint().manifest().term(),
+                leader.layout().totalBytes());
+        if (offset >= 0 && offset < leader.layout().trailerOffset() && leader.stream().isAvailable(offset)) {
+            int length = leader.stream().read(offset, target, 0, StoreSection.BLOCK_BYTES);
             receiver.write(offset, target, 0, length);
         }
         return offset;
     }
 
     @Test
-    void aSnapshotThatAnotherLeaderGoesOnWithIsBegunAnewAndEnds() {
+    void transferContinuedByNewLeaderRestartsAndCompletes() {
         CheckpointWriter writer =
-                new CheckpointWriter(here, new CheckpointVerifier(null, here), CheckpointStep.Listener.NONE, () -> 0);
+                new CheckpointWriter(followerDirectory, new CheckpointVerifier(null, followerDirectory), CheckpointStep.Listener.NONE, () -> 0);
         Checkpointer checkpointer = new Checkpointer(
                 writer, Set::of, null, thrown -> failure.set(thrown), () -> nowNs, Runnable::run, "test");
         SnapshotReceiver receiver = new SnapshotReceiver(
-                here,
-                new CheckpointRecovery(here, (place, section) -> NoStore.INSTANCE),
+                followerDirectory,
+                new CheckpointRecovery(followerDirectory, (storePath, section) -> PlaceholderStore.INSTANCE),
                 checkpointer,
                 worker,
                 CheckpointStep.Listener.NONE,
@@ -116,13 +116,13 @@ class TwoLeadersSnapshotTest {
 
         await(() -> {
             // Acknowledge pause requests on behalf of the apply thread.
-            checkpointer.hold().mustHold();
+            checkpointer.barrier().shouldPause();
             assertThat(checkpointer.counters().rejectedBlocks()).isLessThan(20);
-            return send(receiver, second) == second.layout().sealStart();
+            return send(receiver, second) == second.layout().trailerOffset();
         });
         for (StoreSection store : second.checkpoint().manifest().stores()) {
-            StoreSection arrived = store.movedTo(second.checkpoint().index());
-            assertThat(new BlockChecksums().verify(arrived, here.collections(), () -> true))
+            StoreSection received = store.withInstalledAt(second.checkpoint().index());
+            assertThat(new BlockChecksums().verify(received, followerDirectory.collections(), () -> true))
                     .isTrue();
         }
         checkpointer.close();
@@ -145,42 +145,42 @@ class TwoLeadersSnapshotTest {
         }
     }
 
-    private IncomingSnapshot incoming(Sender from, SnapshotWorker writer) {
+    private IncomingSnapshot incoming(Sender leader, SnapshotWorker writer) {
         return new IncomingSnapshot(
-                from.checkpoint().manifest(),
-                from.checkpoint().manifestBytes(),
-                here,
+                leader.checkpoint().manifest(),
+                leader.checkpoint().manifestBytes(),
+                followerDirectory,
                 writer,
                 CheckpointStep.Listener.NONE);
     }
 
-    private void takeBlocks(IncomingSnapshot incoming, Sender from) {
+    private void transferAllBlocks(IncomingSnapshot incoming, Sender leader) {
         CheckpointCounters counters = new CheckpointCounters();
         await(() -> {
-            incoming.collect(counters);
-            takeOne(incoming, from);
+            incoming.pollCompletions(counters);
+            transferBlock(incoming, leader);
             return incoming.isComplete();
         });
     }
 
-    private void takeOne(IncomingSnapshot incoming, Sender from) throws IOException {
-        long offset = incoming.next();
-        if (incoming.takesMore() && from.stream().isAtHand(offset)) {
-            int length = from.stream().read(offset, target, 0, StoreSection.BLOCK_BYTES);
+    private void transferBlock(IncomingSnapshot incoming, Sender leader) throws IOException {
+        long offset = incoming.nextOffset();
+        if (incoming.canAccept() && leader.stream().isAvailable(offset)) {
+            int length = leader.stream().read(offset, target, 0, StoreSection.BLOCK_BYTES);
             incoming.write(offset, target, 0, length);
         }
     }
 
     /** Receives a complete snapshot and opens its store, as in preparation for installing it. */
-    private MappedStore receive(Sender from) throws IOException {
-        IncomingSnapshot incoming = incoming(from, worker);
-        incoming.fill(null);
-        takeBlocks(incoming, from);
-        incoming.force();
+    private MappedStore receive(Sender leader) throws IOException {
+        IncomingSnapshot incoming = incoming(leader, worker);
+        incoming.prefill(null);
+        transferAllBlocks(incoming, leader);
+        incoming.sync();
         StoreSection section = incoming.manifest().stores().getFirst();
         PointStoreConfig config = new PointStoreConfig(
-                here.collections().resolve(section.directoryName()),
-                section.shape(),
+                followerDirectory.collections().resolve(section.directoryName()),
+                section.params(),
                 section.manifest().sizes().segmentRows(),
                 section.manifest().sizes().extentBytes(),
                 1L << 30,
@@ -190,7 +190,7 @@ class TwoLeadersSnapshotTest {
     }
 
     @Test
-    void pointsOfASnapshotAreNotLookedUpByTheIdMapOfAnEarlierOneOfTheSameIndex() throws IOException {
+    void idMapOfEarlierSnapshotWithSameIndexIsNotReused() throws IOException {
         // Prepare the first snapshot, then abandon it.
         receive(first).close();
         MappedStore store = receive(second);
@@ -206,29 +206,29 @@ class TwoLeadersSnapshotTest {
     }
 
     @Test
-    void blocksOfASnapshotThatWasGivenUpDoNotLandOverTheNextOneOfTheIndex() throws IOException {
+    void pendingWritesOfAbandonedSnapshotDoNotOverwriteNextSnapshot() throws IOException {
         IncomingSnapshot earlier = incoming(second, worker);
-        earlier.fill(null);
-        takeBlocks(earlier, second);
-        Thread filling = Thread.currentThread();
+        earlier.prefill(null);
+        transferAllBlocks(earlier, second);
+        Thread fillingThread = Thread.currentThread();
         AtomicBoolean isFilled = new AtomicBoolean();
         try (SnapshotWorker slowDisk = new SnapshotWorker("test-slow", thrown -> failure.set(thrown))) {
-            IncomingSnapshot givenUp = incoming(first, slowDisk);
-            givenUp.fill(null);
+            IncomingSnapshot abandoned = incoming(first, slowDisk);
+            abandoned.prefill(null);
             // Stall the worker until the next snapshot has prefilled its blocks or is waiting for the worker.
-            slowDisk.run(() -> await(() -> isFilled.get() || filling.getState() == Thread.State.WAITING));
+            slowDisk.execute(() -> await(() -> isFilled.get() || fillingThread.getState() == Thread.State.WAITING));
             await(() -> {
-                takeOne(givenUp, first);
-                return !givenUp.takesMore();
+                transferBlock(abandoned, first);
+                return !abandoned.canAccept();
             });
 
             IncomingSnapshot next = incoming(second, slowDisk);
-            next.fill(null);
+            next.prefill(null);
             isFilled.set(true);
-            slowDisk.awaitGiven();
-            takeBlocks(next, second);
+            slowDisk.awaitSubmitted();
+            transferAllBlocks(next, second);
             for (StoreSection store : next.manifest().stores()) {
-                assertThat(new BlockChecksums().verify(store, here.collections(), () -> true))
+                assertThat(new BlockChecksums().verify(store, followerDirectory.collections(), () -> true))
                         .isTrue();
             }
         }

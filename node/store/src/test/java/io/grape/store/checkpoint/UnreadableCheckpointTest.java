@@ -20,22 +20,22 @@ class UnreadableCheckpointTest {
     @TempDir
     Path directory;
 
-    private interface Reading {
+    private interface ManifestReader {
         byte[] read(Path file) throws IOException;
     }
 
     /** Returns the real file system with manifest reads overridden. */
-    private static CheckpointFiles filesThatRead(Reading reading) {
-        CheckpointFiles platform = new PlatformCheckpointFiles();
+    private static CheckpointFiles filesWithReader(ManifestReader reader) {
+        CheckpointFiles delegate = new PlatformCheckpointFiles();
         return (CheckpointFiles) Proxy.newProxyInstance(
                 CheckpointFiles.class.getClassLoader(),
                 new Class<?>[] {CheckpointFiles.class},
                 (proxy, method, arguments) -> {
                     if (method.getName().equals("read")) {
-                        return reading.read((Path) arguments[0]);
+                        return reader.read((Path) arguments[0]);
                     }
                     try {
-                        return method.invoke(platform, arguments);
+                        return method.invoke(delegate, arguments);
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
                     }
@@ -48,17 +48,17 @@ class UnreadableCheckpointTest {
     }
 
     @Test
-    void aManifestThatMayNotBeOpenedRefusesTheStartOfAMemberAndNothingIsGivenUp() throws Exception {
-        try (Cluster cluster = new Cluster(directory, 3, Cluster.every(300, 50), 4096)) {
+    void permissionErrorFailsStartupWithoutDiscardingCheckpoint() throws Exception {
+        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
             cluster.startAll();
             cluster.createCollection("a");
             cluster.write(1, 0, 700);
-            cluster.awaitSameState();
+            cluster.awaitConvergence();
             int member = cluster.leader().nodeId() % 3 + 1;
-            Replica before = cluster.at(member);
-            cluster.run("a compaction", () -> before.log().firstIndex() > 300);
+            CheckpointReplica before = cluster.replica(member);
+            cluster.runUntil("a compaction", () -> before.log().firstIndex() > 300);
             cluster.kill(member);
-            cluster.files(filesThatRead(file -> {
+            cluster.files(filesWithReader(file -> {
                 throw new AccessDeniedException(file.toString());
             }));
             assertThatThrownBy(() -> cluster.start(member))
@@ -67,42 +67,42 @@ class UnreadableCheckpointTest {
                             fault -> assertThat(fault.code()).isEqualTo(ErrorCode.IO_FAILURE))
                     .hasMessageContaining(".checkpoint");
             cluster.files(new PlatformCheckpointFiles());
-            Replica after = cluster.start(member);
-            assertThat(after.applied()).isPositive();
-            assertThat(after.log().isUnderRepair()).isFalse();
-            cluster.awaitSameState();
+            CheckpointReplica restarted = cluster.start(member);
+            assertThat(restarted.appliedIndex()).isPositive();
+            assertThat(restarted.log().isUnderRepair()).isFalse();
+            cluster.awaitConvergence();
         }
     }
 
     @Test
-    void aManifestThatTheDiskDoesNotGiveIsRepairedByAMemberAndRefusedByANodeAlone() throws Exception {
-        try (Cluster cluster = new Cluster(directory.resolve("three"), 3, Cluster.every(300, 50), 4096)) {
+    void mediaErrorIsRepairedInClusterAndFatalOnSingleNode() throws Exception {
+        try (CheckpointCluster cluster = new CheckpointCluster(directory.resolve("three"), 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
             cluster.startAll();
             cluster.createCollection("a");
             cluster.write(1, 0, 700);
-            cluster.awaitSameState();
+            cluster.awaitConvergence();
             int member = cluster.leader().nodeId() % 3 + 1;
-            Replica before = cluster.at(member);
-            cluster.run("a compaction", () -> before.log().firstIndex() > 300);
+            CheckpointReplica before = cluster.replica(member);
+            cluster.runUntil("a compaction", () -> before.log().firstIndex() > 300);
             cluster.kill(member);
-            cluster.files(filesThatRead(UnreadableCheckpointTest::badBlock));
-            Replica after = cluster.start(member);
-            assertThat(after.log().isUnderRepair()).isTrue();
-            cluster.awaitSameState();
+            cluster.files(filesWithReader(UnreadableCheckpointTest::badBlock));
+            CheckpointReplica restarted = cluster.start(member);
+            assertThat(restarted.log().isUnderRepair()).isTrue();
+            cluster.awaitConvergence();
             cluster.write(1, 0, 20);
-            cluster.awaitSameState();
-            assertThat(after.log().isUnderRepair()).isFalse();
+            cluster.awaitConvergence();
+            assertThat(restarted.log().isUnderRepair()).isFalse();
         }
-        try (Cluster cluster = new Cluster(directory.resolve("alone"), 1, Cluster.every(60, 0), 4096)) {
-            Replica replica = cluster.start(1);
+        try (CheckpointCluster cluster = new CheckpointCluster(directory.resolve("alone"), 1, CheckpointCluster.checkpointEvery(60, 0), 4096)) {
+            CheckpointReplica replica = cluster.start(1);
             cluster.createCollection("a");
             cluster.write(1, 0, 200);
-            cluster.run("compacted", () -> replica.log().firstIndex() > 60);
+            cluster.runUntil("compacted", () -> replica.log().firstIndex() > 60);
             // Let the snapshot marker reach the journal.
-            cluster.turn();
-            cluster.turn();
+            cluster.step();
+            cluster.step();
             cluster.stop(1);
-            cluster.files(filesThatRead(UnreadableCheckpointTest::badBlock));
+            cluster.files(filesWithReader(UnreadableCheckpointTest::badBlock));
             assertThatThrownBy(() -> cluster.start(1))
                     .isInstanceOfSatisfying(
                             FaultException.class,

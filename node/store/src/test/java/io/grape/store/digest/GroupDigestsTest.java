@@ -6,19 +6,19 @@ import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 import io.grape.shards.ShardTable;
-import io.grape.shards.table.FirstTable;
+import io.grape.shards.table.InitialShardTable;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.request.Requests;
 import io.grape.store.state.CatalogEntry;
-import io.grape.store.state.CollectionShape;
+import io.grape.store.state.CollectionSchema;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.Replies;
-import io.grape.store.state.Shapes;
+import io.grape.store.state.WireConversions;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StoreFactory;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ class GroupDigestsTest {
     private static final int GROUP = 1;
     private static final int POINTS = 200;
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
-    private static final ShardTable TABLE = FirstTable.of(16, 2, List.of(0));
+    private static final ShardTable TABLE = InitialShardTable.of(16, 2, List.of(0));
 
     @TempDir
     private Path directory;
@@ -58,10 +58,10 @@ class GroupDigestsTest {
         private int applied;
 
         Replica(String name) {
-            owned.checks(digests);
+            owned.setCheckListener(digests);
             StoreFactory stores = (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                    directory.resolve(name + id), new VectorShape(dimension, Shapes.metric(metric)), 1L << 30)));
-            machine = new StateMachine(stores, new Silent(), 100, 10, owned);
+                    directory.resolve(name + id), new VectorParams(dimension, WireConversions.metric(metric)), 1L << 30)));
+            machine = new StateMachine(stores, new NoOpReplies(), 100, 10, owned);
         }
 
         void applyAll() {
@@ -72,7 +72,7 @@ class GroupDigestsTest {
         }
 
         /** Completes the scan, three rows at a time. */
-        void walk() {
+        void finishScan() {
             while (digests.doWork(3) > 0) {}
         }
 
@@ -83,12 +83,12 @@ class GroupDigestsTest {
         }
     }
 
-    private static final class Silent implements Replies {
+    private static final class NoOpReplies implements Replies {
         @Override
         public void written(long sessionId, long correlationId, long index, int changed, boolean duplicate) {}
 
         @Override
-        public void refused(long sessionId, long correlationId, ErrorCode code) {}
+        public void rejected(long sessionId, long correlationId, ErrorCode code) {}
     }
 
     @AfterEach
@@ -100,15 +100,15 @@ class GroupDigestsTest {
         replicas.add(new Replica("a"));
         replicas.add(new Replica("b"));
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        append(buffer, new CatalogEntry(7, 2, List.of(new CollectionShape(1, "points", 2, Metric.DOT))).encode(buffer));
+        append(buffer, new CatalogEntry(7, 2, List.of(new CollectionSchema(1, "points", 2, Metric.DOT))).encode(buffer));
         for (long id = 0; id < POINTS; id++) {
-            if (isMine(id)) {
+            if (isOwned(id)) {
                 upsert(id, id);
             }
         }
     }
 
-    private static boolean isMine(long id) {
+    private static boolean isOwned(long id) {
         return TABLE.groupOf(TABLE.shardOf(1, 0, id)) == GROUP;
     }
 
@@ -123,158 +123,158 @@ class GroupDigestsTest {
         append(requests.buffer(), requests.length());
     }
 
-    private void applyAndWalk() {
+    private void applyAndScan() {
         replicas.forEach(Replica::applyAll);
-        replicas.forEach(Replica::walk);
+        replicas.forEach(Replica::finishScan);
     }
 
-    private DigestDuty leader(Replica of) {
-        return new DigestDuty(of.digests, () -> true, this::append, INTERVAL_NS);
+    private ConsistencyCheckTask leaderTask(Replica replica) {
+        return new ConsistencyCheckTask(replica.digests, () -> true, this::append, INTERVAL_NS);
     }
 
     @Test
-    void aRowThatIsDamagedInOneReplicaIsFoundInItsShardAndNowhereElse() {
+    void corruptRowIsReportedOnlyForItsShard() {
         start();
         replicas.forEach(Replica::applyAll);
-        DigestDuty duty = leader(replicas.getFirst());
-        duty.doWork(0);
-        assertThat(duty.doWork(INTERVAL_NS)).isEqualTo(1);
-        applyAndWalk();
-        assertThat(duty.doWork(INTERVAL_NS + 1)).isEqualTo(1);
-        assertThat(duty.doWork(INTERVAL_NS + 2)).isZero();
-        applyAndWalk();
+        ConsistencyCheckTask task = leaderTask(replicas.getFirst());
+        task.doWork(0);
+        assertThat(task.doWork(INTERVAL_NS)).isEqualTo(1);
+        applyAndScan();
+        assertThat(task.doWork(INTERVAL_NS + 1)).isEqualTo(1);
+        assertThat(task.doWork(INTERVAL_NS + 2)).isZero();
+        applyAndScan();
         for (Replica replica : replicas) {
-            assertThat(replica.digests.compared()).isEqualTo(8);
+            assertThat(replica.digests.comparisons()).isEqualTo(8);
             assertThat(replica.digests.mismatches()).isZero();
         }
 
-        long damaged = 0;
-        while (!isMine(damaged)) {
-            damaged++;
+        long corruptId = 0;
+        while (!isOwned(corruptId)) {
+            corruptId++;
         }
-        int shard = TABLE.shardOf(1, 0, damaged);
-        UnsafeBuffer other = new UnsafeBuffer(new byte[8]);
-        other.putFloat(0, -1f, ByteOrder.LITTLE_ENDIAN);
-        Replica wrong = replicas.getLast();
-        wrong.machine.catalog().byId(1).store().upsert(0, damaged, damaged + 2, other, 0, other, 0, 0);
-        check(duty, 3 * INTERVAL_NS);
+        int shard = TABLE.shardOf(1, 0, corruptId);
+        UnsafeBuffer corruptVector = new UnsafeBuffer(new byte[8]);
+        corruptVector.putFloat(0, -1f, ByteOrder.LITTLE_ENDIAN);
+        Replica diverged = replicas.getLast();
+        diverged.machine.catalog().byId(1).store().upsert(0, corruptId, corruptId + 2, corruptVector, 0, corruptVector, 0, 0);
+        runCheck(task, 3 * INTERVAL_NS);
         assertThat(replicas.getFirst().digests.mismatches()).isZero();
-        assertThat(wrong.digests.mismatches()).isEqualTo(1);
-        for (int each = 0; each < TABLE.shardCount(); each++) {
-            assertThat(wrong.digests.isDamaged(each)).isEqualTo(each == shard);
+        assertThat(diverged.digests.mismatches()).isEqualTo(1);
+        for (int candidate = 0; candidate < TABLE.shardCount(); candidate++) {
+            assertThat(diverged.digests.hasDiverged(candidate)).isEqualTo(candidate == shard);
         }
 
         // Overwriting the row through the log makes the replicas agree again.
-        upsert(damaged, 5);
-        check(duty, 5 * INTERVAL_NS);
-        assertThat(wrong.digests.mismatches()).isEqualTo(1);
-        assertThat(wrong.digests.isDamaged(shard)).isFalse();
+        upsert(corruptId, 5);
+        runCheck(task, 5 * INTERVAL_NS);
+        assertThat(diverged.digests.mismatches()).isEqualTo(1);
+        assertThat(diverged.digests.hasDiverged(shard)).isFalse();
     }
 
-    private void check(DigestDuty duty, long nowNs) {
-        assertThat(duty.doWork(nowNs)).isEqualTo(1);
-        applyAndWalk();
-        assertThat(duty.doWork(nowNs + 1)).isEqualTo(1);
-        applyAndWalk();
+    private void runCheck(ConsistencyCheckTask task, long nowNs) {
+        assertThat(task.doWork(nowNs)).isEqualTo(1);
+        applyAndScan();
+        assertThat(task.doWork(nowNs + 1)).isEqualTo(1);
+        applyAndScan();
     }
 
     @Test
-    void whatIsWrittenWhileRowsAreWalkedIsNotInTheDigest() {
+    void digestExcludesWritesAppliedDuringScan() {
         start();
-        leader(replicas.getFirst()).doWork(0);
-        DigestDuty duty = leader(replicas.getFirst());
-        duty.doWork(0);
-        duty.doWork(INTERVAL_NS);
+        leaderTask(replicas.getFirst()).doWork(0);
+        ConsistencyCheckTask task = leaderTask(replicas.getFirst());
+        task.doWork(0);
+        task.doWork(INTERVAL_NS);
         replicas.forEach(Replica::applyAll);
         // One replica scans immediately. The other pauses halfway while every point is overwritten.
-        replicas.getFirst().walk();
-        for (int turn = 0; turn < 10; turn++) {
+        replicas.getFirst().finishScan();
+        for (int cycle = 0; cycle < 10; cycle++) {
             replicas.getLast().digests.doWork(5);
         }
         for (long id = 0; id < POINTS; id++) {
-            if (isMine(id)) {
+            if (isOwned(id)) {
                 upsert(id, -id);
             }
         }
-        applyAndWalk();
-        duty.doWork(INTERVAL_NS + 1);
-        applyAndWalk();
+        applyAndScan();
+        task.doWork(INTERVAL_NS + 1);
+        applyAndScan();
         ShardContents contents = replicas.getLast().digests.contents();
         assertThat(contents).isEqualTo(replicas.getFirst().digests.contents());
-        assertThat(replicas.getLast().digests.compared()).isEqualTo(8);
+        assertThat(replicas.getLast().digests.comparisons()).isEqualTo(8);
         assertThat(replicas.getLast().digests.mismatches()).isZero();
         assertThat(contents.digests().values().stream()
                         .mapToLong(digest -> digest.rows())
                         .sum())
                 .isEqualTo(LongStream.range(0, POINTS)
-                        .filter(GroupDigestsTest::isMine)
+                        .filter(GroupDigestsTest::isOwned)
                         .count());
-        int shard = TABLE.shardOf(1, 0, firstOfMine());
+        int shard = TABLE.shardOf(1, 0, firstOwnedId());
         assertThat(contents.bytes(shard)).isEqualTo(contents.digest(shard).rows() * 8);
         assertThat(contents.bytes(99)).isZero();
     }
 
-    private static long firstOfMine() {
+    private static long firstOwnedId() {
         long id = 0;
-        while (!isMine(id)) {
+        while (!isOwned(id)) {
             id++;
         }
         return id;
     }
 
     @Test
-    void aCollectionThatIsDroppedUnderTheWalkEndsItWithoutAResult() {
+    void droppingCollectionAbandonsScan() {
         start();
-        DigestDuty duty = leader(replicas.getFirst());
-        duty.doWork(0);
-        duty.doWork(INTERVAL_NS);
+        ConsistencyCheckTask task = leaderTask(replicas.getFirst());
+        task.doWork(0);
+        task.doWork(INTERVAL_NS);
         Replica replica = replicas.getFirst();
         replica.applyAll();
         replica.digests.doWork(3);
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         append(buffer, new CatalogEntry(8, 3, List.of()).encode(buffer));
         replica.applyAll();
-        replica.walk();
+        replica.finishScan();
         assertThat(replica.digests.contents()).isEqualTo(ShardContents.NONE);
         assertThat(replica.digests.contents().digests()).isEqualTo(Map.of());
-        duty.doWork(3 * INTERVAL_NS);
+        task.doWork(3 * INTERVAL_NS);
         replica.applyAll();
         // A superseded mark is not scanned.
-        duty.doWork(5 * INTERVAL_NS);
+        task.doWork(5 * INTERVAL_NS);
         replica.applyAll();
-        replica.walk();
+        replica.finishScan();
         assertThat(replica.digests.contents().index()).isEqualTo(log.size());
     }
 
     /** The follower starts scanning slightly later, as it would after a restart. */
     @ParameterizedTest(name = "(rows per cycle: leader {0}, follower {1})")
     @CsvSource({"5, 5", "5, 2", "2, 5"})
-    void aDifferenceIsFoundThoughAWalkTakesLongerThanTheTimeBetweenTwoMarks(int leaderRows, int otherRows) {
+    void mismatchIsDetectedWhenScanOutlastsCheckInterval(int leaderRows, int followerRows) {
         start();
-        Replica leading = replicas.getFirst();
-        Replica wrong = replicas.getLast();
+        Replica leader = replicas.getFirst();
+        Replica diverged = replicas.getLast();
         replicas.forEach(Replica::applyAll);
-        UnsafeBuffer other = new UnsafeBuffer(new byte[8]);
-        wrong.machine.catalog().byId(1).store().upsert(0, firstOfMine(), 1000, other, 0, other, 0, 0);
-        DigestDuty duty = leader(leading);
-        for (int turn = 0; turn < 500; turn++) {
-            duty.doWork(turn * INTERVAL_NS);
+        UnsafeBuffer corruptVector = new UnsafeBuffer(new byte[8]);
+        diverged.machine.catalog().byId(1).store().upsert(0, firstOwnedId(), 1000, corruptVector, 0, corruptVector, 0, 0);
+        ConsistencyCheckTask task = leaderTask(leader);
+        for (int cycle = 0; cycle < 500; cycle++) {
+            task.doWork(cycle * INTERVAL_NS);
             replicas.forEach(Replica::applyAll);
-            leading.digests.doWork(leaderRows);
-            if (turn > 3) {
-                wrong.digests.doWork(otherRows);
+            leader.digests.doWork(leaderRows);
+            if (cycle > 3) {
+                diverged.digests.doWork(followerRows);
             }
         }
-        assertThat(wrong.digests.mismatches()).isPositive();
+        assertThat(diverged.digests.mismatches()).isPositive();
     }
 
     @Test
-    void aNodeThatDoesNotLeadProposesNothing() {
+    void followerProposesNothing() {
         start();
         int before = log.size();
-        DigestDuty duty = new DigestDuty(replicas.getFirst().digests, () -> false, this::append, INTERVAL_NS);
-        duty.doWork(0);
-        assertThat(duty.doWork(9 * INTERVAL_NS)).isZero();
+        ConsistencyCheckTask task = new ConsistencyCheckTask(replicas.getFirst().digests, () -> false, this::append, INTERVAL_NS);
+        task.doWork(0);
+        assertThat(task.doWork(9 * INTERVAL_NS)).isZero();
         assertThat(log).hasSize(before);
     }
 }

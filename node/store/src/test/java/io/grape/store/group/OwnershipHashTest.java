@@ -23,47 +23,47 @@ class OwnershipHashTest {
     private final List<Long> values = new ArrayList<>();
 
     @Test
-    void eachCommandLeavesAnotherHashAndOneThatAReplicaFindsInTheSavedState() {
-        shards.found(3);
-        shards.found(4);
-        hash.renew(0);
+    void incrementalHashChangesWithEachCommandAndMatchesRecomputedHash() {
+        shards.assignInitialShard(3);
+        shards.assignInitialShard(4);
+        hash.recompute(0);
 
-        command(3, () -> shards.exportBegin(3, 1));
-        command(9, () -> shards.importBegin(9, 1));
-        command(3, () -> shards.seal(3, 1, 20, new ContentDigest(5, 6, 7)));
-        command(3, () -> shards.drop(3, 1, 2));
-        command(3, () -> ++epochs[3] > 0);
-        command(3, () -> shards.purge(3, 1));
-        command(9, () -> shards.abort(9, 1));
+        applyAndCheck(3, () -> shards.beginExport(3, 1));
+        applyAndCheck(9, () -> shards.beginImport(9, 1));
+        applyAndCheck(3, () -> shards.seal(3, 1, 20, new ContentDigest(5, 6, 7)));
+        applyAndCheck(3, () -> shards.drop(3, 1, 2));
+        applyAndCheck(3, () -> ++epochs[3] > 0);
+        applyAndCheck(3, () -> shards.purge(3, 1));
+        applyAndCheck(9, () -> shards.abort(9, 1));
 
         assertThat(values).doesNotHaveDuplicates();
     }
 
     @Test
-    void whichShardIsOwnedMatters() {
+    void hashDependsOnOwnedShard() {
         GroupShards other = empty();
-        shards.found(3);
-        other.found(4);
+        shards.assignInitialShard(3);
+        other.assignInitialShard(4);
 
-        assertThat(renewed(shards)).isNotEqualTo(renewed(other));
+        assertThat(recompute(shards)).isNotEqualTo(recompute(other));
     }
 
-    private void command(int shard, BooleanSupplier applies) {
-        hash.takeOut(Set.of(shard));
-        assertThat(applies.getAsBoolean()).isTrue();
-        hash.putIn(Set.of(shard), 0);
+    private void applyAndCheck(int shard, BooleanSupplier command) {
+        hash.subtract(Set.of(shard));
+        assertThat(command.getAsBoolean()).isTrue();
+        hash.add(Set.of(shard), 0);
 
         GroupShards loaded = empty();
         byte[] saved = shards.encode();
         loaded.decode(new UnsafeBuffer(saved), 0, saved.length);
-        assertThat(hash.value()).isEqualTo(renewed(loaded));
+        assertThat(hash.value()).isEqualTo(recompute(loaded));
         values.add(hash.value());
     }
 
-    private long renewed(GroupShards of) {
-        OwnershipHash whole = new OwnershipHash(of, epochs);
-        whole.renew(0);
-        return whole.value();
+    private long recompute(GroupShards state) {
+        OwnershipHash fullHash = new OwnershipHash(state, epochs);
+        fullHash.recompute(0);
+        return fullHash.value();
     }
 
     private static GroupShards empty() {

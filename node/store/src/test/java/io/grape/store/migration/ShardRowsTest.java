@@ -7,20 +7,20 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.RowDigest;
-import io.grape.shards.table.FirstTable;
-import io.grape.store.digest.RowCensus;
+import io.grape.shards.table.InitialShardTable;
+import io.grape.store.digest.ShardRowCounter;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.state.Catalog;
 import io.grape.store.state.CatalogEntry;
-import io.grape.store.state.CollectionShape;
+import io.grape.store.state.CollectionSchema;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.Replies;
-import io.grape.store.state.Shapes;
+import io.grape.store.state.WireConversions;
 import io.grape.store.state.StateMachine;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -42,24 +42,24 @@ class ShardRowsTest {
 
     private final ShardRows shardRows = new ShardRows(SHARD_BITS);
 
-    private static final class Silent implements Replies {
+    private static final class NoOpReplies implements Replies {
         @Override
         public void written(long sessionId, long correlationId, long index, int changed, boolean duplicate) {}
 
         @Override
-        public void refused(long sessionId, long correlationId, ErrorCode code) {}
+        public void rejected(long sessionId, long correlationId, ErrorCode code) {}
     }
 
     private StateMachine machine() {
         StateMachine machine = new StateMachine(
                 (id, dimension, metric) -> new MappedStore(PointStore.open(
-                        PointStoreConfig.of(directory, new VectorShape(dimension, Shapes.metric(metric)), 1L << 28))),
-                new Silent(),
+                        PointStoreConfig.of(directory, new VectorParams(dimension, WireConversions.metric(metric)), 1L << 28))),
+                new NoOpReplies(),
                 1,
                 1,
-                new OwnedShards(1, FirstTable.of(1 << SHARD_BITS, 1, List.of(0))));
+                new OwnedShards(1, InitialShardTable.of(1 << SHARD_BITS, 1, List.of(0))));
         ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
-        int length = new CatalogEntry(1, 2, List.of(new CollectionShape(1, "points", 2, Metric.DOT))).encode(entry);
+        int length = new CatalogEntry(1, 2, List.of(new CollectionSchema(1, "points", 2, Metric.DOT))).encode(entry);
         machine.apply(1, EntryType.COMMAND.value(), entry, 0, length);
         return machine;
     }
@@ -77,13 +77,13 @@ class ShardRowsTest {
             digests.put(shard, new RowDigest());
         }
         shardRows.digest(catalog, digests);
-        Map<Integer, ContentDigest> found = new HashMap<>();
-        digests.forEach((shard, rows) -> found.put(shard, rows.digest()));
-        return found;
+        Map<Integer, ContentDigest> results = new HashMap<>();
+        digests.forEach((shard, rows) -> results.put(shard, rows.digest()));
+        return results;
     }
 
     @Test
-    void listsOfRowsChangeNoDigestAndNothingThatIsDeleted() {
+    void shardRowIndexDoesNotAffectDigestsOrDeletes() {
         try (StateMachine machine = machine()) {
             Catalog catalog = machine.catalog();
             CollectionStore store = catalog.all().getFirst().store();
@@ -93,12 +93,12 @@ class ShardRowsTest {
             Map<Integer, ContentDigest> before = digest(catalog, 3, 7, 11);
             assertThat(before.get(3).rows()).isPositive();
 
-            RowCensus census = new RowCensus(1 << SHARD_BITS, () -> catalog);
-            census.doWork(POINTS / 2, 0);
+            ShardRowCounter counter = new ShardRowCounter(1 << SHARD_BITS, () -> catalog);
+            counter.doWork(POINTS / 2, 0);
             assertThat(digest(catalog, 3, 7, 11))
                     .as("half of the rows are indexed")
                     .isEqualTo(before);
-            census.doWork(POINTS, 0);
+            counter.doWork(POINTS, 0);
             assertThat(digest(catalog, 3, 7, 11)).as("all rows are indexed").isEqualTo(before);
 
             BitSet dropped = new BitSet();
@@ -107,7 +107,7 @@ class ShardRowsTest {
             assertThat(digest(catalog, 7).get(7)).isEqualTo(ContentDigest.EMPTY);
             assertThat(digest(catalog, 3).get(3)).isEqualTo(before.get(3));
             assertThat(store.size()).isEqualTo(POINTS - before.get(7).rows());
-            census.close();
+            counter.close();
         }
     }
 }

@@ -24,13 +24,13 @@ public final class Requests {
     private long expectedVersion = UpsertView.ANY_VERSION;
 
     /** Sets the highest log index known to the client for all subsequent requests. */
-    public Requests knowing(long index) {
+    public Requests withKnownIndex(long index) {
         knownIndex = index;
         return this;
     }
 
     /** Sets the expected version of every point in the next upsert or delete only. */
-    public Requests expecting(long version) {
+    public Requests withExpectedVersion(long version) {
         expectedVersion = version;
         return this;
     }
@@ -99,19 +99,19 @@ public final class Requests {
                 .knownIndex(knownIndex)
                 .groupId(UpsertEncoder.groupIdNullValue())
                 .pointsCount(vectors.length);
-        UnsafeBuffer components = new UnsafeBuffer(new byte[vectors.length * dimension * Float.BYTES]);
+        UnsafeBuffer vectorBytes = new UnsafeBuffer(new byte[vectors.length * dimension * Float.BYTES]);
         StringBuilder payloads = new StringBuilder();
         for (int i = 0; i < vectors.length; i++) {
             String payload = withPayload ? Long.toString(firstId + i) : "";
             payloads.append(payload);
             UpsertEncoder.PointsEncoder point = points.next();
-            point.id().most(0).least(firstId + i);
+            point.id().high(0).low(firstId + i);
             point.payloadLength(payload.length()).expectedVersion(expectedVersion);
             for (int c = 0; c < dimension; c++) {
-                components.putFloat((i * dimension + c) * Float.BYTES, vectors[i][c], ByteOrder.LITTLE_ENDIAN);
+                vectorBytes.putFloat((i * dimension + c) * Float.BYTES, vectors[i][c], ByteOrder.LITTLE_ENDIAN);
             }
         }
-        upsert.putVectors(components, 0, components.capacity());
+        upsert.putVectors(vectorBytes, 0, vectorBytes.capacity());
         byte[] payloadBytes = payloads.toString().getBytes(java.nio.charset.StandardCharsets.US_ASCII);
         upsert.putPayloads(payloadBytes, 0, payloadBytes.length);
         length = MessageHeaderEncoder.ENCODED_LENGTH + upsert.encodedLength();
@@ -133,7 +133,7 @@ public final class Requests {
                 .groupId(DeleteEncoder.groupIdNullValue())
                 .pointsCount(ids.length);
         for (long id : ids) {
-            points.next().expectedVersion(expectedVersion).id().most(0).least(id);
+            points.next().expectedVersion(expectedVersion).id().high(0).low(id);
         }
         length = MessageHeaderEncoder.ENCODED_LENGTH + delete.encodedLength();
         expectedVersion = UpsertView.ANY_VERSION;

@@ -12,7 +12,7 @@ class UpsertViewTest {
     private final UpsertView view = new UpsertView();
 
     @Test
-    void findsEveryIdVectorAndPayload() {
+    void readsIdsVectorsAndPayloads() {
         requests.upsert(5, 6, 4, 3, 98, true, new float[] {1, 2}, new float[] {3, 4}, new float[] {5, 6});
         view.wrap(requests.buffer(), 0);
         assertThat(view.count()).isEqualTo(3);
@@ -20,8 +20,8 @@ class UpsertViewTest {
         assertThat(view.fields().clientId()).isEqualTo(5);
         assertThat(view.fields().acknowledgedThrough()).isEqualTo(4);
         assertThat(view.isConsistent()).isTrue();
-        assertThat(view.idMost(2)).isZero();
-        assertThat(view.idLeast(2)).isEqualTo(100);
+        assertThat(view.idHigh(2)).isZero();
+        assertThat(view.idLow(2)).isEqualTo(100);
         assertThat(view.payloadLength(1)).isEqualTo(2);
         assertThat(view.payloadLength(2)).isEqualTo(3);
         assertThat(view.payloadsLength()).isEqualTo(7);
@@ -32,7 +32,7 @@ class UpsertViewTest {
     }
 
     @Test
-    void seesThatVectorsDoNotFitTheDimension() {
+    void detectsVectorLengthMismatch() {
         requests.upsert(1, 1, 0, 1, 1, false, new float[] {1, 2});
         int dimensionOffset = MessageHeaderEncoder.ENCODED_LENGTH + UpsertEncoder.dimensionEncodingOffset();
         requests.buffer().putInt(dimensionOffset, 3, ByteOrder.LITTLE_ENDIAN);
@@ -40,14 +40,14 @@ class UpsertViewTest {
     }
 
     @Test
-    void seesThatPayloadLengthsContradictThePayloads() {
-        for (int wrong : new int[] {-1, 3, Integer.MAX_VALUE}) {
+    void detectsPayloadLengthMismatch() {
+        for (int invalidLength : new int[] {-1, 3, Integer.MAX_VALUE}) {
             requests.upsert(1, 1, 0, 1, 10, true, new float[] {1}, new float[] {2});
             view.wrap(requests.buffer(), 0);
             assertThat(view.isConsistent()).isTrue();
-            int at = MessageHeaderEncoder.ENCODED_LENGTH + UpsertEncoder.BLOCK_LENGTH + 4 + 16;
-            requests.buffer().putInt(at, wrong, ByteOrder.LITTLE_ENDIAN);
-            assertThat(view.isConsistent()).as("payload length " + wrong).isFalse();
+            int position = MessageHeaderEncoder.ENCODED_LENGTH + UpsertEncoder.BLOCK_LENGTH + 4 + 16;
+            requests.buffer().putInt(position, invalidLength, ByteOrder.LITTLE_ENDIAN);
+            assertThat(view.isConsistent()).as("payload length " + invalidLength).isFalse();
         }
     }
 }

@@ -6,24 +6,24 @@ import org.junit.jupiter.api.Test;
 
 class AppliedEffectsTest {
     @Test
-    void remembersTheLastEntriesAndSaysFromWhichOn() {
+    void tracksRecentEntriesAndReportsFirstAvailableIndex() {
         AppliedEffects effects = new AppliedEffects();
-        assertThat(effects.firstKnown(0)).isOne();
-        effects.note(1, true);
-        effects.note(2, false);
-        assertThat(effects.changed(1)).isTrue();
-        assertThat(effects.changed(2)).isFalse();
+        assertThat(effects.firstAvailableIndex(0)).isOne();
+        effects.record(1, true);
+        effects.record(2, false);
+        assertThat(effects.hadEffect(1)).isTrue();
+        assertThat(effects.hadEffect(2)).isFalse();
 
         effects.reset(1000);
-        assertThat(effects.firstKnown(1000)).isEqualTo(1001);
+        assertThat(effects.firstAvailableIndex(1000)).isEqualTo(1001);
         long end = 1000L + AppliedEffects.CAPACITY;
         for (long index = 1001; index <= end; index++) {
-            effects.note(index, index % 3 == 0);
+            effects.record(index, index % 3 == 0);
         }
-        long first = effects.firstKnown(end);
+        long first = effects.firstAvailableIndex(end);
         assertThat(first).isBetween(end - AppliedEffects.CAPACITY + 2, end - 1000);
         for (long index = first; index <= end; index++) {
-            if (effects.changed(index) != (index % 3 == 0)) {
+            if (effects.hadEffect(index) != (index % 3 == 0)) {
                 assertThat(index).as("index with an incorrect effect bit").isNegative();
             }
         }

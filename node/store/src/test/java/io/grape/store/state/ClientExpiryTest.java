@@ -22,11 +22,11 @@ class ClientExpiryTest {
     Path directory;
 
     private final Requests requests = new Requests();
-    private StateMachines state;
+    private StateMachineFixture state;
 
     @BeforeEach
     void open() {
-        state = new StateMachines(directory, MAX_CLIENTS);
+        state = new StateMachineFixture(directory, MAX_CLIENTS);
         state.apply(requests.create(1, 1, "c", 1, Metric.DOT));
     }
 
@@ -37,7 +37,7 @@ class ClientExpiryTest {
 
     /** Applies a single-point write with the given known index. */
     private String write(long client, long sequence, long knownIndex) {
-        return state.apply(requests.knowing(knownIndex).upsert(client, sequence, 0, 1, 100 + sequence, false, VECTOR));
+        return state.apply(requests.withKnownIndex(knownIndex).upsert(client, sequence, 0, 1, 100 + sequence, false, VECTOR));
     }
 
     private void advance(long elapsedMs) {
@@ -45,7 +45,7 @@ class ClientExpiryTest {
     }
 
     @Test
-    void aClientThatWroteNothingForLongIsForgotten() {
+    void idleClientIsEvicted() {
         write(2, 1, 1);
         advance(400);
         advance(400);
@@ -60,7 +60,7 @@ class ClientExpiryTest {
     }
 
     @Test
-    void aCopyOfAWriteOfAForgottenClientIsRefusedAlsoForSequenceOne() {
+    void retryFromEvictedClientIsRejectedEvenForFirstSequence() {
         assertThat(write(2, 1, 1)).isEqualTo("1: 1 at 2");
         assertThat(write(2, 2, 1)).isEqualTo("2: 1 at 3");
         advance(500);
@@ -71,7 +71,7 @@ class ClientExpiryTest {
     }
 
     @Test
-    void aNewWriteOfAForgottenClientThatHasHeardOfANewerIndexIsApplied() {
+    void newWriteFromEvictedClientIsAppliedWithRecentKnownIndex() {
         write(2, 1, 1);
         advance(500);
         advance(500);
@@ -84,19 +84,19 @@ class ClientExpiryTest {
     }
 
     @Test
-    void theClientThatWroteLongestAgoGivesWayToANewOneAndItsCopiesAreRefused() {
+    void fullTableEvictsLeastRecentClientAndRejectsItsRetries() {
         write(2, 1, 1);
         write(3, 1, 1);
         assertThat(write(4, 1, 3)).isEqualTo("1: 1 at 4");
         assertThat(state.machine.clientCount()).isEqualTo(MAX_CLIENTS);
         // Client 4 evicted client 1, which created the collection at index 1 with known index 0.
-        assertThat(state.apply(requests.knowing(0).create(1, 1, "c", 1, Metric.DOT)))
+        assertThat(state.apply(requests.withKnownIndex(0).create(1, 1, "c", 1, Metric.DOT)))
                 .isEqualTo("1: SESSION_EXPIRED");
         assertThat(write(2, 1, 1)).isEqualTo("1: 1 at 2 again");
     }
 
     @Test
-    void aClientForWhichAnotherGivesWayNeedNotHaveHeardOfThatOnesWrites() {
+    void newClientIsNotRejectedByEvictionItCauses() {
         write(1, 2, 1);
         write(2, 1, 1);
         write(3, 1, 1);
@@ -106,7 +106,7 @@ class ClientExpiryTest {
     }
 
     @Test
-    void aClientThatDoesNotSayWhatItHeardOfIsRefusedOnceSomeoneWasForgotten() {
+    void clientWithoutKnownIndexIsRejectedAfterAnyEviction() {
         assertThat(write(2, 1, Long.MIN_VALUE)).isEqualTo("1: 1 at 2");
         advance(500);
         advance(500);
@@ -114,7 +114,7 @@ class ClientExpiryTest {
     }
 
     @Test
-    void oneEntryCannotMakeEveryClientForgottenWhateverItSays() {
+    void singleTimeAdvanceCannotEvictAllClients() {
         write(2, 1, 1);
         advance(Long.MAX_VALUE);
         assertThat(state.machine.clientCount()).isEqualTo(2);
@@ -126,46 +126,46 @@ class ClientExpiryTest {
     }
 
     @Test
-    void theHashShowsEveryDifferenceInWhatClientsAreRemembered() {
-        try (StateMachines other = new StateMachines(directory.resolve("other"), MAX_CLIENTS)) {
-            other.apply(requests.knowing(0).create(1, 1, "c", 1, Metric.DOT));
+    void stateHashCoversDeduplicationWindows() {
+        try (StateMachineFixture other = new StateMachineFixture(directory.resolve("other"), MAX_CLIENTS)) {
+            other.apply(requests.withKnownIndex(0).create(1, 1, "c", 1, Metric.DOT));
             assertThat(state.hash()).isEqualTo(other.hash());
             // These writes are rejected, so only the deduplication state differs.
-            state.apply(requests.knowing(0).drop(5, 1, 99));
-            other.apply(requests.knowing(0).drop(6, 1, 99));
+            state.apply(requests.withKnownIndex(0).drop(5, 1, 99));
+            other.apply(requests.withKnownIndex(0).drop(6, 1, 99));
             assertThat(state.hash()).isNotEqualTo(other.hash());
-            state.apply(requests.knowing(0).drop(6, 1, 99));
-            other.apply(requests.knowing(0).drop(5, 1, 99));
+            state.apply(requests.withKnownIndex(0).drop(6, 1, 99));
+            other.apply(requests.withKnownIndex(0).drop(5, 1, 99));
             assertThat(state.hash()).isNotEqualTo(other.hash());
         }
     }
 
     @Test
-    void theHashShowsTheTimeThatPassedAndWhatWasForgotten() {
-        ClientTable table = new ClientTable(1);
+    void hashCoversReplicatedTimeAndEvictions() {
+        DeduplicationTable table = new DeduplicationTable(1);
         long empty = table.hash();
-        table.advance(10, EXPIRY_MS);
+        table.advanceTime(10, EXPIRY_MS);
         long later = table.hash();
         assertThat(later).isNotEqualTo(empty);
-        ClientWindow window = table.window(1, 0);
+        DeduplicationWindow window = table.beginUpdate(1, 0);
         assertThat(window).isNotNull();
-        table.changed(window, 7);
-        table.advance(500, EXPIRY_MS);
-        table.advance(500, EXPIRY_MS);
+        table.endUpdate(window, 7);
+        table.advanceTime(500, EXPIRY_MS);
+        table.advanceTime(500, EXPIRY_MS);
         assertThat(table.size()).isZero();
-        ClientTable withoutClients = new ClientTable(1);
-        withoutClients.advance(10, EXPIRY_MS);
+        DeduplicationTable withoutClients = new DeduplicationTable(1);
+        withoutClients.advanceTime(10, EXPIRY_MS);
         assertThat(withoutClients.hash()).isEqualTo(later);
-        withoutClients.advance(500, EXPIRY_MS);
-        withoutClients.advance(500, EXPIRY_MS);
+        withoutClients.advanceTime(500, EXPIRY_MS);
+        withoutClients.advanceTime(500, EXPIRY_MS);
         assertThat(withoutClients.timeMs()).isEqualTo(table.timeMs());
         assertThat(withoutClients.hash()).isNotEqualTo(table.hash());
     }
 
     @Test
-    void theHashIsThatOfAReplicaThatReadTheStateAndWentOn() {
-        try (StateMachines other = new StateMachines(directory.resolve("other"), MAX_CLIENTS)) {
-            other.apply(requests.knowing(0).create(1, 1, "c", 1, Metric.DOT));
+    void replicaHashesStayEqualAcrossEvictions() {
+        try (StateMachineFixture other = new StateMachineFixture(directory.resolve("other"), MAX_CLIENTS)) {
+            other.apply(requests.withKnownIndex(0).create(1, 1, "c", 1, Metric.DOT));
             for (int client = 2; client < 9; client++) {
                 write(client, 1, state.index());
                 other.apply(requests);
@@ -176,55 +176,55 @@ class ClientExpiryTest {
         }
     }
 
-    private static ClientTable writtenToBy(long firstClient, int clients) {
-        ClientTable table = new ClientTable(clients);
+    private static DeduplicationTable tableWithClients(long firstClient, int clients) {
+        DeduplicationTable table = new DeduplicationTable(clients);
         for (int i = 0; i < clients; i++) {
-            ClientWindow window = table.window(firstClient + i, i);
+            DeduplicationWindow window = table.beginUpdate(firstClient + i, i);
             assertThat(window).isNotNull();
             window.put(1, i + 1, 1, (short) 0);
-            table.changed(window, i + 1);
+            table.endUpdate(window, i + 1);
         }
         return table;
     }
 
     /** The source group's clients could fill the table even though they may never write to this group. */
     @Test
-    void clientsThatComeWithAShardPushNobodyOutWhoWritesHere() {
-        ClientTable table = writtenToBy(1, 3);
-        writtenToBy(11, 3)
+    void migratedClientsDoNotEvictLocalClients() {
+        DeduplicationTable table = tableWithClients(1, 3);
+        tableWithClients(11, 3)
                 .forEach((client, window, length) -> table.merge(
                         client,
                         ByteBuffer.wrap(window.byteArray(), 0, length).slice().order(ByteOrder.LITTLE_ENDIAN),
                         10));
         assertThat(table.size()).isEqualTo(3);
         for (long client = 1; client <= 3; client++) {
-            ClientWindow window = table.window(client, client);
+            DeduplicationWindow window = table.beginUpdate(client, client);
             assertThat(window)
                     .as("window of local client %s", client)
                     .isNotNull();
             assertThat(window.isNew(client)).isTrue();
-            table.changed(window, 10 + client);
+            table.endUpdate(window, 10 + client);
         }
     }
 
     @Test
-    void whatIsWrittenDownIsReadBackWithTheSameHash() {
-        ClientTable table = new ClientTable(2);
+    void encodingRoundTripPreservesHash() {
+        DeduplicationTable table = new DeduplicationTable(2);
         for (long client = 1; client <= 4; client++) {
-            ClientWindow window = table.window(client, client);
+            DeduplicationWindow window = table.beginUpdate(client, client);
             assertThat(window).isNotNull();
             window.put(client, client, 3, (short) client);
-            table.changed(window, client);
-            table.advance(10, EXPIRY_MS);
+            table.endUpdate(window, client);
+            table.advanceTime(10, EXPIRY_MS);
         }
         ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
         int end = table.encode(bytes, 5);
-        ClientTable read = new ClientTable(2);
-        read.decode(ByteBuffer.wrap(bytes.byteArray(), 5, end - 5).slice().order(ByteOrder.LITTLE_ENDIAN));
-        assertThat(read.hash()).isEqualTo(table.hash());
-        assertThat(read.size()).isEqualTo(2);
-        assertThat(read.forgottenThrough()).isEqualTo(table.forgottenThrough()).isEqualTo(2);
-        assertThat(read.timeMs()).isEqualTo(40);
-        assertThat(read.window(4, 4).holds(4)).isTrue();
+        DeduplicationTable decoded = new DeduplicationTable(2);
+        decoded.decode(ByteBuffer.wrap(bytes.byteArray(), 5, end - 5).slice().order(ByteOrder.LITTLE_ENDIAN));
+        assertThat(decoded.hash()).isEqualTo(table.hash());
+        assertThat(decoded.size()).isEqualTo(2);
+        assertThat(decoded.evictedThrough()).isEqualTo(table.evictedThrough()).isEqualTo(2);
+        assertThat(decoded.timeMs()).isEqualTo(40);
+        assertThat(decoded.beginUpdate(4, 4).contains(4)).isTrue();
     }
 }

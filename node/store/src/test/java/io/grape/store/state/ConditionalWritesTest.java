@@ -23,11 +23,11 @@ class ConditionalWritesTest {
     Path directory;
 
     private final Requests requests = new Requests();
-    private StateMachines state;
+    private StateMachineFixture state;
 
     @BeforeEach
     void open() {
-        state = new StateMachines(directory, 10);
+        state = new StateMachineFixture(directory, 10);
         state.apply(requests.create(1, 1, "c", 1, Metric.DOT));
     }
 
@@ -37,15 +37,15 @@ class ConditionalWritesTest {
     }
 
     private String upsert(long sequence, long expected, long id, float[]... vectors) {
-        return state.apply(requests.expecting(expected).upsert(1, sequence, 0, 1, id, false, vectors));
+        return state.apply(requests.withExpectedVersion(expected).upsert(1, sequence, 0, 1, id, false, vectors));
     }
 
     private String delete(long sequence, long expected, long... ids) {
-        return state.apply(requests.expecting(expected).delete(1, sequence, 1, ids));
+        return state.apply(requests.withExpectedVersion(expected).delete(1, sequence, 1, ids));
     }
 
     @Test
-    void aPointIsInsertedOnlyIfItIsAbsent() {
+    void insertIfAbsentRejectsExistingPoint() {
         assertThat(upsert(2, UpsertView.ABSENT_VERSION, 10, A)).isEqualTo("2: 1 at 2");
         assertThat(upsert(3, UpsertView.ABSENT_VERSION, 10, B)).isEqualTo("3: point 0 has 2");
         assertThat(delete(4, UpsertView.ANY_VERSION, 10)).isEqualTo("4: 1 at 4");
@@ -53,7 +53,7 @@ class ConditionalWritesTest {
     }
 
     @Test
-    void aPointIsReplacedOnlyInTheVersionThatWasRead() {
+    void upsertRequiresMatchingVersion() {
         upsert(2, UpsertView.ANY_VERSION, 10, A);
         assertThat(upsert(3, 2, 10, B)).isEqualTo("3: 1 at 3");
         assertThat(upsert(4, 2, 10, A)).isEqualTo("4: point 0 has 3");
@@ -61,7 +61,7 @@ class ConditionalWritesTest {
     }
 
     @Test
-    void aPointIsRemovedOnlyInTheVersionThatWasRead() {
+    void deleteRequiresMatchingVersion() {
         upsert(2, UpsertView.ANY_VERSION, 10, A);
         assertThat(delete(3, 1, 10)).isEqualTo("3: point 0 has 2");
         assertThat(state.machine.catalog().points()).isOne();
@@ -71,7 +71,7 @@ class ConditionalWritesTest {
     }
 
     @Test
-    void ofABatchAllConditionsHoldOrNothingChanges() {
+    void oneFailedConditionRejectsWholeBatch() {
         upsert(2, UpsertView.ANY_VERSION, 11, A);
         assertThat(upsert(3, UpsertView.ABSENT_VERSION, 10, A, B, B)).isEqualTo("3: point 1 has 2");
         assertThat(state.machine.catalog().points()).isOne();
@@ -81,13 +81,13 @@ class ConditionalWritesTest {
     }
 
     @Test
-    void aBatchThatNamesAPointTwiceIsJudgedByTheStateBeforeIt() {
+    void repeatedPointIsCheckedAgainstStateBeforeBatch() {
         upsert(2, UpsertView.ANY_VERSION, 10, A);
         assertThat(delete(3, 2, 10, 10)).isEqualTo("3: 1 at 3");
     }
 
     @Test
-    void aRefusalIsRememberedAlthoughTheConditionWouldHoldNow() {
+    void retryReplaysRejectionEvenIfConditionNowHolds() {
         upsert(2, UpsertView.ANY_VERSION, 10, A);
         assertThat(delete(3, 7, 10)).isEqualTo("3: point 0 has 2");
         upsert(4, UpsertView.ABSENT_VERSION, 20, A);
@@ -98,50 +98,50 @@ class ConditionalWritesTest {
     }
 
     @Test
-    void aSuccessIsRememberedAlthoughTheConditionWouldNotHoldNow() {
+    void retryReplaysSuccessEvenIfConditionNowFails() {
         upsert(2, UpsertView.ABSENT_VERSION, 10, A);
         assertThat(upsert(2, UpsertView.ABSENT_VERSION, 10, A)).isEqualTo("2: 1 at 2 again");
     }
 
     @Test
-    void conditionsFollowACollectionThatIsDroppedAndMadeAgain() {
+    void conditionsUseNewStoreAfterCollectionIsRecreated() {
         upsert(2, UpsertView.ABSENT_VERSION, 10, A);
         state.apply(requests.drop(1, 3, 1));
         state.apply(requests.create(1, 4, "c", 1, Metric.DOT));
-        String reply = state.apply(requests.expecting(UpsertView.ABSENT_VERSION).upsert(1, 5, 0, 2, 10, false, A));
+        String reply = state.apply(requests.withExpectedVersion(UpsertView.ABSENT_VERSION).upsert(1, 5, 0, 2, 10, false, A));
         assertThat(reply).isEqualTo("5: 1 at 5");
     }
 
     @Test
-    void writesOfTheOlderSchemaHaveNoConditions() {
+    void schemaV1WritesAreUnconditional() {
         upsert(2, UpsertView.ANY_VERSION, 10, A);
-        UnsafeBuffer old = olderDelete(3, 10);
-        state.machine.apply(3, (short) 1, old, 0, old.capacity());
+        UnsafeBuffer message = encodeV1Delete(3, 10);
+        state.machine.apply(3, (short) 1, message, 0, message.capacity());
         assertThat(state.replies.getLast()).isEqualTo("3: 1 at 3");
     }
 
     /** Encodes a delete with the shorter blocks of schema version 1. */
-    private UnsafeBuffer olderDelete(long sequence, long id) {
-        requests.expecting(99).delete(1, sequence, 1, id);
+    private UnsafeBuffer encodeV1Delete(long sequence, long id) {
+        requests.withExpectedVersion(99).delete(1, sequence, 1, id);
         int header = 8;
         int block = DeleteEncoder.knownIndexEncodingOffset();
         int element = DeleteEncoder.PointsEncoder.expectedVersionEncodingOffset();
-        UnsafeBuffer old = new UnsafeBuffer(new byte[header + block + 4 + element]);
-        old.putBytes(0, requests.buffer(), 0, header + block);
-        old.putBytes(header + block, requests.buffer(), header + DeleteEncoder.BLOCK_LENGTH, 4 + element);
-        old.putShort(0, (short) block, ByteOrder.LITTLE_ENDIAN);
-        old.putShort(6, (short) 1, ByteOrder.LITTLE_ENDIAN);
-        old.putShort(header + block, (short) element, ByteOrder.LITTLE_ENDIAN);
-        return old;
+        UnsafeBuffer message = new UnsafeBuffer(new byte[header + block + 4 + element]);
+        message.putBytes(0, requests.buffer(), 0, header + block);
+        message.putBytes(header + block, requests.buffer(), header + DeleteEncoder.BLOCK_LENGTH, 4 + element);
+        message.putShort(0, (short) block, ByteOrder.LITTLE_ENDIAN);
+        message.putShort(6, (short) 1, ByteOrder.LITTLE_ENDIAN);
+        message.putShort(header + block, (short) element, ByteOrder.LITTLE_ENDIAN);
+        return message;
     }
 
     @Test
-    void theViewKnowsWhatAVersionCanBe() {
-        requests.expecting(7).upsert(1, 1, 0, 1, 1, false, A);
+    void upsertViewValidatesExpectedVersions() {
+        requests.withExpectedVersion(7).upsert(1, 1, 0, 1, 1, false, A);
         UpsertView view = new UpsertView().wrap(requests.buffer(), 0);
         assertThat(view.expectedVersion(0)).isEqualTo(7);
         assertThat(view.isConsistent()).isTrue();
-        requests.expecting(-2).upsert(1, 1, 0, 1, 1, false, A);
+        requests.withExpectedVersion(-2).upsert(1, 1, 0, 1, 1, false, A);
         assertThat(view.wrap(requests.buffer(), 0).isConsistent()).isFalse();
         requests.buffer().putShort(6, (short) 1, ByteOrder.LITTLE_ENDIAN);
         assertThat(view.wrap(requests.buffer(), 0).expectedVersion(0)).isEqualTo(UpsertView.ANY_VERSION);

@@ -30,20 +30,20 @@ class ExactlyOnceStateProperty {
     private final Requests requests = new Requests();
 
     /** Records the responses of one replica. */
-    private static final class Answers implements Replies {
+    private static final class RecordingReplies implements Replies {
         private final List<String> lines = new ArrayList<>();
-        private long writtenAt;
-        private boolean again;
+        private long writtenIndex;
+        private boolean wasDuplicate;
 
         @Override
         public void written(long session, long correlation, long index, int changed, boolean duplicate) {
             lines.add(correlation + " written at " + index);
-            writtenAt = index;
-            again = duplicate;
+            writtenIndex = index;
+            wasDuplicate = duplicate;
         }
 
         @Override
-        public void refused(long session, long correlation, ErrorCode code) {
+        public void rejected(long session, long correlation, ErrorCode code) {
             lines.add(correlation + " " + code);
         }
     }
@@ -51,10 +51,10 @@ class ExactlyOnceStateProperty {
     @SeededTest(cases = 150)
     void noWriteIsAppliedTwiceAndReplicasAgree(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        Answers answers = new Answers();
-        Answers others = new Answers();
-        StateMachine machine = machine(answers);
-        StateMachine other = machine(others);
+        RecordingReplies responses = new RecordingReplies();
+        RecordingReplies otherResponses = new RecordingReplies();
+        StateMachine machine = machine(responses);
+        StateMachine other = machine(otherResponses);
         Map<Long, Long> nextSequence = new HashMap<>();
         List<Write> sent = new ArrayList<>();
         Map<Write, Long> applied = new HashMap<>();
@@ -66,30 +66,30 @@ class ExactlyOnceStateProperty {
                 apply(machine, other, index);
                 continue;
             }
-            boolean repeats = !sent.isEmpty() && random.nextInt(3) == 0;
-            Write write = repeats ? sent.get(random.nextInt(sent.size())) : fresh(random, nextSequence, index);
-            if (!repeats) {
+            boolean isRetry = !sent.isEmpty() && random.nextInt(3) == 0;
+            Write write = isRetry ? sent.get(random.nextInt(sent.size())) : newWrite(random, nextSequence, index);
+            if (!isRetry) {
                 sent.add(write);
             }
-            requests.knowing(write.knownIndex()).create(write.client(), write.sequence(), "c", 1, Metric.DOT);
-            answers.writtenAt = 0;
+            requests.withKnownIndex(write.knownIndex()).create(write.client(), write.sequence(), "c", 1, Metric.DOT);
+            responses.writtenIndex = 0;
             apply(machine, other, index);
-            if (!repeats && write.knownIndex() == index - 1) {
-                assertThat(answers.writtenAt)
+            if (!isRetry && write.knownIndex() == index - 1) {
+                assertThat(responses.writtenIndex)
                         .as("an up-to-date client is never rejected")
                         .isEqualTo(index);
             }
-            if (answers.writtenAt != 0) {
-                Long before = applied.putIfAbsent(write, answers.writtenAt);
-                assertThat(answers.again).isEqualTo(before != null);
-                assertThat(answers.writtenAt).isEqualTo(before != null ? before : index);
+            if (responses.writtenIndex != 0) {
+                Long firstIndex = applied.putIfAbsent(write, responses.writtenIndex);
+                assertThat(responses.wasDuplicate).isEqualTo(firstIndex != null);
+                assertThat(responses.writtenIndex).isEqualTo(firstIndex != null ? firstIndex : index);
             }
         }
-        assertThat(others.lines).isEqualTo(answers.lines);
+        assertThat(otherResponses.lines).isEqualTo(responses.lines);
         assertThat(hash(machine)).isEqualTo(hash(other));
     }
 
-    private static Write fresh(SplittableRandom random, Map<Long, Long> nextSequence, long index) {
+    private static Write newWrite(SplittableRandom random, Map<Long, Long> nextSequence, long index) {
         long client = 1 + random.nextInt(CLIENTS);
         long sequence = nextSequence.merge(client, 1L, Long::sum);
         long knownIndex = random.nextBoolean() ? index - 1 : Math.max(0, index - 1 - random.nextInt(60));
@@ -97,8 +97,8 @@ class ExactlyOnceStateProperty {
     }
 
     private static StateMachine machine(Replies replies) {
-        StoreFactory none = (id, dimension, metric) -> new NoPoints();
-        return new StateMachine(none, replies, MAX_CLIENTS, 1);
+        StoreFactory emptyStores = (id, dimension, metric) -> new EmptyStore();
+        return new StateMachine(emptyStores, replies, MAX_CLIENTS, 1);
     }
 
     private void apply(StateMachine machine, StateMachine other, long index) {

@@ -15,13 +15,13 @@ class StateLimitsTest {
 
     private final Requests requests = new Requests();
 
-    private String create(StateMachines state, long client) {
-        return state.apply(requests.knowing(state.index()).create(client, 1, "c" + client, 1, Metric.DOT));
+    private String create(StateMachineFixture state, long client) {
+        return state.apply(requests.withKnownIndex(state.index()).create(client, 1, "c" + client, 1, Metric.DOT));
     }
 
     @Test
-    void limitsCountFromTheirEntryOnAndTakeNothingAway() {
-        try (StateMachines state = new StateMachines(directory, 10)) {
+    void limitsApplyFromTheirEntryAndKeepExistingState() {
+        try (StateMachineFixture state = new StateMachineFixture(directory, 10)) {
             create(state, 1);
             create(state, 2);
             state.apply(requests.limits(1, 1));
@@ -38,13 +38,13 @@ class StateLimitsTest {
     }
 
     @Test
-    void limitsArePartOfTheHashAndOfWhatIsSaved() {
-        try (StateMachines first = new StateMachines(directory, 10);
-                StateMachines second = new StateMachines(directory, 10)) {
+    void limitsAreHashedAndSaved() {
+        try (StateMachineFixture first = new StateMachineFixture(directory, 10);
+                StateMachineFixture second = new StateMachineFixture(directory, 10)) {
             first.apply(requests.limits(1, 7));
             assertThat(second.hash()).isNotEqualTo(first.hash());
 
-            second.machine.load(0, first.machine.save(), _ -> NoStore.INSTANCE);
+            second.machine.load(0, first.machine.save(), _ -> PlaceholderStore.INSTANCE);
 
             assertThat(second.hash()).isEqualTo(first.hash());
             create(second, 1);
@@ -54,13 +54,13 @@ class StateLimitsTest {
     }
 
     @Test
-    void aStateFromBeforeThereWereLimitsHasThoseOfANewLog() {
-        try (StateMachines state = new StateMachines(directory, 10)) {
+    void version3StateLoadsWithInitialLimits() {
+        try (StateMachineFixture state = new StateMachineFixture(directory, 10)) {
             byte[] saved = state.machine.save();
             byte[] older = Arrays.copyOf(saved, saved.length - 2 * Integer.BYTES);
             older[Integer.BYTES] = 3;
 
-            state.machine.load(0, older, _ -> NoStore.INSTANCE);
+            state.machine.load(0, older, _ -> PlaceholderStore.INSTANCE);
 
             assertThat(state.machine.limits()).isEqualTo(new StateLimits(4096, 64));
         }

@@ -11,7 +11,7 @@ import io.grape.codecs.sbe.Metric;
 import io.grape.store.request.Requests;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.model.VectorShape;
+import io.grape.vectors.model.VectorParams;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,22 +46,22 @@ class StateMachineTest {
     private StateMachine machine(String name, List<String> log) {
         Replies recorder = new Replies() {
             @Override
-            public void written(long session, long correlation, long at, int changed, boolean duplicate) {
-                log.add(correlation + ": " + changed + " at " + at + (duplicate ? " again" : ""));
+            public void written(long session, long correlation, long entryIndex, int changed, boolean duplicate) {
+                log.add(correlation + ": " + changed + " at " + entryIndex + (duplicate ? " again" : ""));
             }
 
             @Override
-            public void refused(long session, long correlation, ErrorCode code) {
+            public void rejected(long session, long correlation, ErrorCode code) {
                 log.add(correlation + ": " + code);
             }
         };
         StoreFactory stores = (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                directory.resolve(name + id), new VectorShape(dimension, Shapes.metric(metric)), 1L << 30)));
+                directory.resolve(name + id), new VectorParams(dimension, WireConversions.metric(metric)), 1L << 30)));
         return new StateMachine(stores, recorder, 100, MAX_COLLECTIONS);
     }
 
     @Test
-    void aRepeatedWriteIsAppliedOnceAndAnsweredAsTheFirstTime() {
+    void retriedWriteIsAppliedOnceAndGetsOriginalResponse() {
         apply(requests.create(1, 1, "c", 2, Metric.DOT));
         apply(requests.upsert(1, 2, 1, 1, 10, true, new float[] {1, 2}));
         apply(requests.upsert(1, 2, 1, 1, 10, true, new float[] {9, 9}));
@@ -71,7 +71,7 @@ class StateMachineTest {
     }
 
     @Test
-    void aLateCopyOfAnAnsweredWriteDoesNothingAndSaysNothing() {
+    void lateDuplicateOfAcknowledgedWriteIsIgnored() {
         apply(requests.create(1, 1, "c", 2, Metric.DOT));
         apply(requests.upsert(1, 2, 1, 1, 10, false, new float[] {1, 2}));
         apply(requests.upsert(1, 3, 2, 1, 10, false, new float[] {3, 4}));
@@ -82,7 +82,7 @@ class StateMachineTest {
     }
 
     @Test
-    void aSequenceThatOvertookAnotherDoesNotSwallowIt() {
+    void outOfOrderSequencesAreAllApplied() {
         apply(requests.create(1, 1, "c", 2, Metric.DOT));
         apply(requests.upsert(1, 3, 1, 1, 30, false, new float[] {3, 3}));
         apply(requests.upsert(1, 2, 1, 1, 20, false, new float[] {2, 2}));
@@ -91,17 +91,17 @@ class StateMachineTest {
     }
 
     @Test
-    void aSequenceBeyondTheWindowIsRefusedAndNotRemembered() {
+    void sequenceBeyondWindowIsRejectedAndNotRecorded() {
         apply(requests.create(1, 1, "c", 2, Metric.DOT));
-        long beyond = ClientWindow.LENGTH + 1;
-        apply(requests.upsert(1, beyond, 0, 1, 1, false, new float[] {1, 1}));
-        apply(requests.upsert(1, beyond, 1, 1, 1, false, new float[] {1, 1}));
+        long outOfWindow = DeduplicationWindow.LENGTH + 1;
+        apply(requests.upsert(1, outOfWindow, 0, 1, 1, false, new float[] {1, 1}));
+        apply(requests.upsert(1, outOfWindow, 1, 1, 1, false, new float[] {1, 1}));
         assertThat(replies)
-                .containsExactly("1: 1 at 1", beyond + ": SEQUENCE_OUT_OF_WINDOW", beyond + ": 1 at " + index);
+                .containsExactly("1: 1 at 1", outOfWindow + ": SEQUENCE_OUT_OF_WINDOW", outOfWindow + ": 1 at " + index);
     }
 
     @Test
-    void aRefusedWriteIsRefusedAgainAlthoughItCouldSucceedNow() {
+    void retryReplaysRejectionEvenIfWriteCouldNowSucceed() {
         apply(requests.upsert(1, 1, 0, 1, 1, false, new float[] {1, 1}));
         apply(requests.create(2, 1, "c", 2, Metric.DOT));
         apply(requests.upsert(1, 1, 0, 1, 1, false, new float[] {1, 1}));
@@ -113,7 +113,7 @@ class StateMachineTest {
     }
 
     @Test
-    void collectionsAreMadeOnceLimitedAndDropped() {
+    void collectionCreationIsIdempotentAndLimitedUntilDrop() {
         apply(requests.create(1, 1, "a", 2, Metric.DOT));
         apply(requests.create(1, 2, "a", 2, Metric.DOT));
         apply(requests.create(1, 3, "a", 2, Metric.COSINE));
@@ -137,7 +137,7 @@ class StateMachineTest {
     }
 
     @Test
-    void deleteCountsWhatWasThere() {
+    void deleteCountsOnlyExistingPoints() {
         apply(requests.create(1, 1, "c", 1, Metric.DOT));
         apply(requests.upsert(1, 2, 0, 1, 1, false, new float[] {1}, new float[] {2}));
         apply(requests.delete(1, 3, 1, 2, 3));
@@ -147,7 +147,7 @@ class StateMachineTest {
     }
 
     @Test
-    void aCommandOfANewerVersionStopsTheReplicaInsteadOfBeingSkipped() {
+    void unknownCommandStopsReplica() {
         GetEncoder get = new GetEncoder();
         get.wrapAndApplyHeader(requests.buffer(), 0, new MessageHeaderEncoder());
         assertThatThrownBy(() -> machine.apply(1, EntryType.COMMAND.value(), requests.buffer(), 0, 64))
@@ -156,10 +156,10 @@ class StateMachineTest {
     }
 
     @Test
-    void replicasThatAppliedTheSameEntriesHaveTheSameHash() {
+    void sameEntriesProduceSameHash() {
         List<String> otherReplies = new ArrayList<>();
-        StateSample mine = new StateSample();
-        StateSample others = new StateSample();
+        StateSample sample = new StateSample();
+        StateSample otherSample = new StateSample();
         try (StateMachine other = machine("b", otherReplies)) {
             Random random = new Random(11);
             applyBoth(other, requests.create(1, 1, "c", 4, Metric.DOT));
@@ -171,16 +171,16 @@ class StateMachineTest {
                     applyBoth(other, requests.upsert(1, sequence, 0, 1, random.nextInt(50), true, vector));
                 }
             }
-            assertThat(machine.sample(mine)).isTrue();
-            assertThat(other.sample(others)).isTrue();
-            assertThat(mine.appliedIndex()).isEqualTo(index).isEqualTo(others.appliedIndex());
-            assertThat(mine.hash()).isEqualTo(others.hash()).isNotZero();
-            assertThat(mine.points()).isEqualTo(others.points()).isPositive();
+            assertThat(machine.sample(sample)).isTrue();
+            assertThat(other.sample(otherSample)).isTrue();
+            assertThat(sample.appliedIndex()).isEqualTo(index).isEqualTo(otherSample.appliedIndex());
+            assertThat(sample.hash()).isEqualTo(otherSample.hash()).isNotZero();
+            assertThat(sample.points()).isEqualTo(otherSample.points()).isPositive();
             assertThat(replies).isEqualTo(otherReplies);
 
             apply(requests.upsert(2, 1, 0, 1, 999, false, new float[] {1, 1, 1, 1}));
-            machine.sample(mine);
-            assertThat(mine.hash()).isNotEqualTo(others.hash());
+            machine.sample(sample);
+            assertThat(sample.hash()).isNotEqualTo(otherSample.hash());
         }
     }
 
@@ -199,11 +199,11 @@ class StateMachineTest {
         try (var reader = collection.store().newReader()) {
             assertThat(reader.get(0, id)).isTrue();
             UnsafeBuffer vector = new UnsafeBuffer(reader.vector());
-            float[] components = new float[collection.dimension()];
-            for (int i = 0; i < components.length; i++) {
-                components[i] = vector.getFloat(i * Float.BYTES);
+            float[] values = new float[collection.dimension()];
+            for (int i = 0; i < values.length; i++) {
+                values[i] = vector.getFloat(i * Float.BYTES);
             }
-            return components;
+            return values;
         }
     }
 }

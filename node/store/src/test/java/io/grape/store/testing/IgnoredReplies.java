@@ -9,5 +9,5 @@ public final class IgnoredReplies implements Replies {
     public void written(long sessionId, long correlationId, long index, int changed, boolean duplicate) {}
 
     @Override
-    public void refused(long sessionId, long correlationId, ErrorCode code) {}
+    public void rejected(long sessionId, long correlationId, ErrorCode code) {}
 }

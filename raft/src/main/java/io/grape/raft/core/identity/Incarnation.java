@@ -14,24 +14,24 @@ import io.grape.platform.HotPath;
  * same count, which occur when a directory is restored from an earlier copy.
  */
 public final class Incarnation {
-    private static final int DRAWN_SHIFT = Integer.SIZE;
-    private static final long START_MASK = 0xFFFF_FFFFL;
+    private static final int NONCE_SHIFT = Integer.SIZE;
+    private static final long START_COUNT_MASK = 0xFFFF_FFFFL;
 
     private Incarnation() {}
 
     /**
      * Returns the encoded incarnation.
      *
-     * @param start number of starts on this data directory, at most 2^32 - 1
-     * @param random random value generated at startup; the sign bit is ignored
+     * @param startCount number of starts on this data directory, at most 2^32 - 1
+     * @param nonce random value generated at startup; the sign bit is ignored
      */
-    public static long of(long start, int random) {
-        return (long) (random & Integer.MAX_VALUE) << DRAWN_SHIFT | (start & START_MASK);
+    public static long of(long startCount, int nonce) {
+        return (long) (nonce & Integer.MAX_VALUE) << NONCE_SHIFT | (startCount & START_COUNT_MASK);
     }
 
     /** Returns whether the first incarnation started after the second. Both must have the same storage id. */
     @HotPath
-    public static boolean isLater(long incarnation, long than) {
-        return (incarnation & START_MASK) > (than & START_MASK);
+    public static boolean isLater(long incarnation, long other) {
+        return (incarnation & START_COUNT_MASK) > (other & START_COUNT_MASK);
     }
 }

@@ -14,12 +14,12 @@ public final class NodeLiveness {
     private final long timeoutNs;
     private final long intervalNs;
     private int[] nodeIds = new int[8];
-    private long[] heardNs = new long[8];
-    private long[] sentNs = new long[8];
+    private long[] lastReceivedNs = new long[8];
+    private long[] lastSentNs = new long[8];
     private long[] incarnations = new long[8];
-    private long[] disks = new long[8];
+    private long[] storageIds = new long[8];
     private boolean[] alive = new boolean[8];
-    private boolean[] answerOwed = new boolean[8];
+    private boolean[] responsePending = new boolean[8];
     private int count;
 
     /**
@@ -39,16 +39,16 @@ public final class NodeLiveness {
     }
 
     /** Returns the node id in a slot. */
-    public int nodeId(int i) {
-        return nodeIds[i];
+    public int nodeId(int slot) {
+        return nodeIds[slot];
     }
 
     /** Returns the peer's slot, assigning one if necessary. */
     @HotPath
-    public int learn(int nodeId) {
-        for (int i = 0; i < count; i++) {
-            if (nodeIds[i] == nodeId) {
-                return i;
+    public int getOrAddSlot(int nodeId) {
+        for (int slot = 0; slot < count; slot++) {
+            if (nodeIds[slot] == nodeId) {
+                return slot;
             }
         }
         return add(nodeId);
@@ -58,82 +58,82 @@ public final class NodeLiveness {
         if (count == nodeIds.length) {
             int capacity = count * 2;
             nodeIds = Arrays.copyOf(nodeIds, capacity);
-            heardNs = Arrays.copyOf(heardNs, capacity);
-            sentNs = Arrays.copyOf(sentNs, capacity);
+            lastReceivedNs = Arrays.copyOf(lastReceivedNs, capacity);
+            lastSentNs = Arrays.copyOf(lastSentNs, capacity);
             incarnations = Arrays.copyOf(incarnations, capacity);
-            disks = Arrays.copyOf(disks, capacity);
+            storageIds = Arrays.copyOf(storageIds, capacity);
             alive = Arrays.copyOf(alive, capacity);
-            answerOwed = Arrays.copyOf(answerOwed, capacity);
+            responsePending = Arrays.copyOf(responsePending, capacity);
         }
         nodeIds[count] = nodeId;
         incarnations[count] = Long.MIN_VALUE;
-        sentNs[count] = Long.MIN_VALUE;
+        lastSentNs[count] = Long.MIN_VALUE;
         return count++;
     }
 
-    /** Calls {@link #heard(int, long, long, boolean, long)} with the fields of the wrapped frame. */
+    /** Calls {@link #onFrameReceived(int, long, long, boolean, long)} with the fields of the wrapped frame. */
     @HotPath
-    public boolean heard(BeatAdapter frame, long nowNs) {
-        return heard(frame.sourceNodeId(), frame.incarnation(), frame.diskId(), frame.isAnswer(), nowNs);
+    public boolean onFrameReceived(HeartbeatAdapter frame, long nowNs) {
+        return onFrameReceived(frame.sourceNodeId(), frame.incarnation(), frame.storageId(), frame.isResponse(), nowNs);
     }
 
     /**
      * Records a received frame.
      *
-     * @param isAnswer whether the frame is a response; any other frame requires a response
+     * @param isResponse whether the frame is a response; any other frame requires a response
      * @return whether the peer has restarted or changed its storage id since its last frame
      */
     @HotPath
-    public boolean heard(int nodeId, long incarnation, long diskId, boolean isAnswer, long nowNs) {
-        int i = learn(nodeId);
-        long known = incarnations[i];
-        boolean isFirst = known == Long.MIN_VALUE;
-        boolean sameDisk = diskId == disks[i];
-        boolean reborn = !isFirst && (incarnation != known || !sameDisk);
-        if (reborn && sameDisk && !Incarnation.isLater(incarnation, known)) {
+    public boolean onFrameReceived(int nodeId, long incarnation, long storageId, boolean isResponse, long nowNs) {
+        int slot = getOrAddSlot(nodeId);
+        long knownIncarnation = incarnations[slot];
+        boolean isFirst = knownIncarnation == Long.MIN_VALUE;
+        boolean sameStorage = storageId == storageIds[slot];
+        boolean restarted = !isFirst && (incarnation != knownIncarnation || !sameStorage);
+        if (restarted && sameStorage && !Incarnation.isLater(incarnation, knownIncarnation)) {
             return false;
         }
-        incarnations[i] = incarnation;
-        disks[i] = diskId;
-        heardNs[i] = nowNs;
-        alive[i] = true;
-        answerOwed[i] |= !isAnswer;
-        return reborn;
+        incarnations[slot] = incarnation;
+        storageIds[slot] = storageId;
+        lastReceivedNs[slot] = nowNs;
+        alive[slot] = true;
+        responsePending[slot] |= !isResponse;
+        return restarted;
     }
 
     /** Returns true once each time the peer times out. */
     @HotPath
-    public boolean takeLost(int i, long nowNs) {
-        if (!alive[i] || nowNs - heardNs[i] <= timeoutNs) {
+    public boolean pollLost(int slot, long nowNs) {
+        if (!alive[slot] || nowNs - lastReceivedNs[slot] <= timeoutNs) {
             return false;
         }
-        alive[i] = false;
+        alive[slot] = false;
         return true;
     }
 
     /** Returns whether a response to the peer is pending, and clears the flag. */
     @HotPath
-    public boolean takeAnswerOwed(int i) {
-        boolean owed = answerOwed[i];
-        answerOwed[i] = false;
-        return owed;
+    public boolean pollResponsePending(int slot) {
+        boolean pending = responsePending[slot];
+        responsePending[slot] = false;
+        return pending;
     }
 
     /** Returns whether a full interval has elapsed since the last frame was sent to the peer. */
     @HotPath
-    public boolean isFrameDue(int i, long nowNs) {
-        return sentNs[i] == Long.MIN_VALUE || nowNs - sentNs[i] >= intervalNs;
+    public boolean isFrameDue(int slot, long nowNs) {
+        return lastSentNs[slot] == Long.MIN_VALUE || nowNs - lastSentNs[slot] >= intervalNs;
     }
 
     /** Returns whether a frame will be due to a peer within half an interval. */
     @HotPath
-    public boolean isFrameDueSoon(int i, long nowNs) {
-        return isFrameDue(i, nowNs + intervalNs / 2);
+    public boolean isFrameDueSoon(int slot, long nowNs) {
+        return isFrameDue(slot, nowNs + intervalNs / 2);
     }
 
     /** Records that a heartbeat frame, possibly empty, was sent to the peer. */
     @HotPath
-    public void frameSent(int i, long nowNs) {
-        sentNs[i] = nowNs;
+    public void onFrameSent(int slot, long nowNs) {
+        lastSentNs[slot] = nowNs;
     }
 }

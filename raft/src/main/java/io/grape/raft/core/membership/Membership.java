@@ -16,17 +16,17 @@ import java.util.function.IntToLongFunction;
  * node with the same node id is not accepted as that member. Bindings are ignored by {@code equals}.
  */
 public final class Membership {
-    private static final int[] NOBODY = {};
+    private static final int[] NO_NODES = {};
 
     private final int[] incoming;
     private final int[] outgoing;
     private final int[] learners;
     private final int[] members;
-    private final long[] disks;
+    private final long[] storageIds;
     private final boolean bound;
 
-    /** @param disks maps a node id to its storage id, or to 0 if the member is unbound */
-    private Membership(int[] incoming, int[] outgoing, int[] learners, IntToLongFunction disks) {
+    /** @param storageIds maps a node id to its storage id, or to 0 if the member is unbound */
+    private Membership(int[] incoming, int[] outgoing, int[] learners, IntToLongFunction storageIds) {
         this.incoming = sorted(incoming);
         this.outgoing = sorted(outgoing);
         this.learners = sorted(learners);
@@ -34,13 +34,13 @@ public final class Membership {
         System.arraycopy(outgoing, 0, all, incoming.length, outgoing.length);
         System.arraycopy(learners, 0, all, incoming.length + outgoing.length, learners.length);
         this.members = Arrays.stream(all).sorted().distinct().toArray();
-        this.disks = Arrays.stream(members).mapToLong(disks).toArray();
-        this.bound = Arrays.stream(this.disks).noneMatch(disk -> disk == 0);
+        this.storageIds = Arrays.stream(members).mapToLong(storageIds).toArray();
+        this.bound = Arrays.stream(this.storageIds).noneMatch(storageId -> storageId == 0);
     }
 
     /** Returns a membership with the given storage id bindings. */
-    static Membership of(int[] incoming, int[] outgoing, int[] learners, IntToLongFunction disks) {
-        return new Membership(incoming, outgoing, learners, disks);
+    static Membership of(int[] incoming, int[] outgoing, int[] learners, IntToLongFunction storageIds) {
+        return new Membership(incoming, outgoing, learners, storageIds);
     }
 
     /** Returns a membership with the given voters and no learners. */
@@ -54,7 +54,7 @@ public final class Membership {
      * @throws IllegalArgumentException if a node id is duplicated or negative
      */
     public static Membership of(List<Integer> voters, List<Integer> learners) {
-        Membership membership = new Membership(toArray(voters), NOBODY, toArray(learners), nodeId -> 0);
+        Membership membership = new Membership(toArray(voters), NO_NODES, toArray(learners), nodeId -> 0);
         if (membership.members.length != voters.size() + learners.size()) {
             throw new IllegalArgumentException("duplicate node id: voters=" + voters + " learners=" + learners);
         }
@@ -68,19 +68,19 @@ public final class Membership {
      * Returns the next configuration on the way to the target: the target itself if the voters are unchanged,
      * otherwise the joint configuration. Remaining members keep their storage ids.
      */
-    public Membership towards(Membership target) {
-        int[] outgoingVoters = Arrays.equals(incoming, target.incoming) ? NOBODY : incoming;
-        return new Membership(target.incoming, outgoingVoters, target.learners, this::diskId);
+    public Membership transitionTo(Membership target) {
+        int[] outgoingVoters = Arrays.equals(incoming, target.incoming) ? NO_NODES : incoming;
+        return new Membership(target.incoming, outgoingVoters, target.learners, this::storageId);
     }
 
     /** Returns a copy in which the given member is bound to the storage id. */
-    public Membership withDisk(int nodeId, long diskId) {
-        return new Membership(incoming, outgoing, learners, id -> id == nodeId ? diskId : diskId(id));
+    public Membership withStorageId(int nodeId, long storageId) {
+        return new Membership(incoming, outgoing, learners, id -> id == nodeId ? storageId : storageId(id));
     }
 
     /** Returns the configuration that follows this joint configuration, without the outgoing voters. */
-    public Membership left() {
-        return new Membership(incoming, NOBODY, learners, this::diskId);
+    public Membership leaveJoint() {
+        return new Membership(incoming, NO_NODES, learners, this::storageId);
     }
 
     /** Returns the number of incoming voters. */
@@ -145,10 +145,10 @@ public final class Membership {
 
     /** Returns the member's storage id, or 0 if the node is unbound or not a member. */
     @HotPath
-    public long diskId(int nodeId) {
+    public long storageId(int nodeId) {
         for (int i = 0; i < members.length; i++) {
             if (members[i] == nodeId) {
-                return disks[i];
+                return storageIds[i];
             }
         }
         return 0;

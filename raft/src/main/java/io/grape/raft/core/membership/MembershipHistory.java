@@ -16,8 +16,8 @@ public final class MembershipHistory {
     private final ArrayDeque<Version> versions = new ArrayDeque<>();
 
     /** Creates a history that starts with the configuration in effect at {@code index}. */
-    public MembershipHistory(long index, Membership first) {
-        versions.push(new Version(index, first));
+    public MembershipHistory(long index, Membership initial) {
+        versions.push(new Version(index, initial));
     }
 
     /** Returns the current configuration. */

@@ -31,7 +31,7 @@ public final class InflightWindow {
 
     /** Returns whether another append with this payload length may be sent. */
     @HotPath
-    public boolean hasRoomFor(int length) {
+    public boolean hasCapacityFor(int length) {
         return count == 0 || (count < lastIndices.length && bytes + length <= maxBytes);
     }
 

@@ -14,28 +14,28 @@ import io.grape.platform.HotPath;
 public final class Progress {
     private final int nodeId;
     private final InflightWindow inflight;
-    private final RoundTrip roundTrip = new RoundTrip();
+    private final RoundTripEstimator roundTrip = new RoundTripEstimator();
     private final SlowStart slowStart = new SlowStart();
     private ProgressState state = ProgressState.PROBE;
     private long match;
     private long next = 1;
     private long firstRequestId = 1;
     private boolean probeOutstanding;
-    private int probesUnanswered;
+    private int probeRetries;
     private long lastSentNs;
     private long lastAppendNs;
     private long lastContactNs;
     private long commitSent;
     private long readIdAcked;
-    private long answeredSentNs;
-    private long diskId;
-    private long incarnation = RoundTrip.UNKNOWN;
-    private long ackedBefore;
-    private boolean takesFrames;
-    private boolean backsLease;
-    private boolean resting;
+    private long ackedRequestSentNs;
+    private long storageId;
+    private long incarnation = RoundTripEstimator.UNKNOWN;
+    private long matchBeforeRestart;
+    private boolean supportsCoalescing;
+    private boolean supportsLease;
+    private boolean hibernating;
     private boolean behind;
-    private long restRequestId = Long.MAX_VALUE;
+    private long hibernationRequestId = Long.MAX_VALUE;
     private long snapshotIndex;
     private long snapshotOffset;
 
@@ -52,44 +52,44 @@ public final class Progress {
     }
 
     /** Disables the lost-entry check, after the peer has reported that it may have lost acknowledged entries. */
-    public void forgive() {
-        ackedBefore = 0;
+    public void clearMatchBeforeRestart() {
+        matchBeforeRestart = 0;
     }
 
     /** Resets the progress for a new term, and starts probing after the leader's last index. */
-    public void reset(long lastIndex, long assumedRoundTripNs, long nowNs) {
-        roundTrip.reset(assumedRoundTripNs);
+    public void reset(long lastIndex, long initialRoundTripNs, long nowNs) {
+        roundTrip.reset(initialRoundTripNs);
         slowStart.reset();
         match = 0;
-        ackedBefore = 0;
+        matchBeforeRestart = 0;
         next = lastIndex + 1;
         commitSent = 0;
         readIdAcked = 0;
-        answeredSentNs = RoundTrip.UNKNOWN;
+        ackedRequestSentNs = RoundTripEstimator.UNKNOWN;
         lastContactNs = nowNs;
         lastSentNs = nowNs;
-        forgetRest();
-        probe(next);
+        resetHibernation();
+        becomeProbe(next);
     }
 
     /** Enters the probe state at {@code newNext} or {@code match + 1}, whichever is higher. */
-    public void probe(long newNext) {
+    public void becomeProbe(long newNext) {
         state = ProgressState.PROBE;
         next = Math.max(match + 1, newNext);
         inflight.clear();
         probeOutstanding = false;
-        probesUnanswered = 0;
+        probeRetries = 0;
         firstRequestId = roundTrip.lastRequestId() + 1;
     }
 
     /** Enters the snapshot state, because the entries that the peer needs have been compacted. */
-    public void streamSnapshot(long index) {
+    public void becomeSnapshot(long index) {
         state = ProgressState.SNAPSHOT;
         snapshotIndex = index;
         snapshotOffset = 0;
         inflight.clear();
         probeOutstanding = false;
-        probesUnanswered = 0;
+        probeRetries = 0;
     }
 
     /** Records a sent snapshot chunk and returns its request id. */
@@ -105,11 +105,11 @@ public final class Progress {
      * Records the snapshot offset that the peer expects next. Responses to requests that precede the last non-empty
      * chunk are stale and ignored.
      */
-    public void chunkStored(long requestId, long index, long nextOffset) {
+    public void onChunkStored(long requestId, long index, long nextOffset) {
         if (state == ProgressState.SNAPSHOT && index == snapshotIndex && requestId >= firstRequestId) {
             snapshotOffset = nextOffset;
             probeOutstanding = false;
-            probesUnanswered = 0;
+            probeRetries = 0;
         }
     }
 
@@ -117,17 +117,17 @@ public final class Progress {
      * Records that the peer's state is durable up to {@code index} and resumes log replication. Returns whether the
      * match index advanced.
      */
-    public boolean snapshotInstalled(long index) {
-        boolean rose = index > match;
+    public boolean onSnapshotInstalled(long index) {
+        boolean advanced = index > match;
         match = Math.max(match, index);
-        if (match >= ackedBefore) {
-            ackedBefore = 0;
+        if (match >= matchBeforeRestart) {
+            matchBeforeRestart = 0;
         }
         if (state == ProgressState.SNAPSHOT && index >= snapshotIndex) {
-            probe(match + 1);
+            becomeProbe(match + 1);
         }
         next = Math.max(next, match + 1);
-        return rose;
+        return advanced;
     }
 
     /**
@@ -135,22 +135,22 @@ public final class Progress {
      * because the peer may have lost acknowledged entries.
      */
     @HotPath
-    public void livesAs(long messageDiskId, long messageIncarnation) {
-        if (messageIncarnation == incarnation && messageDiskId == diskId) {
+    public void updateIdentity(long messageStorageId, long messageIncarnation) {
+        if (messageIncarnation == incarnation && messageStorageId == storageId) {
             return;
         }
-        boolean reborn = incarnation != RoundTrip.UNKNOWN;
+        boolean restarted = incarnation != RoundTripEstimator.UNKNOWN;
         incarnation = messageIncarnation;
-        diskId = messageDiskId;
-        if (reborn) {
-            long from = match + 1;
-            ackedBefore = Math.max(ackedBefore, match);
+        storageId = messageStorageId;
+        if (restarted) {
+            long probeIndex = match + 1;
+            matchBeforeRestart = Math.max(matchBeforeRestart, match);
             match = 0;
-            answeredSentNs = RoundTrip.UNKNOWN;
-            takesFrames = false;
-            backsLease = false;
-            forgetRest();
-            probe(from);
+            ackedRequestSentNs = RoundTripEstimator.UNKNOWN;
+            supportsCoalescing = false;
+            supportsLease = false;
+            resetHibernation();
+            becomeProbe(probeIndex);
         }
     }
 
@@ -159,8 +159,8 @@ public final class Progress {
      * to verify. The first probe after a restart checks this entry, so a rejection means that the peer lost it.
      */
     @HotPath
-    public long ackedBefore() {
-        return ackedBefore;
+    public long matchBeforeRestart() {
+        return matchBeforeRestart;
     }
 
     /** Records a sent non-empty append and returns its request id. */
@@ -168,19 +168,19 @@ public final class Progress {
     public long sentEntries(long lastIndex, int bytes, long nowNs) {
         if (state == ProgressState.REPLICATE) {
             inflight.add(lastIndex, bytes, nowNs);
-            slowStart.sent((int) (lastIndex + 1 - next), bytes);
+            slowStart.onSend((int) (lastIndex + 1 - next), bytes);
             next = lastIndex + 1;
         } else {
             probeOutstanding = true;
         }
         lastSentNs = nowNs;
         lastAppendNs = nowNs;
-        return roundTrip.sent(nowNs);
+        return roundTrip.onSend(nowNs);
     }
 
     /** Restarts the retransmit timer when an empty append is sent to check on overdue responses. */
     @HotPath
-    public void asked(long nowNs) {
+    public void sentRetransmitProbe(long nowNs) {
         lastAppendNs = nowNs;
     }
 
@@ -189,12 +189,12 @@ public final class Progress {
     public long sentEmpty(long nowNs) {
         if (state != ProgressState.REPLICATE) {
             if (probeOutstanding) {
-                probesUnanswered++;
+                probeRetries++;
             }
             probeOutstanding = true;
         }
         lastSentNs = nowNs;
-        return roundTrip.sent(nowNs);
+        return roundTrip.onSend(nowNs);
     }
 
     /**
@@ -203,86 +203,86 @@ public final class Progress {
      * @return whether the match index advanced
      */
     @HotPath
-    public boolean accepted(long requestId, long matchIndex) {
-        boolean rose = matchIndex > match;
+    public boolean onAccepted(long requestId, long matchIndex) {
+        boolean advanced = matchIndex > match;
         match = Math.max(match, matchIndex);
-        if (match >= ackedBefore) {
-            ackedBefore = 0;
+        if (match >= matchBeforeRestart) {
+            matchBeforeRestart = 0;
         }
         next = Math.max(next, match + 1);
         inflight.freeThrough(match);
         if (state == ProgressState.PROBE && requestId >= firstRequestId) {
             state = ProgressState.REPLICATE;
             next = match + 1;
-            probesUnanswered = 0;
+            probeRetries = 0;
             probeOutstanding = false;
             firstRequestId = requestId;
         }
-        return rose;
+        return advanced;
     }
 
     /**
      * Returns whether a rejection refers to a request that has not been superseded. If so, the caller passes the new
-     * next index to {@link #probe}.
+     * next index to {@link #becomeProbe}.
      */
     @HotPath
-    public boolean conflictStands(long requestId) {
+    public boolean isConflictCurrent(long requestId) {
         return requestId >= firstRequestId && requestId <= roundTrip.lastRequestId() && state != ProgressState.SNAPSHOT;
     }
 
-    /** Records any response in the current term. Returns the request's send time, or {@link RoundTrip#UNKNOWN}. */
+    /** Records any response in the current term. Returns the request's send time, or {@link RoundTripEstimator#UNKNOWN}. */
     @HotPath
-    public long answered(long requestId, long readId, long nowNs) {
+    public long onResponse(long requestId, long readId, long nowNs) {
         lastContactNs = nowNs;
         readIdAcked = Math.max(readIdAcked, readId);
-        long sentNs = roundTrip.answered(requestId, nowNs);
-        answeredSentNs = Math.max(answeredSentNs, sentNs);
+        long sentNs = roundTrip.onResponse(requestId, nowNs);
+        ackedRequestSentNs = Math.max(ackedRequestSentNs, sentNs);
         return sentNs;
     }
 
     /** Sets whether the peer supports coalesced heartbeats. Until this is set, heartbeats are sent as empty appends. */
     @HotPath
-    public void takesFrames(boolean knowsFrames) {
-        takesFrames = knowsFrames;
+    public void supportsCoalescing(boolean supported) {
+        supportsCoalescing = supported;
     }
 
     /** Returns whether the peer supports coalesced heartbeats. */
-    public boolean takesFrames() {
-        return takesFrames;
+    public boolean supportsCoalescing() {
+        return supportsCoalescing;
     }
 
     /** Sets whether the peer's current incarnation withholds votes for as long as the leader's lease requires. */
     @HotPath
-    public void backsLease(boolean promisesEnough) {
-        backsLease = promisesEnough;
+    public void supportsLease(boolean supported) {
+        supportsLease = supported;
     }
 
-    /** Records a hibernation request, which stays valid until {@link #forgetRest}. */
+    /** Records a hibernation request, which stays valid until {@link #resetHibernation}. */
     @HotPath
-    public void askedToRest(long requestId) {
-        restRequestId = Math.min(restRequestId, requestId);
+    public void sentHibernationRequest(long requestId) {
+        hibernationRequestId = Math.min(hibernationRequestId, requestId);
     }
 
     /** Handles a hibernation acknowledgement, and returns whether the peer has acknowledged a valid request. */
     @HotPath
-    public boolean answersRest(long requestId) {
-        resting = resting || (requestId >= restRequestId && requestId <= roundTrip.lastRequestId());
-        return resting;
+    public boolean onHibernationAck(long requestId) {
+        hibernating = hibernating || (requestId >= hibernationRequestId && requestId <= roundTrip.lastRequestId());
+        return hibernating;
     }
 
     /** Returns whether the peer has acknowledged hibernation. */
-    public boolean isResting() {
-        return resting;
+    public boolean isHibernating() {
+        return hibernating;
     }
 
     /** Cancels any hibernation request and marks the peer as awake. */
-    public void forgetRest() {
-        resting = false;
-        restRequestId = Long.MAX_VALUE;
+    public void resetHibernation() {
+        hibernating = false;
+        hibernationRequestId = Long.MAX_VALUE;
     }
 
     /** Advances the last contact time without a response, to discount hibernation or a process pause. */
-    public void contacted(long nowNs) {
+    public void recordContact(long nowNs) {
         lastContactNs = Math.max(lastContactNs, nowNs);
     }
 
@@ -293,8 +293,8 @@ public final class Progress {
 
     /** Sets whether the peer reported that its state machine is lagging. */
     @HotPath
-    public void isBehind(boolean said) {
-        behind = said;
+    public void isBehind(boolean reportedBehind) {
+        behind = reportedBehind;
     }
 
     /** Returns whether the peer last reported that its state machine is lagging. */
@@ -339,8 +339,8 @@ public final class Progress {
     }
 
     /** Returns the number of consecutive probe retries. */
-    public int probesUnanswered() {
-        return probesUnanswered;
+    public int probeRetries() {
+        return probeRetries;
     }
 
     /** Returns the id of the latest request to the peer. */
@@ -379,11 +379,11 @@ public final class Progress {
     }
 
     /**
-     * Returns the send time of the latest acknowledged request, or {@link RoundTrip#UNKNOWN} if there is none or the
+     * Returns the send time of the latest acknowledged request, or {@link RoundTripEstimator#UNKNOWN} if there is none or the
      * peer does not support the lease.
      */
-    public long leaseBeginNs() {
-        return backsLease ? answeredSentNs : RoundTrip.UNKNOWN;
+    public long leaseStartNs() {
+        return supportsLease ? ackedRequestSentNs : RoundTripEstimator.UNKNOWN;
     }
 
     /** Returns the index of the snapshot being sent. Valid only in {@link ProgressState#SNAPSHOT}. */

@@ -24,7 +24,7 @@ public final class Quorum {
      * @return the value, or {@link Long#MAX_VALUE} without voters
      */
     @HotPath
-    public static long reached(long[] values, int count) {
+    public static long majorityValue(long[] values, int count) {
         if (count == 0) {
             return Long.MAX_VALUE;
         }

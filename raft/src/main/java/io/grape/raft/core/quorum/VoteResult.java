@@ -10,11 +10,11 @@ public enum VoteResult {
     LOST;
 
     /** Returns the result for one voter set. An empty set counts as won. */
-    public static VoteResult of(int granted, int refused, int voters) {
+    public static VoteResult of(int granted, int rejected, int voters) {
         if (voters == 0 || granted >= Quorum.majority(voters)) {
             return WON;
         }
-        return voters - refused < Quorum.majority(voters) ? LOST : PENDING;
+        return voters - rejected < Quorum.majority(voters) ? LOST : PENDING;
     }
 
     /** Combines the results for the two voter sets of a joint configuration. */

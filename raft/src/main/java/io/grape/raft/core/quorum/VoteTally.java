@@ -8,33 +8,33 @@ import java.util.Arrays;
  * thread-safe.
  */
 public final class VoteTally {
-    private static final byte UNHEARD = 0;
+    private static final byte NO_RESPONSE = 0;
     private static final byte GRANTED = 1;
-    private static final byte REFUSED = 2;
+    private static final byte REJECTED = 2;
 
-    private int[] nodes = {};
-    private byte[] answers = {};
+    private int[] nodeIds = {};
+    private byte[] votes = {};
 
     /** Creates a tally without voters. */
     public VoteTally() {}
 
     /** Clears the tally for a new election with the given membership. */
-    public void begin(Membership membership) {
-        if (nodes.length != membership.memberCount()) {
-            nodes = new int[membership.memberCount()];
-            answers = new byte[nodes.length];
+    public void reset(Membership membership) {
+        if (nodeIds.length != membership.memberCount()) {
+            nodeIds = new int[membership.memberCount()];
+            votes = new byte[nodeIds.length];
         }
-        for (int i = 0; i < nodes.length; i++) {
-            nodes[i] = membership.member(i);
+        for (int i = 0; i < nodeIds.length; i++) {
+            nodeIds[i] = membership.member(i);
         }
-        Arrays.fill(answers, UNHEARD);
+        Arrays.fill(votes, NO_RESPONSE);
     }
 
     /** Records a granted or rejected vote. */
-    public void answer(int nodeId, boolean granted) {
-        for (int i = 0; i < nodes.length; i++) {
-            if (nodes[i] == nodeId && answers[i] == UNHEARD) {
-                answers[i] = granted ? GRANTED : REFUSED;
+    public void recordVote(int nodeId, boolean granted) {
+        for (int i = 0; i < nodeIds.length; i++) {
+            if (nodeIds[i] == nodeId && votes[i] == NO_RESPONSE) {
+                votes[i] = granted ? GRANTED : REJECTED;
             }
         }
     }
@@ -42,29 +42,29 @@ public final class VoteTally {
     /** Returns the outcome so far. */
     public VoteResult result(Membership membership) {
         int granted = 0;
-        int refused = 0;
+        int rejected = 0;
         for (int i = 0; i < membership.incomingCount(); i++) {
-            byte answer = of(membership.incoming(i));
-            granted += answer == GRANTED ? 1 : 0;
-            refused += answer == REFUSED ? 1 : 0;
+            byte vote = voteOf(membership.incoming(i));
+            granted += vote == GRANTED ? 1 : 0;
+            rejected += vote == REJECTED ? 1 : 0;
         }
-        VoteResult incoming = VoteResult.of(granted, refused, membership.incomingCount());
+        VoteResult incoming = VoteResult.of(granted, rejected, membership.incomingCount());
         granted = 0;
-        refused = 0;
+        rejected = 0;
         for (int i = 0; i < membership.outgoingCount(); i++) {
-            byte answer = of(membership.outgoing(i));
-            granted += answer == GRANTED ? 1 : 0;
-            refused += answer == REFUSED ? 1 : 0;
+            byte vote = voteOf(membership.outgoing(i));
+            granted += vote == GRANTED ? 1 : 0;
+            rejected += vote == REJECTED ? 1 : 0;
         }
-        return incoming.and(VoteResult.of(granted, refused, membership.outgoingCount()));
+        return incoming.and(VoteResult.of(granted, rejected, membership.outgoingCount()));
     }
 
-    private byte of(int nodeId) {
-        for (int i = 0; i < nodes.length; i++) {
-            if (nodes[i] == nodeId) {
-                return answers[i];
+    private byte voteOf(int nodeId) {
+        for (int i = 0; i < nodeIds.length; i++) {
+            if (nodeIds[i] == nodeId) {
+                return votes[i];
             }
         }
-        return UNHEARD;
+        return NO_RESPONSE;
     }
 }

@@ -12,7 +12,7 @@ import io.grape.platform.HotPath;
  */
 public final class ReadQueue {
     /** Placeholder index for a read that arrived before the leader's first commit in its term. */
-    public static final long HELD = -1;
+    public static final long UNASSIGNED_INDEX = -1;
 
     private static final int INITIAL_CAPACITY = 16;
 
@@ -31,16 +31,16 @@ public final class ReadQueue {
      */
     public ReadQueue(int capacity) {
         this.capacity = capacity;
-        int initial = Math.min(capacity, INITIAL_CAPACITY);
-        tokens = new long[initial];
-        indices = new long[initial];
-        rounds = new long[initial];
+        int initialCapacity = Math.min(capacity, INITIAL_CAPACITY);
+        tokens = new long[initialCapacity];
+        indices = new long[initialCapacity];
+        rounds = new long[initialCapacity];
     }
 
     /**
      * Adds a read to the next round.
      *
-     * @param index commit index when the read arrived, or {@link #HELD}
+     * @param index commit index when the read arrived, or {@link #UNASSIGNED_INDEX}
      * @return false if the queue is full
      */
     @HotPath
@@ -60,15 +60,15 @@ public final class ReadQueue {
     }
 
     private void grow() {
-        int larger = Math.min(capacity, 2 * tokens.length);
-        tokens = unrolled(tokens, larger);
-        indices = unrolled(indices, larger);
-        rounds = unrolled(rounds, larger);
+        int newCapacity = Math.min(capacity, 2 * tokens.length);
+        tokens = copyInOrder(tokens, newCapacity);
+        indices = copyInOrder(indices, newCapacity);
+        rounds = copyInOrder(rounds, newCapacity);
         head = 0;
     }
 
     /** Copies a full ring buffer into a new array, oldest element first. */
-    private long[] unrolled(long[] ring, int length) {
+    private long[] copyInOrder(long[] ring, int length) {
         long[] copy = new long[length];
         System.arraycopy(ring, head, copy, 0, ring.length - head);
         System.arraycopy(ring, 0, copy, ring.length - head, head);
@@ -76,10 +76,10 @@ public final class ReadQueue {
     }
 
     /** Assigns the commit index to reads that were waiting for the first commit of the term. */
-    public void release(long commitIndex) {
+    public void assignReadIndex(long commitIndex) {
         for (int i = 0; i < count; i++) {
             int slot = (head + i) % tokens.length;
-            if (indices[slot] == HELD) {
+            if (indices[slot] == UNASSIGNED_INDEX) {
                 indices[slot] = commitIndex;
             }
         }
@@ -87,7 +87,7 @@ public final class ReadQueue {
 
     /** Starts a new round if any read is waiting for one, and returns whether it did. */
     @HotPath
-    public boolean beginRound() {
+    public boolean maybeStartRound() {
         if (count == 0 || rounds[(head + count - 1) % tokens.length] <= currentRound) {
             return false;
         }
@@ -103,7 +103,7 @@ public final class ReadQueue {
     /** Returns whether the oldest read has its index and its round is confirmed. */
     @HotPath
     public boolean ready(long confirmedRound) {
-        return count > 0 && indices[head] != HELD && rounds[head] <= confirmedRound;
+        return count > 0 && indices[head] != UNASSIGNED_INDEX && rounds[head] <= confirmedRound;
     }
 
     /** Returns the number of pending reads. */

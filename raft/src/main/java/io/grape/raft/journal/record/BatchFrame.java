@@ -6,11 +6,11 @@ import static io.grape.raft.journal.record.RecordDescriptor.BATCH_TRAILER_LENGTH
 import static io.grape.raft.journal.record.RecordDescriptor.COVERAGE_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.COVERS_CHECKSUMS;
 import static io.grape.raft.journal.record.RecordDescriptor.CRC_OFFSET;
-import static io.grape.raft.journal.record.RecordDescriptor.FORCED_POSITION_OFFSET;
+import static io.grape.raft.journal.record.RecordDescriptor.SYNCED_POSITION_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_CRC_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_LENGTH_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.HEADER_LENGTH;
-import static io.grape.raft.journal.record.RecordDescriptor.OPENING_OFFSET;
+import static io.grape.raft.journal.record.RecordDescriptor.OPEN_ID_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.RECORD_TYPE_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
@@ -29,28 +29,28 @@ import org.agrona.concurrent.UnsafeBuffer;
  * each byte once and may be repeated. Confined to the pipeline thread. Staging and sealing do not allocate.
  */
 public final class BatchFrame {
-    private static final int MOST_PADDING_BYTES = 4096;
+    private static final int MAX_PADDING_BYTES = 4096;
 
     private final ByteBuffer bytes;
     private final UnsafeBuffer buffer;
-    private final UnsafeBuffer withPadding;
+    private final UnsafeBuffer paddedBuffer;
     private final SaltedCrc crc = new SaltedCrc();
     private final FrameDigest digest = new FrameDigest();
     private int limit = BATCH_HEADER_LENGTH;
-    private final int opening;
+    private final int openId;
     private int records;
 
     /**
      * @param capacityBytes maximum frame size, including header and trailer
-     * @param opening random id chosen when the journal was opened
+     * @param openId random id chosen when the journal was opened
      */
-    public BatchFrame(int capacityBytes, int opening) {
-        this.opening = opening;
+    public BatchFrame(int capacityBytes, int openId) {
+        this.openId = openId;
         // The capacity includes the trailer, so sealing cannot fail.
-        this.bytes = ByteBuffer.allocateDirect(align(capacityBytes) + MOST_PADDING_BYTES)
+        this.bytes = ByteBuffer.allocateDirect(align(capacityBytes) + MAX_PADDING_BYTES)
                 .order(LITTLE_ENDIAN);
         this.buffer = new UnsafeBuffer(bytes, 0, align(capacityBytes));
-        this.withPadding = new UnsafeBuffer(bytes);
+        this.paddedBuffer = new UnsafeBuffer(bytes);
     }
 
     /** Returns the buffer that contains the staged records. */
@@ -127,21 +127,21 @@ public final class BatchFrame {
      *
      * @param ordinal sequence number of the batch in the journal
      * @param salt salt of the target segment
-     * @param acknowledged {@link RecordDescriptor#ACKNOWLEDGED_ON_FORCE} or
+     * @param ackMode {@link RecordDescriptor#ACKNOWLEDGED_ON_SYNC} or
      *     {@link RecordDescriptor#ACKNOWLEDGED_ON_WRITE}
-     * @param forcedPosition journal position before which every byte is synced
+     * @param syncedPosition journal position before which every byte is synced
      * @return the frame, between position and limit; valid until the next call on this object
      */
     @HotPath
-    public ByteBuffer seal(long ordinal, int salt, int acknowledged, long forcedPosition) {
+    public ByteBuffer seal(long ordinal, int salt, int ackMode, long syncedPosition) {
         int end = frameLength();
         RecordDescriptor.putHeader(buffer, 0, BATCH_HEADER_LENGTH, RecordDescriptor.BATCH_HEADER, 0, ordinal, records);
         putInt(0, FRAME_LENGTH_OFFSET, end);
-        putInt(0, ACKNOWLEDGED_OFFSET, acknowledged);
-        putLong(0, FORCED_POSITION_OFFSET, forcedPosition);
-        putInt(0, OPENING_OFFSET - Integer.BYTES, 0);
-        putInt(0, OPENING_OFFSET, opening);
-        digest.begin(salt, end);
+        putInt(0, ACKNOWLEDGED_OFFSET, ackMode);
+        putLong(0, SYNCED_POSITION_OFFSET, syncedPosition);
+        putInt(0, OPEN_ID_OFFSET - Integer.BYTES, 0);
+        putInt(0, OPEN_ID_OFFSET, openId);
+        digest.reset(salt, end);
         for (int record = 0; record < limit; record += align(RecordDescriptor.length(buffer, record))) {
             digest.add(sealRecord(record, salt));
         }
@@ -156,9 +156,9 @@ public final class BatchFrame {
 
     /** Extends the buffer returned by {@link #seal} with at most one page of zeros, which are not part of the frame. */
     @HotPath
-    public void pad(int zeros) {
-        withPadding.setMemory(frameLength(), zeros, (byte) 0);
-        bytes.limit(frameLength() + zeros);
+    public void pad(int paddingBytes) {
+        paddedBuffer.setMemory(frameLength(), paddingBytes, (byte) 0);
+        bytes.limit(frameLength() + paddingBytes);
     }
 
     /** Discards the staged records. */
@@ -171,7 +171,7 @@ public final class BatchFrame {
     @HotPath
     private int sealRecord(int record, int salt) {
         int length = RecordDescriptor.length(buffer, record);
-        int value = crc.of(bytes, record + RECORD_TYPE_OFFSET, record + length, salt, length);
+        int value = crc.compute(bytes, record + RECORD_TYPE_OFFSET, record + length, salt, length);
         buffer.putInt(record + CRC_OFFSET, value, LITTLE_ENDIAN);
         return value;
     }

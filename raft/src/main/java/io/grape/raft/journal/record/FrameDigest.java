@@ -13,43 +13,43 @@ import java.util.zip.CRC32C;
  * them. Not thread-safe; does not allocate after construction.
  */
 final class FrameDigest {
-    private static final int PIECE_BYTES = 4096;
+    private static final int CHUNK_BYTES = 4096;
 
     private final CRC32C crc = new CRC32C();
-    private final ByteBuffer piece = ByteBuffer.allocateDirect(PIECE_BYTES).order(LITTLE_ENDIAN);
-    private int used;
+    private final ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES).order(LITTLE_ENDIAN);
+    private int bufferedBytes;
 
     /** Starts a new digest from the segment's salt and the frame's declared length. */
     @HotPath
-    void begin(int salt, int frameLength) {
+    void reset(int salt, int frameLength) {
         crc.reset();
-        piece.putInt(0, salt);
-        piece.putInt(Integer.BYTES, frameLength);
-        used = 2 * Integer.BYTES;
+        chunk.putInt(0, salt);
+        chunk.putInt(Integer.BYTES, frameLength);
+        bufferedBytes = 2 * Integer.BYTES;
     }
 
     /** Adds the checksum of the next record, starting with the batch header. */
     @HotPath
     void add(int recordCrc) {
-        if (used == PIECE_BYTES) {
-            take();
+        if (bufferedBytes == CHUNK_BYTES) {
+            flushChunk();
         }
-        piece.putInt(used, recordCrc);
-        used += Integer.BYTES;
+        chunk.putInt(bufferedBytes, recordCrc);
+        bufferedBytes += Integer.BYTES;
     }
 
-    /** Returns the digest of the checksums added since {@link #begin}. */
+    /** Returns the digest of the checksums added since {@link #reset}. */
     @HotPath
     int value() {
-        take();
+        flushChunk();
         return (int) crc.getValue();
     }
 
     @HotPath
-    private void take() {
-        piece.limit(used).position(0);
-        crc.update(piece);
-        piece.clear();
-        used = 0;
+    private void flushChunk() {
+        chunk.limit(bufferedBytes).position(0);
+        crc.update(chunk);
+        chunk.clear();
+        bufferedBytes = 0;
     }
 }

@@ -6,7 +6,7 @@ import static io.grape.raft.journal.record.RecordDescriptor.BATCH_TRAILER_LENGTH
 import static io.grape.raft.journal.record.RecordDescriptor.COVERAGE_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.COVERS_BYTES;
 import static io.grape.raft.journal.record.RecordDescriptor.COVERS_CHECKSUMS;
-import static io.grape.raft.journal.record.RecordDescriptor.FORCED_POSITION_OFFSET;
+import static io.grape.raft.journal.record.RecordDescriptor.SYNCED_POSITION_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_CRC_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_LENGTH_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_OVERHEAD;
@@ -81,19 +81,19 @@ public final class FrameReader {
                 && RecordDescriptor.recordType(buffer, trailer) == RecordDescriptor.BATCH_TRAILER
                 && isIntact(trailer, BATCH_TRAILER_LENGTH)
                 && RecordDescriptor.term(buffer, trailer) == ordinal(offset)
-                && passes(offset, trailer)
-                && recordsFill(offset + BATCH_HEADER_LENGTH, trailer, records(offset));
+                && hasValidChecksum(offset, trailer)
+                && recordsFillFrame(offset + BATCH_HEADER_LENGTH, trailer, records(offset));
     }
 
     /** Verifies the frame checksum in the trailer and, if it is a digest of record checksums, each record too. */
-    private boolean passes(int frame, int trailer) {
+    private boolean hasValidChecksum(int frame, int trailer) {
         int frameLength = trailer + BATCH_TRAILER_LENGTH - frame;
         int expected = RecordDescriptor.intField(buffer, trailer, FRAME_CRC_OFFSET);
         int coverage = RecordDescriptor.intField(buffer, trailer, COVERAGE_OFFSET);
         if (coverage == COVERS_BYTES) {
-            return crc.of(bytes, frame, trailer, salt, frameLength) == expected;
+            return crc.compute(bytes, frame, trailer, salt, frameLength) == expected;
         }
-        digest.begin(salt, frameLength);
+        digest.reset(salt, frameLength);
         digest.add(RecordDescriptor.crc(buffer, frame));
         return coverage == COVERS_CHECKSUMS
                 && digestRecords(frame + BATCH_HEADER_LENGTH, trailer) == NULL_OFFSET
@@ -111,7 +111,7 @@ public final class FrameReader {
             if (length < HEADER_LENGTH
                     || length > trailer - record
                     || !isIntact(record, length)
-                    || !isPadded(record, length)) {
+                    || !hasZeroPadding(record, length)) {
                 return record;
             }
             digest.add(RecordDescriptor.crc(buffer, record));
@@ -120,9 +120,9 @@ public final class FrameReader {
         return NULL_OFFSET;
     }
 
-    private boolean isPadded(int record, int length) {
-        for (int at = record + length; at < record + align(length); at++) {
-            if (buffer.getByte(at) != 0) {
+    private boolean hasZeroPadding(int record, int length) {
+        for (int offset = record + length; offset < record + align(length); offset++) {
+            if (buffer.getByte(offset) != 0) {
                 return false;
             }
         }
@@ -130,9 +130,9 @@ public final class FrameReader {
     }
 
     /** Returns the offset of the first invalid record in a frame, or {@link #NULL_OFFSET} if all are valid. */
-    public int firstDamagedRecord(int frame) {
+    public int firstCorruptRecord(int frame) {
         int trailer = frame + frameLength(frame) - BATCH_TRAILER_LENGTH;
-        digest.begin(salt, frameLength(frame));
+        digest.reset(salt, frameLength(frame));
         int record = digestRecords(frame + BATCH_HEADER_LENGTH, trailer);
         if (record != NULL_OFFSET) {
             return record;
@@ -166,8 +166,8 @@ public final class FrameReader {
     }
 
     /** Returns the journal's synced position at the time the batch was written. */
-    public long forcedPosition(int frame) {
-        return RecordDescriptor.longField(buffer, frame, FORCED_POSITION_OFFSET);
+    public long syncedPosition(int frame) {
+        return RecordDescriptor.longField(buffer, frame, SYNCED_POSITION_OFFSET);
     }
 
     /**
@@ -181,20 +181,20 @@ public final class FrameReader {
 
     private boolean isIntact(int record, int length) {
         return RecordDescriptor.crc(buffer, record)
-                == crc.of(bytes, record + RECORD_TYPE_OFFSET, record + length, salt, length);
+                == crc.compute(bytes, record + RECORD_TYPE_OFFSET, record + length, salt, length);
     }
 
-    private boolean recordsFill(int from, int trailer, long expected) {
+    private boolean recordsFillFrame(int from, int trailer, long expected) {
         int record = from;
-        long found = 0;
+        long count = 0;
         while (record < trailer) {
             int length = RecordDescriptor.length(buffer, record);
             if (length < HEADER_LENGTH || length > trailer - record) {
                 return false;
             }
             record += align(length);
-            found++;
+            count++;
         }
-        return record == trailer && found == expected;
+        return record == trailer && count == expected;
     }
 }

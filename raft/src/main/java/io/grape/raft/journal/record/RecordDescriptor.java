@@ -85,16 +85,16 @@ public final class RecordDescriptor {
 
     public static final int FRAME_LENGTH_OFFSET = HEADER_LENGTH;
     public static final int ACKNOWLEDGED_OFFSET = FRAME_LENGTH_OFFSET + Integer.BYTES;
-    public static final int FORCED_POSITION_OFFSET = ACKNOWLEDGED_OFFSET + Integer.BYTES;
+    public static final int SYNCED_POSITION_OFFSET = ACKNOWLEDGED_OFFSET + Integer.BYTES;
 
     /**
      * Deliberately last in the batch header, so that any sector boundary within the header separates the id from its
      * CRC and a torn header fails validation.
      */
-    public static final int OPENING_OFFSET = FORCED_POSITION_OFFSET + Long.BYTES + Integer.BYTES;
+    public static final int OPEN_ID_OFFSET = SYNCED_POSITION_OFFSET + Long.BYTES + Integer.BYTES;
 
     /** Length of a BATCH_HEADER record. */
-    public static final int BATCH_HEADER_LENGTH = OPENING_OFFSET + Integer.BYTES;
+    public static final int BATCH_HEADER_LENGTH = OPEN_ID_OFFSET + Integer.BYTES;
 
     public static final int FRAME_CRC_OFFSET = HEADER_LENGTH;
 
@@ -126,7 +126,7 @@ public final class RecordDescriptor {
     public static final int GROUP_STATE_LENGTH = REPAIR_THROUGH_OFFSET + Long.BYTES;
 
     /** The group's log is intact. */
-    public static final int WHOLE = 0;
+    public static final int INTACT = 0;
 
     /** The group lost records to corruption and is being repaired from its peers. */
     public static final int UNDER_REPAIR = 1;
@@ -134,11 +134,11 @@ public final class RecordDescriptor {
     /** The repair is complete, and this record's state is authoritative. */
     public static final int REPAIRED = 2;
 
-    public static final int LIFE_DISK_OFFSET = HEADER_LENGTH;
-    public static final int LIFE_STATE_OFFSET = LIFE_DISK_OFFSET + Long.BYTES;
+    public static final int INCARNATION_STORAGE_ID_OFFSET = HEADER_LENGTH;
+    public static final int INCARNATION_STATE_OFFSET = INCARNATION_STORAGE_ID_OFFSET + Long.BYTES;
 
     /** Length of an INCARNATION record. */
-    public static final int LIFE_LENGTH = LIFE_STATE_OFFSET + 2 * Integer.BYTES;
+    public static final int INCARNATION_LENGTH = INCARNATION_STATE_OFFSET + 2 * Integer.BYTES;
 
     public static final int MARK_LAST_INDEX_OFFSET = HEADER_LENGTH;
 
@@ -156,13 +156,13 @@ public final class RecordDescriptor {
     public static final int BATCH_HEADER = 5;
     public static final int BATCH_TRAILER = 6;
     public static final int GROUP_STATE = 7;
-    public static final int LIFE = 8;
+    public static final int INCARNATION = 8;
 
     /** The batch was acknowledged without waiting for a sync, or was written before the previous batch was synced. */
     public static final int ACKNOWLEDGED_ON_WRITE = 0;
 
     /** The batch was acknowledged only after a sync, and was written after the previous batch was synced. */
-    public static final int ACKNOWLEDGED_ON_FORCE = 1;
+    public static final int ACKNOWLEDGED_ON_SYNC = 1;
 
     private RecordDescriptor() {}
 
@@ -248,7 +248,7 @@ public final class RecordDescriptor {
             case BATCH_HEADER -> "BATCH_HEADER";
             case BATCH_TRAILER -> "BATCH_TRAILER";
             case GROUP_STATE -> "GROUP_STATE";
-            case LIFE -> "INCARNATION";
+            case INCARNATION -> "INCARNATION";
             default -> "unknown type " + recordType;
         };
     }

@@ -12,7 +12,7 @@ public interface AppendBackEnd {
     void write(Segment segment, int offset, ByteBuffer source) throws IOException;
 
     /** Makes {@code [from, to)} durable. Called on the sync thread. */
-    void force(Segment segment, int from, int to) throws IOException;
+    void sync(Segment segment, int from, int to) throws IOException;
 
     /** Appends with positional writes and syncs the whole file. The mapping is used only for reading. */
     final class PositionalWrite implements AppendBackEnd {
@@ -27,8 +27,8 @@ public interface AppendBackEnd {
         }
 
         @Override
-        public void force(Segment segment, int from, int to) throws IOException {
-            segment.file().force();
+        public void sync(Segment segment, int from, int to) throws IOException {
+            segment.file().sync();
         }
     }
 
@@ -51,8 +51,8 @@ public interface AppendBackEnd {
         }
 
         @Override
-        public void force(Segment segment, int from, int to) throws IOException {
-            segment.file().forceMapped(segment.mapping(), from, to - from);
+        public void sync(Segment segment, int from, int to) throws IOException {
+            segment.file().syncMapped(segment.mapping(), from, to - from);
         }
     }
 }

@@ -56,12 +56,12 @@ public final class Segment {
         } catch (IOException unreadable) {
             ByteBuffer copy = ByteBuffer.allocateDirect(lengthBytes);
             int end = 0;
-            for (int at = 0; at < lengthBytes; at += JournalFile.PAGE_BYTES) {
-                int length = Math.min(JournalFile.PAGE_BYTES, lengthBytes - at);
-                if (isReadable(file, at, length)) {
-                    copy.put(at, mapping, at, length);
+            for (int offset = 0; offset < lengthBytes; offset += JournalFile.PAGE_BYTES) {
+                int length = Math.min(JournalFile.PAGE_BYTES, lengthBytes - offset);
+                if (isReadable(file, offset, length)) {
+                    copy.put(offset, mapping, offset, length);
                 } else {
-                    end = at + length;
+                    end = offset + length;
                 }
             }
             file.unmap(mapping);
@@ -69,9 +69,9 @@ public final class Segment {
         }
     }
 
-    private static boolean isReadable(JournalFile file, int at, int length) {
+    private static boolean isReadable(JournalFile file, int offset, int length) {
         try {
-            file.checkReadable(at, length);
+            file.checkReadable(offset, length);
             return true;
         } catch (IOException unreadable) {
             return false;

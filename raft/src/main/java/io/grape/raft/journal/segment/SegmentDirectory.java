@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class SegmentDirectory {
     private final SegmentPool.Settings settings;
     private final FileOps files;
-    private final List<Live> live = new ArrayList<>();
+    private final List<LiveSegment> live = new ArrayList<>();
     private final List<Segment> free = new ArrayList<>();
-    private final List<Segment> headless = new ArrayList<>();
-    private final List<FaultException> damages = new ArrayList<>();
+    private final List<Segment> headerless = new ArrayList<>();
+    private final List<FaultException> corruptions = new ArrayList<>();
     private int nextFileNumber;
 
     /**
@@ -36,7 +36,7 @@ public final class SegmentDirectory {
      * @param segment the open file
      * @param header its decoded header
      */
-    public record Live(Segment segment, Header header) {}
+    public record LiveSegment(Segment segment, Header header) {}
 
     /**
      * @param settings expected owner and size of the segments
@@ -48,7 +48,7 @@ public final class SegmentDirectory {
     }
 
     /** Returns the live segments in ascending sequence order. There may be gaps. */
-    public List<Live> live() {
+    public List<LiveSegment> live() {
         return live;
     }
 
@@ -58,8 +58,8 @@ public final class SegmentDirectory {
     }
 
     /** Returns an error for each corrupt header that was reconstructed. */
-    public List<FaultException> damages() {
-        return damages;
+    public List<FaultException> corruptions() {
+        return corruptions;
     }
 
     /** Returns the number to use in the name of the next new file. */
@@ -71,20 +71,20 @@ public final class SegmentDirectory {
      * Opens every segment file.
      *
      * @param frames searches files that have no valid header for frames
-     * @param mends whether to reconstruct a corrupt header from the segment's frames
+     * @param repairHeaders whether to reconstruct a corrupt header from the segment's frames
      * @throws FaultException DATA_CORRUPT if a header is corrupt and is not reconstructed, or a file has the wrong
      *     length
      * @throws GrapeException DATA_OWNED_BY_OTHER_NODE, DATA_FORMAT_UNSUPPORTED or INVALID_CONFIGURATION
      */
-    public void load(FrameFinder frames, boolean mends) throws IOException {
+    public void load(FrameFinder frames, boolean repairHeaders) throws IOException {
         files.createDirectories(settings.directory());
         for (Path path : files.list(settings.directory(), SegmentDescriptor.FILE_SUFFIX)) {
             nextFileNumber = Math.max(nextFileNumber, numberOf(path) + 1);
             open(path);
         }
-        live.sort(Comparator.comparingLong(found -> found.header().sequence()));
-        checkHeadless(frames, mends);
-        live.sort(Comparator.comparingLong(found -> found.header().sequence()));
+        live.sort(Comparator.comparingLong(liveSegment -> liveSegment.header().sequence()));
+        checkHeaderless(frames, repairHeaders);
+        live.sort(Comparator.comparingLong(liveSegment -> liveSegment.header().sequence()));
         for (int i = 1; i < live.size(); i++) {
             long sequence = live.get(i).header().sequence();
             if (live.get(i - 1).header().sequence() == sequence) {
@@ -95,13 +95,13 @@ public final class SegmentDirectory {
 
     /** Unmaps and closes all opened segments. */
     public void close() throws IOException {
-        for (Live found : live) {
-            found.segment().close();
+        for (LiveSegment liveSegment : live) {
+            liveSegment.segment().close();
         }
         for (Segment segment : free) {
             segment.close();
         }
-        for (Segment segment : headless) {
+        for (Segment segment : headerless) {
             segment.close();
         }
     }
@@ -141,10 +141,10 @@ public final class SegmentDirectory {
         }
         Segment segment = Segment.open(path, file, settings.mapWritable(), settings.segmentBytes());
         if (header == null) {
-            headless.add(segment);
+            headerless.add(segment);
         } else {
             segment.assign(header.sequence(), header.salt());
-            live.add(new Live(segment, header));
+            live.add(new LiveSegment(segment, header));
         }
     }
 
@@ -189,33 +189,33 @@ public final class SegmentDirectory {
      * Classifies files that have no valid header. A file with frames has a corrupt header; one without was never
      * completed.
      */
-    private void checkHeadless(FrameFinder frames, boolean mends) throws IOException {
-        while (!headless.isEmpty()) {
-            Segment segment = headless.getFirst();
+    private void checkHeaderless(FrameFinder frames, boolean repairHeaders) throws IOException {
+        while (!headerless.isEmpty()) {
+            Segment segment = headerless.getFirst();
             boolean blank = segment.unreadableEnd() == 0
                     && new UnsafeBuffer(segment.mapping()).getLong(SegmentDescriptor.MAGIC_OFFSET) == 0;
             if (live.isEmpty() && !blank) {
                 throw corrupt(segment.path(), "has a corrupt header", null);
             }
-            Header header = headerByFrames(segment, frames);
+            Header header = reconstructHeader(segment, frames);
             if (header != null) {
-                FaultException damage = corrupt(
+                FaultException corruption = corrupt(
                         segment.path(),
                         "has a corrupt header at offset 0, but contains a batch of sequence " + header.sequence(),
                         null);
-                if (!mends) {
-                    throw damage;
+                if (!repairHeaders) {
+                    throw corruption;
                 }
-                damages.add(damage);
+                corruptions.add(corruption);
                 segment.assign(header.sequence(), header.salt());
-                live.add(new Live(segment, header));
+                live.add(new LiveSegment(segment, header));
             } else if (segment.unreadableEnd() > 0) {
                 throw corrupt(segment.path(), "has an unreadable header", null);
             } else {
                 segment.close();
                 files.delete(segment.path());
             }
-            headless.removeFirst();
+            headerless.removeFirst();
         }
     }
 
@@ -223,8 +223,8 @@ public final class SegmentDirectory {
      * Reconstructs a header from the segment's frames, whose salt identifies a single sequence. Batches lost before
      * the first valid frame show up later as a gap in the ordinals. Returns null if no frame is found.
      */
-    private @Nullable Header headerByFrames(Segment segment, FrameFinder frames) {
-        for (long sequence : candidates()) {
+    private @Nullable Header reconstructHeader(Segment segment, FrameFinder frames) {
+        for (long sequence : candidateSequences()) {
             int salt = SegmentDescriptor.saltOf(
                     sequence, SegmentDescriptor.journalSaltOf(live.getFirst().header()));
             int frame = frames.find(segment, salt);
@@ -242,7 +242,7 @@ public final class SegmentDirectory {
         return null;
     }
 
-    private List<Long> candidates() {
+    private List<Long> candidateSequences() {
         List<Long> sequences = new ArrayList<>();
         if (live.isEmpty()) {
             return sequences;
@@ -250,8 +250,8 @@ public final class SegmentDirectory {
         long first = live.getFirst().header().sequence();
         long last = live.getLast().header().sequence();
         for (long sequence = Math.max(0, first - 1); sequence <= last + 1; sequence++) {
-            long wanted = sequence;
-            if (live.stream().noneMatch(found -> found.header().sequence() == wanted)) {
+            long candidate = sequence;
+            if (live.stream().noneMatch(liveSegment -> liveSegment.header().sequence() == candidate)) {
                 sequences.add(sequence);
             }
         }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentPool implements AutoCloseable {
     /** Number of free segments that are retained even when idle. */
-    private static final int ALWAYS_KEPT = 4;
+    private static final int MIN_RETAINED_SEGMENTS = 4;
 
     private static final long RETRY_NS = 500_000_000L;
 
@@ -40,26 +40,26 @@ public final class SegmentPool implements AutoCloseable {
     private static final long PAUSE_NS = 20_000_000L;
 
     private final Settings settings;
-    private final SegmentMaker maker;
+    private final SegmentAllocator allocator;
     private final IntSupplier logOffset;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final ArrayDeque<Segment> ready = new ArrayDeque<>();
-    private final ArrayDeque<Segment> used = new ArrayDeque<>();
+    private final ArrayDeque<Segment> leftover = new ArrayDeque<>();
     private final ArrayDeque<Segment> retired = new ArrayDeque<>();
     private @Nullable FaultException failure;
     private boolean closed;
     private boolean threadless;
-    private boolean awaited;
-    private long periodNs;
-    private long restOfPeriodNs;
-    private int leastFreeOfPeriod;
+    private boolean writerWaiting;
+    private long retentionNs;
+    private long remainingRetentionNs;
+    private int minFreeInPeriod;
     private int surplus;
     private @Nullable Thread worker;
-    private volatile Supply supply = Supply.PREPARING;
+    private volatile Availability availability = Availability.PREPARING;
 
     /** Whether a segment is available for the next roll. */
-    public enum Supply {
+    public enum Availability {
         /** A free segment is ready. */
         READY,
         /** A segment is being prepared. */
@@ -92,17 +92,17 @@ public final class SegmentPool implements AutoCloseable {
     public SegmentPool(Settings settings, FileOps files, int nextFileNumber, IntSupplier logOffset) {
         this.settings = settings;
         this.logOffset = logOffset;
-        this.maker = new SegmentMaker(settings, files, nextFileNumber, this::pause);
+        this.allocator = new SegmentAllocator(settings, files, nextFileNumber, this::throttle);
     }
 
     /**
      * Starts the background thread.
      *
-     * @param period how long a surplus segment must be idle before it is deleted
+     * @param retention how long a surplus segment must be idle before it is deleted
      */
-    public void start(ThreadFactory threads, Duration period) {
-        periodNs = period.toNanos();
-        restOfPeriodNs = periodNs;
+    public void start(ThreadFactory threads, Duration retention) {
+        retentionNs = retention.toNanos();
+        remainingRetentionNs = retentionNs;
         Thread thread = threads.newThread(this::prepareUntilClosed);
         worker = thread;
         thread.start();
@@ -114,24 +114,24 @@ public final class SegmentPool implements AutoCloseable {
      */
     public void startThreadless() {
         threadless = true;
-        prepareWhatIsDue();
+        preparePending();
     }
 
     /**
      * Adds a free segment left by an earlier process. It is zero-filled again, because it may contain batches from a
      * sequence that was rolled back by power loss and whose salt will be reused.
      */
-    public void addUsed(Segment segment) {
-        add(used, segment);
+    public void addLeftover(Segment segment) {
+        add(leftover, segment);
     }
 
     /**
      * Durably marks a segment discarded by recovery as free, and adds it to the pool. Must be called before
      * {@link #start}.
      */
-    public void addCut(Segment segment) throws IOException {
-        maker.markFree(segment);
-        addUsed(segment);
+    public void addTruncated(Segment segment) throws IOException {
+        allocator.markFree(segment);
+        addLeftover(segment);
     }
 
     /**
@@ -143,8 +143,8 @@ public final class SegmentPool implements AutoCloseable {
     }
 
     /** Returns whether a segment is available for the next roll. Thread-safe and lock-free. */
-    public Supply supply() {
-        return supply;
+    public Availability availability() {
+        return availability;
     }
 
     /** Returns the number of free segments that are ready. */
@@ -165,30 +165,30 @@ public final class SegmentPool implements AutoCloseable {
     public Segment take() {
         lock.lock();
         try {
-            if (supply == Supply.DISK_FULL) {
+            if (availability == Availability.DISK_FULL) {
                 // The failure may be stale, so retry before rejecting the caller.
                 failure = null;
                 changed.signalAll();
             }
             if (threadless) {
-                prepareWhatIsDue();
+                preparePending();
             }
-            while (ready.isEmpty() || supply == Supply.FAILED) {
-                FaultException told = failure;
-                if (told != null) {
-                    throw new FaultException(told.severity(), told.code(), String.valueOf(told.getMessage()), told);
+            while (ready.isEmpty() || availability == Availability.FAILED) {
+                FaultException cause = failure;
+                if (cause != null) {
+                    throw new FaultException(cause.severity(), cause.code(), String.valueOf(cause.getMessage()), cause);
                 }
                 if (closed) {
                     throw new IllegalStateException("the journal is closed");
                 }
-                awaited = true;
+                writerWaiting = true;
                 changed.signalAll();
                 changed.awaitUninterruptibly();
             }
-            awaited = false;
+            writerWaiting = false;
             Segment segment = ready.remove();
-            leastFreeOfPeriod = Math.min(leastFreeOfPeriod, freeCount());
-            supply = ready.isEmpty() ? Supply.PREPARING : Supply.READY;
+            minFreeInPeriod = Math.min(minFreeInPeriod, freeCount());
+            availability = ready.isEmpty() ? Availability.PREPARING : Availability.READY;
             changed.signalAll();
             return segment;
         } finally {
@@ -210,9 +210,9 @@ public final class SegmentPool implements AutoCloseable {
         if (thread != null) {
             joinUninterruptibly(thread);
         }
-        ready.addAll(used);
+        ready.addAll(leftover);
         ready.addAll(retired);
-        used.clear();
+        leftover.clear();
         retired.clear();
         while (!ready.isEmpty()) {
             ready.remove().close();
@@ -235,8 +235,8 @@ public final class SegmentPool implements AutoCloseable {
 
     private void prepareUntilClosed() {
         try {
-            while (awaitNeed()) {
-                prepareOneOrTell();
+            while (awaitWork()) {
+                prepareOneAndPublish();
             }
         } catch (RuntimeException | Error e) {
             // Publish the failure; otherwise take() would block forever.
@@ -249,20 +249,20 @@ public final class SegmentPool implements AutoCloseable {
     }
 
     /** Retries preallocation after a disk-full failure if there is no background thread to do so. */
-    public void tryAgainIfThreadless() {
-        if (threadless && supply == Supply.DISK_FULL) {
+    public void retryIfThreadless() {
+        if (threadless && availability == Availability.DISK_FULL) {
             failure = null;
-            prepareWhatIsDue();
+            preparePending();
         }
     }
 
-    private void prepareWhatIsDue() {
-        while (!isIdle() && !closed && supply != Supply.FAILED) {
-            prepareOneOrTell();
+    private void preparePending() {
+        while (!isIdle() && !closed && availability != Availability.FAILED) {
+            prepareOneAndPublish();
         }
     }
 
-    private void prepareOneOrTell() {
+    private void prepareOneAndPublish() {
         FaultException fault = null;
         try {
             prepareOne();
@@ -279,11 +279,11 @@ public final class SegmentPool implements AutoCloseable {
         try {
             failure = fault;
             if (fault != null && fault.severity() != Severity.RETRY) {
-                supply = Supply.FAILED;
+                availability = Availability.FAILED;
             } else if (!ready.isEmpty()) {
-                supply = Supply.READY;
+                availability = Availability.READY;
             } else {
-                supply = fault != null ? Supply.DISK_FULL : Supply.PREPARING;
+                availability = fault != null ? Availability.DISK_FULL : Availability.PREPARING;
             }
             changed.signalAll();
         } finally {
@@ -296,30 +296,30 @@ public final class SegmentPool implements AutoCloseable {
      * creates a new one.
      */
     private void prepareOne() throws IOException {
-        Segment old = poll(retired);
-        if (old != null) {
-            maker.markFree(old);
-            int kept = readyCount();
-            if (kept < ALWAYS_KEPT || (!threadless && maker.mayKeep(kept + 1))) {
-                add(ready, old);
+        Segment segment = poll(retired);
+        if (segment != null) {
+            allocator.markFree(segment);
+            int retained = readyCount();
+            if (retained < MIN_RETAINED_SEGMENTS || (!threadless && allocator.mayRetain(retained + 1))) {
+                add(ready, segment);
             } else {
-                maker.remove(old);
+                allocator.remove(segment);
             }
             return;
         }
         if (readyCount() > 0) {
-            old = pollSurplus();
-            if (old != null) {
-                maker.remove(old);
+            segment = pollSurplus();
+            if (segment != null) {
+                allocator.remove(segment);
             }
             return;
         }
-        old = poll(used);
-        if (old == null) {
-            add(ready, maker.make());
+        segment = poll(leftover);
+        if (segment == null) {
+            add(ready, allocator.create());
         } else {
-            maker.clear(old.file(), SegmentDescriptor.HEADER_LENGTH);
-            add(ready, old);
+            allocator.zeroFill(segment.file(), SegmentDescriptor.HEADER_LENGTH);
+            add(ready, segment);
         }
     }
 
@@ -327,11 +327,11 @@ public final class SegmentPool implements AutoCloseable {
      * Pauses zero-filling to leave disk bandwidth to the journal. Skips the pause as needed to finish by the time the
      * current segment is half full.
      */
-    private void pause(int filledBytes) {
+    private void throttle(int filledBytes) {
         long remainingNs = threadless ? 0 : PAUSE_NS;
         lock.lock();
         try {
-            while (remainingNs > 0 && !closed && !awaited && filledBytes > 2L * logOffset.getAsInt()) {
+            while (remainingNs > 0 && !closed && !writerWaiting && filledBytes > 2L * logOffset.getAsInt()) {
                 remainingNs = changed.awaitNanos(remainingNs);
             }
         } catch (InterruptedException e) {
@@ -345,9 +345,9 @@ public final class SegmentPool implements AutoCloseable {
     private FaultException faultOf(IOException e) {
         boolean full = false;
         try {
-            full = maker.isDiskFull();
-        } catch (IOException unknown) {
-            e.addSuppressed(unknown);
+            full = allocator.isDiskFull();
+        } catch (IOException suppressed) {
+            e.addSuppressed(suppressed);
         }
         return new FaultException(
                 full ? Severity.RETRY : Severity.FAIL_NODE,
@@ -382,29 +382,29 @@ public final class SegmentPool implements AutoCloseable {
                 return null;
             }
             surplus--;
-            leastFreeOfPeriod--;
-            return (used.isEmpty() ? ready : used).remove();
+            minFreeInPeriod--;
+            return (leftover.isEmpty() ? ready : leftover).remove();
         } finally {
             lock.unlock();
         }
     }
 
     /** Waits until there is work or a retry is due. Returns false once the pool is closed or has failed. */
-    private boolean awaitNeed() {
+    private boolean awaitWork() {
         long remainingNs = RETRY_NS;
         lock.lock();
         try {
             while (isIdle() && remainingNs > 0) {
                 if (failure != null) {
                     remainingNs = changed.awaitNanos(remainingNs);
-                } else if (freeCount() > ALWAYS_KEPT) {
-                    restOfPeriodNs = changed.awaitNanos(restOfPeriodNs);
-                    endPeriodIfOver();
+                } else if (freeCount() > MIN_RETAINED_SEGMENTS) {
+                    remainingRetentionNs = changed.awaitNanos(remainingRetentionNs);
+                    endPeriodIfElapsed();
                 } else {
                     changed.awaitUninterruptibly();
                 }
             }
-            return !closed && supply != Supply.FAILED;
+            return !closed && availability != Availability.FAILED;
         } catch (InterruptedException e) {
             // Interrupts are not used for shutdown; close() signals the condition instead.
             return true;
@@ -413,25 +413,25 @@ public final class SegmentPool implements AutoCloseable {
         }
     }
 
-    private void endPeriodIfOver() {
-        if (restOfPeriodNs <= 0) {
-            surplus = leastFreeOfPeriod - ALWAYS_KEPT;
-            leastFreeOfPeriod = freeCount();
-            restOfPeriodNs = periodNs;
+    private void endPeriodIfElapsed() {
+        if (remainingRetentionNs <= 0) {
+            surplus = minFreeInPeriod - MIN_RETAINED_SEGMENTS;
+            minFreeInPeriod = freeCount();
+            remainingRetentionNs = retentionNs;
         }
     }
 
     private int freeCount() {
-        return ready.size() + used.size();
+        return ready.size() + leftover.size();
     }
 
     private boolean hasSurplus() {
-        return surplus > 0 && freeCount() > ALWAYS_KEPT;
+        return surplus > 0 && freeCount() > MIN_RETAINED_SEGMENTS;
     }
 
     private boolean isIdle() {
         return !closed
-                && supply != Supply.FAILED
+                && availability != Availability.FAILED
                 && retired.isEmpty()
                 && !hasSurplus()
                 && (!ready.isEmpty() || failure != null);

@@ -55,7 +55,7 @@ public final class SegmentTable {
         @Nullable Segment[] current = ring;
         Segment segment = current[(int) sequence & (current.length - 1)];
         if (segment == null || segment.sequence() != sequence) {
-            throw absent(sequence);
+            throw missingSegment(sequence);
         }
         return segment;
     }
@@ -82,7 +82,7 @@ public final class SegmentTable {
         }
         @Nullable Segment[] current = ring;
         if (sequence - firstSequence >= current.length) {
-            current = grown(current);
+            current = grow(current);
         }
         current[(int) sequence & (current.length - 1)] = segment;
         lastSequence = sequence;
@@ -99,7 +99,7 @@ public final class SegmentTable {
         return segment;
     }
 
-    private @Nullable Segment[] grown(@Nullable Segment[] old) {
+    private @Nullable Segment[] grow(@Nullable Segment[] old) {
         @Nullable Segment[] larger = Arrays.copyOf(old, 0 == old.length ? INITIAL_CAPACITY : old.length * 2);
         Arrays.fill(larger, null);
         for (long sequence = firstSequence; sequence <= lastSequence; sequence++) {
@@ -108,7 +108,7 @@ public final class SegmentTable {
         return larger;
     }
 
-    private static IllegalStateException absent(long sequence) {
+    private static IllegalStateException missingSegment(long sequence) {
         return new IllegalStateException("segment " + sequence + " is not part of the journal");
     }
 }

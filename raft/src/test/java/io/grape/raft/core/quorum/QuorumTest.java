@@ -30,29 +30,29 @@ class QuorumTest {
         "'1 2 3 4 5', 3",
         "'0 0 7 8 9', 7",
     })
-    void reachedIsTheGreatestValueOfAMajority(String values, long reached) {
+    void majorityValueIsHighestValueReachedByMajority(String values, long expected) {
         long[] array =
                 Arrays.stream(values.split(" ")).mapToLong(Long::parseLong).toArray();
-        assertThat(Quorum.reached(array, array.length)).isEqualTo(reached);
+        assertThat(Quorum.majorityValue(array, array.length)).isEqualTo(expected);
     }
 
     @Test
-    void nobodyAgreesToEverything() {
-        assertThat(Quorum.reached(new long[0], 0)).isEqualTo(Long.MAX_VALUE);
+    void emptyVoterSetImposesNoConstraint() {
+        assertThat(Quorum.majorityValue(new long[0], 0)).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
-    void reachedAgreesWithCounting() {
+    void majorityValueMatchesBruteForce() {
         Random random = new Random(3);
         for (int i = 0; i < 2_000; i++) {
             long[] values = random.longs(1 + random.nextInt(7), 0, 6).toArray();
             long[] copy = values.clone();
             long best = -1;
             for (long candidate : copy) {
-                long holders = Arrays.stream(copy).filter(v -> v >= candidate).count();
-                best = holders * 2 > copy.length ? Math.max(best, candidate) : best;
+                long count = Arrays.stream(copy).filter(v -> v >= candidate).count();
+                best = count * 2 > copy.length ? Math.max(best, candidate) : best;
             }
-            assertThat(Quorum.reached(values, values.length)).isEqualTo(best);
+            assertThat(Quorum.majorityValue(values, values.length)).isEqualTo(best);
         }
     }
 
@@ -61,29 +61,29 @@ class QuorumTest {
         "0, 0, 0, WON", "0, 0, 1, PENDING", "1, 0, 1, WON", "0, 1, 1, LOST", "1, 0, 2, PENDING", "1, 1, 2, LOST",
         "2, 0, 3, WON", "1, 1, 3, PENDING", "1, 2, 3, LOST", "2, 2, 4, LOST", "3, 0, 4, WON", "2, 1, 4, PENDING",
     })
-    void anElectionIsWonLostOrPending(int granted, int refused, int voters, VoteResult result) {
-        assertThat(VoteResult.of(granted, refused, voters)).isEqualTo(result);
+    void electionIsWonLostOrPending(int granted, int rejected, int voters, VoteResult result) {
+        assertThat(VoteResult.of(granted, rejected, voters)).isEqualTo(result);
     }
 
     @Test
-    void aJointElectionNeedsBothHalves() {
-        Membership joint = Membership.ofVoters(List.of(1, 2, 3)).towards(Membership.ofVoters(List.of(3, 4, 5)));
+    void jointElectionRequiresBothMajorities() {
+        Membership joint = Membership.ofVoters(List.of(1, 2, 3)).transitionTo(Membership.ofVoters(List.of(3, 4, 5)));
         VoteTally tally = new VoteTally();
-        tally.begin(joint);
-        tally.answer(4, true);
-        tally.answer(5, true);
+        tally.reset(joint);
+        tally.recordVote(4, true);
+        tally.recordVote(5, true);
         assertThat(tally.result(joint)).isEqualTo(VoteResult.PENDING);
-        tally.answer(1, true);
-        tally.answer(1, false);
-        tally.answer(9, true);
+        tally.recordVote(1, true);
+        tally.recordVote(1, false);
+        tally.recordVote(9, true);
         assertThat(tally.result(joint)).isEqualTo(VoteResult.PENDING);
-        tally.answer(3, true);
+        tally.recordVote(3, true);
         assertThat(tally.result(joint)).isEqualTo(VoteResult.WON);
-        tally.begin(joint);
-        tally.answer(1, false);
-        tally.answer(2, false);
-        tally.answer(4, true);
-        tally.answer(5, true);
+        tally.reset(joint);
+        tally.recordVote(1, false);
+        tally.recordVote(2, false);
+        tally.recordVote(4, true);
+        tally.recordVote(5, true);
         assertThat(tally.result(joint)).isEqualTo(VoteResult.LOST);
     }
 }

@@ -13,7 +13,7 @@ class ReadQueueTest {
      * Compares the queue with a reference model. Different seeds resize the ring buffer at different head positions.
      */
     @Test
-    void readsLeaveInTheOrderInWhichTheyCameHoweverFarTheRingHasGrown() {
+    void preservesFifoOrderAcrossResizes() {
         for (int seed = 0; seed < 50; seed++) {
             Random random = new Random(seed);
             ReadQueue queue = new ReadQueue(CAPACITY);
@@ -21,15 +21,15 @@ class ReadQueueTest {
             long token = 0;
             for (int step = 0; step < 1_000; step++) {
                 // Alternate between filling and draining the queue.
-                boolean grows = step / 200 % 2 == 0;
-                if (random.nextInt(10) < (grows ? 7 : 3)) {
+                boolean filling = step / 200 % 2 == 0;
+                if (random.nextInt(10) < (filling ? 7 : 3)) {
                     boolean added = queue.add(++token, 10 * token);
                     assertThat(added).isEqualTo(expected.size() < CAPACITY);
                     if (added) {
                         expected.add(token);
                     }
                 } else if (!expected.isEmpty()) {
-                    queue.beginRound();
+                    queue.maybeStartRound();
                     assertThat(queue.ready(queue.currentRound())).isTrue();
                     assertThat(queue.token()).isEqualTo(expected.remove());
                     assertThat(queue.index()).isEqualTo(10 * queue.token());
@@ -41,16 +41,16 @@ class ReadQueueTest {
     }
 
     @Test
-    void aReadThatIsHeldKeepsItsRoundWhenTheRingGrows() {
+    void pendingReadKeepsItsRoundAcrossResize() {
         ReadQueue queue = new ReadQueue(CAPACITY);
-        queue.add(1, ReadQueue.HELD);
-        assertThat(queue.beginRound()).isTrue();
+        queue.add(1, ReadQueue.UNASSIGNED_INDEX);
+        assertThat(queue.maybeStartRound()).isTrue();
         for (int token = 2; token <= CAPACITY; token++) {
-            queue.add(token, ReadQueue.HELD);
+            queue.add(token, ReadQueue.UNASSIGNED_INDEX);
         }
         assertThat(queue.add(CAPACITY + 1L, 5)).isFalse();
         assertThat(queue.ready(1)).as("no commit of this term yet").isFalse();
-        queue.release(7);
+        queue.assignReadIndex(7);
         assertThat(queue.ready(1)).isTrue();
         assertThat(queue.index()).isEqualTo(7);
         queue.remove();

@@ -4,5 +4,5 @@ package io.grape.shards.migration.group;
 @FunctionalInterface
 public interface ChangeConsumer {
     /** Called for a point that was upserted or deleted. Look the point up to determine which. */
-    void changed(int collectionId, long idMost, long idLeast);
+    void onChange(int collectionId, long idHigh, long idLow);
 }

@@ -5,6 +5,6 @@ package io.grape.shards.migration.group;
  *
  * @param stagedIndex source log index up to which the copy is complete
  * @param attempt highest attempt started; a new attempt must use a higher number
- * @param nextNumber sequence number of the next chunk expected in that attempt
+ * @param nextSequence sequence number of the next chunk expected in that attempt
  */
-public record ChunkCursor(long stagedIndex, long attempt, int nextNumber) {}
+public record ChunkCursor(long stagedIndex, long attempt, int nextSequence) {}

@@ -8,13 +8,13 @@ package io.grape.shards.migration.group;
  *
  * @param migrationId id of the migration
  * @param shard the migrating shard
- * @param from source index that the destination must have staged before the round
- * @param to source index that the destination will have staged after the round
+ * @param fromIndex source index that the destination must have staged before the round
+ * @param toIndex source index that the destination will have staged after the round
  * @param attempt incremented each time a round is started or restarted
- * @param number zero-based position of the chunk in the attempt
+ * @param sequence zero-based position of the chunk in the attempt
  * @param rows number of rows and deletions; an empty chunk is valid and does not end the round
- * @param isEnd end marker, set on the round's last chunk
+ * @param isLast end marker, set on the round's last chunk
  * @param crc CRC32C of the encoded rows
  */
 public record ChunkHeader(
-        long migrationId, int shard, long from, long to, long attempt, int number, int rows, boolean isEnd, int crc) {}
+        long migrationId, int shard, long fromIndex, long toIndex, long attempt, int sequence, int rows, boolean isLast, int crc) {}

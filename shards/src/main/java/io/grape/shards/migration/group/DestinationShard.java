@@ -1,11 +1,11 @@
 package io.grape.shards.migration.group;
 
-import io.grape.shards.migration.Bytes;
+import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.DestinationView;
-import io.grape.shards.migration.DestinationView.Check;
-import io.grape.shards.migration.HandoffGuards;
-import io.grape.shards.migration.ShardHolding;
+import io.grape.shards.migration.DestinationView.Verification;
+import io.grape.shards.migration.MigrationGuards;
+import io.grape.shards.migration.ShardOwnershipState;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
@@ -20,81 +20,81 @@ import org.agrona.DirectBuffer;
  * <p>Confined to the apply thread.
  */
 final class DestinationShard {
-    private static final List<Check> CHECKS = List.of(Check.PENDING, Check.EQUAL, Check.DIFFERENT);
+    private static final List<Verification> VERIFICATION_BY_CODE = List.of(Verification.PENDING, Verification.EQUAL, Verification.DIFFERENT);
 
-    private ShardHolding holding;
+    private ShardOwnershipState ownership;
     private int rounds;
     private long lastRoundRows;
-    private long roundTo;
+    private long roundEndIndex;
     private long attempt;
-    private int nextNumber;
+    private int nextSequence;
     private long roundRows;
-    private Check check = Check.PENDING;
+    private Verification verification = Verification.PENDING;
     private ContentDigest digest = ContentDigest.EMPTY;
 
-    DestinationShard(ShardHolding holding) {
-        this.holding = holding;
+    DestinationShard(ShardOwnershipState ownership) {
+        this.ownership = ownership;
     }
 
-    ShardHolding holding() {
-        return holding;
+    ShardOwnershipState ownership() {
+        return ownership;
     }
 
     DestinationView view() {
-        return new DestinationView(holding, rounds, lastRoundRows, check);
+        return new DestinationView(ownership, rounds, lastRoundRows, verification);
     }
 
     long attempt() {
         return attempt;
     }
 
-    int nextNumber() {
-        return nextNumber;
+    int nextSequence() {
+        return nextSequence;
     }
 
-    ChunkVerdict judge(ChunkHeader chunk, HandoffGuards guards) {
-        if (holding.staging() != chunk.migrationId()
-                || !guards.isLive(chunk.migrationId(), holding.closedThrough())
-                || check != Check.PENDING
-                || chunk.to() <= holding.stagedIndex()
+    ChunkResult validate(ChunkHeader chunk, MigrationGuards guards) {
+        if (ownership.staging() != chunk.migrationId()
+                || !guards.isActive(chunk.migrationId(), ownership.closedThrough())
+                || verification != Verification.PENDING
+                || chunk.toIndex() <= ownership.stagedIndex()
                 || chunk.attempt() < attempt) {
-            return ChunkVerdict.STALE;
+            return ChunkResult.STALE;
         }
-        boolean begins = chunk.attempt() > attempt;
-        int expected = begins ? 0 : nextNumber;
-        if (!guards.mayStage(holding.stagedIndex(), chunk.from()) || !guards.mayStage(expected, chunk.number())) {
-            boolean isPast = chunk.from() < holding.stagedIndex() || chunk.number() < expected;
-            return isPast ? ChunkVerdict.STALE : ChunkVerdict.GAP;
+        boolean isNewAttempt = chunk.attempt() > attempt;
+        int expectedSequence = isNewAttempt ? 0 : nextSequence;
+        if (!guards.mayStage(ownership.stagedIndex(), chunk.fromIndex()) || !guards.mayStage(expectedSequence, chunk.sequence())) {
+            boolean isStale = chunk.fromIndex() < ownership.stagedIndex() || chunk.sequence() < expectedSequence;
+            return isStale ? ChunkResult.STALE : ChunkResult.GAP;
         }
-        if (!begins && chunk.to() != roundTo) {
-            return ChunkVerdict.GAP;
+        if (!isNewAttempt && chunk.toIndex() != roundEndIndex) {
+            return ChunkResult.GAP;
         }
-        return chunk.isEnd() ? ChunkVerdict.ROUND_DONE : ChunkVerdict.TAKEN;
+        return chunk.isLast() ? ChunkResult.ROUND_COMPLETE : ChunkResult.ACCEPTED;
     }
 
-    ChunkVerdict take(
-            ChunkHeader chunk, DirectBuffer rows, int offset, int length, Staging staging, HandoffGuards guards) {
-        ChunkVerdict verdict = judge(chunk, guards);
-        if (verdict != ChunkVerdict.TAKEN && verdict != ChunkVerdict.ROUND_DONE) {
-            return verdict;
+    ChunkResult importChunk(
+            ChunkHeader chunk, DirectBuffer rows, int offset, int length, StagingArea staging, MigrationGuards guards) {
+        ChunkResult result = validate(chunk, guards);
+        if (result != ChunkResult.ACCEPTED && result != ChunkResult.ROUND_COMPLETE) {
+            return result;
         }
         if (crc(rows, offset, length) != chunk.crc()) {
-            return ChunkVerdict.DAMAGED;
+            return ChunkResult.CORRUPT;
         }
         if (chunk.attempt() != attempt) {
             attempt = chunk.attempt();
-            roundTo = chunk.to();
+            roundEndIndex = chunk.toIndex();
             roundRows = 0;
         }
-        staging.take(chunk.shard(), chunk.migrationId(), rows, offset, length);
-        nextNumber = chunk.number() + 1;
+        staging.applyChunk(chunk.shard(), chunk.migrationId(), rows, offset, length);
+        nextSequence = chunk.sequence() + 1;
         roundRows += chunk.rows();
-        if (verdict == ChunkVerdict.ROUND_DONE) {
-            holding = holding.stage(chunk.migrationId(), holding.stagedIndex(), chunk.to(), guards);
+        if (result == ChunkResult.ROUND_COMPLETE) {
+            ownership = ownership.stage(chunk.migrationId(), ownership.stagedIndex(), chunk.toIndex(), guards);
             rounds++;
             lastRoundRows = roundRows;
         }
-        return verdict;
+        return result;
     }
 
     static int crc(DirectBuffer rows, int offset, int length) {
@@ -114,63 +114,63 @@ final class DestinationShard {
      * Compares the staged copy with the sealed source. The digest is computed only once, when the copy is complete,
      * so repeated calls are cheap and the result is final.
      */
-    Check verify(
+    Verification verify(
             long migrationId,
             long sealedIndex,
-            ContentDigest sealed,
-            Supplier<ContentDigest> staged,
-            HandoffGuards guards) {
-        if (check == Check.PENDING && holding.isReady(migrationId, sealedIndex, guards)) {
-            digest = staged.get();
-            check = digest.equals(sealed) ? Check.EQUAL : Check.DIFFERENT;
+            ContentDigest sealedDigest,
+            Supplier<ContentDigest> stagedDigest,
+            MigrationGuards guards) {
+        if (verification == Verification.PENDING && ownership.isReady(migrationId, sealedIndex, guards)) {
+            digest = stagedDigest.get();
+            verification = digest.equals(sealedDigest) ? Verification.EQUAL : Verification.DIFFERENT;
         }
-        return check;
+        return verification;
     }
 
-    boolean mayOwn(long migrationId, boolean commitIsCommitted, HandoffGuards guards) {
-        return !holding.own(migrationId, commitIsCommitted, guards).equals(holding);
+    boolean mayOwn(long migrationId, boolean migrationCommitted, MigrationGuards guards) {
+        return !ownership.takeOwnership(migrationId, migrationCommitted, guards).equals(ownership);
     }
 
-    void own(long migrationId, boolean commitIsCommitted, ContentDigest published, HandoffGuards guards) {
-        holding = holding.own(migrationId, commitIsCommitted, guards);
-        check = check == Check.EQUAL && published.equals(digest) ? Check.EQUAL : Check.DIFFERENT;
+    void takeOwnership(long migrationId, boolean migrationCommitted, ContentDigest publishedDigest, MigrationGuards guards) {
+        ownership = ownership.takeOwnership(migrationId, migrationCommitted, guards);
+        verification = verification == Verification.EQUAL && publishedDigest.equals(digest) ? Verification.EQUAL : Verification.DIFFERENT;
     }
 
-    boolean open(long migrationId, boolean sourceHasLetGo, HandoffGuards guards) {
-        ShardHolding next = holding.open(migrationId, sourceHasLetGo, guards);
-        boolean applies = !next.equals(holding);
-        holding = next;
+    boolean open(long migrationId, boolean sourceReleased, MigrationGuards guards) {
+        ShardOwnershipState next = ownership.open(migrationId, sourceReleased, guards);
+        boolean applies = !next.equals(ownership);
+        ownership = next;
         return applies;
     }
 
-    boolean abort(long migrationId, HandoffGuards guards) {
-        ShardHolding next = holding.abort(migrationId, guards);
-        boolean applies = !next.equals(holding);
-        holding = next;
+    boolean abort(long migrationId, MigrationGuards guards) {
+        ShardOwnershipState next = ownership.abort(migrationId, guards);
+        boolean applies = !next.equals(ownership);
+        ownership = next;
         return applies;
     }
 
-    void encode(Bytes out) {
-        holding.encode(out);
+    void encode(ByteCursor out) {
+        ownership.encode(out);
         out.putInt(rounds)
                 .putLong(lastRoundRows)
-                .putLong(roundTo)
+                .putLong(roundEndIndex)
                 .putLong(attempt)
-                .putInt(nextNumber)
+                .putInt(nextSequence)
                 .putLong(roundRows)
-                .putInt(CHECKS.indexOf(check));
+                .putInt(VERIFICATION_BY_CODE.indexOf(verification));
         digest.encode(out);
     }
 
-    static DestinationShard decode(Bytes in) {
-        DestinationShard shard = new DestinationShard(ShardHolding.decode(in));
+    static DestinationShard decode(ByteCursor in) {
+        DestinationShard shard = new DestinationShard(ShardOwnershipState.decode(in));
         shard.rounds = in.getInt();
         shard.lastRoundRows = in.getLong();
-        shard.roundTo = in.getLong();
+        shard.roundEndIndex = in.getLong();
         shard.attempt = in.getLong();
-        shard.nextNumber = in.getInt();
+        shard.nextSequence = in.getInt();
         shard.roundRows = in.getLong();
-        shard.check = CHECKS.get(in.getIntBelow(CHECKS.size()));
+        shard.verification = VERIFICATION_BY_CODE.get(in.getIntBelow(VERIFICATION_BY_CODE.size()));
         shard.digest = ContentDigest.decode(in);
         return shard;
     }

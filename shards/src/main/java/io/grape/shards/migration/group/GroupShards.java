@@ -1,11 +1,11 @@
 package io.grape.shards.migration.group;
 
 import io.grape.platform.HotPath;
-import io.grape.shards.migration.Bytes;
+import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.DestinationView;
-import io.grape.shards.migration.HandoffGuards;
-import io.grape.shards.migration.ShardHolding;
+import io.grape.shards.migration.MigrationGuards;
+import io.grape.shards.migration.ShardOwnershipState;
 import io.grape.shards.migration.SourceView;
 import java.util.Arrays;
 import java.util.Map;
@@ -36,13 +36,13 @@ import org.agrona.collections.Hashing;
  */
 public final class GroupShards {
     private static final int VERSION = 1;
-    private static final int WAY_BYTES = 128;
+    private static final int MIGRATION_STATE_BYTES = 128;
     private static final byte OWNED = 0;
     private static final byte SEALED = 1;
     private static final byte NOT_OWNED = 2;
 
-    private final HandoffGuards guards;
-    private final Staging staging;
+    private final MigrationGuards guards;
+    private final StagingArea staging;
     private final int maxChanges;
     private final boolean[] owned;
     private final long[] closedThrough;
@@ -60,12 +60,12 @@ public final class GroupShards {
      * @param maxChanges maximum changed points tracked per export; exceeding it aborts the migration
      * @param staging storage for the rows of incoming shards
      */
-    public GroupShards(int shardCount, int maxChanges, Staging staging) {
-        this(shardCount, maxChanges, staging, HandoffGuards.ALL);
+    public GroupShards(int shardCount, int maxChanges, StagingArea staging) {
+        this(shardCount, maxChanges, staging, MigrationGuards.ALL);
     }
 
     /** Creates the state with custom guards, for tests. */
-    public GroupShards(int shardCount, int maxChanges, Staging staging, HandoffGuards guards) {
+    public GroupShards(int shardCount, int maxChanges, StagingArea staging, MigrationGuards guards) {
         this.guards = guards;
         this.staging = staging;
         this.maxChanges = maxChanges;
@@ -78,16 +78,16 @@ public final class GroupShards {
     }
 
     /** Assigns a shard to this group at cluster bootstrap. */
-    public void found(int shard) {
+    public void assignInitialShard(int shard) {
         owned[shard] = true;
-        publish(shard);
+        publishAccess(shard);
     }
 
     /** Returns the operations allowed on a shard. Thread-safe. */
     @HotPath
-    public Access access(int shard) {
-        byte found = access[shard];
-        return found == OWNED ? Access.OWNED : found == SEALED ? Access.SEALED : Access.NOT_OWNED;
+    public ShardAccess access(int shard) {
+        byte code = access[shard];
+        return code == OWNED ? ShardAccess.OWNED : code == SEALED ? ShardAccess.SEALED : ShardAccess.NOT_OWNED;
     }
 
     /** Returns the group that a shard last migrated to, or -1. This is only a routing hint. Thread-safe. */
@@ -95,18 +95,18 @@ public final class GroupShards {
         return movedTo[shard];
     }
 
-    /** Returns whether any shard is being exported, in which case writes must call {@link #changed}. */
+    /** Returns whether any shard is being exported, in which case writes must call {@link #recordChange}. */
     @HotPath
     public boolean isExporting() {
         return !sources.isEmpty();
     }
 
     /** Returns whether two shards have no migration state and equal {@link #views}, without creating the views. */
-    public boolean restAlike(int one, int other) {
-        return owned[one] == owned[other] && closedThrough[one] == closedThrough[other] && rests(one) && rests(other);
+    public boolean haveSameIdleState(int shard, int otherShard) {
+        return owned[shard] == owned[otherShard] && closedThrough[shard] == closedThrough[otherShard] && isIdle(shard) && isIdle(otherShard);
     }
 
-    private boolean rests(int shard) {
+    private boolean isIdle(int shard) {
         return (sources.isEmpty() || !sources.containsKey(shard))
                 && (destinations.isEmpty() || !destinations.containsKey(shard));
     }
@@ -114,7 +114,7 @@ public final class GroupShards {
     /** Returns the shard's source-side state. */
     public SourceView source(int shard) {
         SourceShard source = sources.get(shard);
-        return source != null ? source.view() : new SourceView(holding(shard), false, ContentDigest.EMPTY, false);
+        return source != null ? source.view() : new SourceView(ownership(shard), false, ContentDigest.EMPTY, false);
     }
 
     /** Returns the shard's destination-side state. */
@@ -122,14 +122,14 @@ public final class GroupShards {
         DestinationShard destination = destinations.get(shard);
         return destination != null
                 ? destination.view()
-                : new DestinationView(holding(shard), 0, 0, DestinationView.Check.PENDING);
+                : new DestinationView(ownership(shard), 0, 0, DestinationView.Verification.PENDING);
     }
 
     /** Step 2: the source starts tracking changes to the shard. */
-    public boolean exportBegin(int shard, long migrationId) {
-        ShardHolding before = holding(shard);
-        ShardHolding after = before.exportBegin(migrationId, guards);
-        boolean applies = !after.equals(before) && !isBusy(shard);
+    public boolean beginExport(int shard, long migrationId) {
+        ShardOwnershipState before = ownership(shard);
+        ShardOwnershipState after = before.beginExport(migrationId, guards);
+        boolean applies = !after.equals(before) && !hasPendingMigration(shard);
         if (applies) {
             destinations.remove(shard);
             sources.put(shard, new SourceShard(after, maxChanges));
@@ -138,10 +138,10 @@ public final class GroupShards {
     }
 
     /** Records that the log entry at {@code index} upserted or deleted a point. */
-    public void changed(int shard, int collectionId, long idMost, long idLeast, long index) {
+    public void recordChange(int shard, int collectionId, long idHigh, long idLow, long index) {
         SourceShard source = sources.get(shard);
         if (source != null) {
-            source.changed(collectionId, idMost, idLeast, index);
+            source.recordChange(collectionId, idHigh, idLow, index);
         }
     }
 
@@ -164,7 +164,7 @@ public final class GroupShards {
      */
     public boolean seal(int shard, long migrationId, long index, ContentDigest digest) {
         SourceShard source = sources.get(shard);
-        return source != null && source.seal(migrationId, index, digest) && publish(shard);
+        return source != null && source.seal(migrationId, index, digest) && publishAccess(shard);
     }
 
     /** Step 10: the source releases the shard after the commit. Its rows remain until {@link #purge}. */
@@ -173,17 +173,17 @@ public final class GroupShards {
         if (source == null || !source.drop(migrationId, guards)) {
             return false;
         }
-        int[] moved = movedTo.clone();
-        moved[shard] = newOwner;
-        movedTo = moved;
-        return settle(shard, source.holding());
+        int[] newOwners = movedTo.clone();
+        newOwners[shard] = newOwner;
+        movedTo = newOwners;
+        return updateOwnership(shard, source.ownership());
     }
 
     /** Step 12: the source discards its remaining state for the migration. */
     public boolean purge(int shard, long migrationId) {
         SourceShard source = sources.get(shard);
         boolean applies =
-                source != null && source.awaitsPurge() && source.holding().closedThrough() == migrationId;
+                source != null && source.isPurgePending() && source.ownership().closedThrough() == migrationId;
         if (applies) {
             sources.remove(shard);
         }
@@ -191,10 +191,10 @@ public final class GroupShards {
     }
 
     /** Step 1: the destination prepares to stage the shard. */
-    public boolean importBegin(int shard, long migrationId) {
-        ShardHolding before = holding(shard);
-        ShardHolding after = before.importBegin(migrationId, guards);
-        boolean applies = !after.equals(before) && !isBusy(shard);
+    public boolean beginImport(int shard, long migrationId) {
+        ShardOwnershipState before = ownership(shard);
+        ShardOwnershipState after = before.beginImport(migrationId, guards);
+        boolean applies = !after.equals(before) && !hasPendingMigration(shard);
         if (applies) {
             staging.begin(shard, migrationId);
             destinations.put(shard, new DestinationShard(after));
@@ -203,11 +203,11 @@ public final class GroupShards {
     }
 
     /** Steps 3, 4 and 6: the destination validates and stages a chunk. */
-    public ChunkVerdict importChunk(ChunkHeader chunk, DirectBuffer rows, int offset, int length) {
+    public ChunkResult importChunk(ChunkHeader chunk, DirectBuffer rows, int offset, int length) {
         DestinationShard destination = destinations.get(chunk.shard());
         return destination == null
-                ? ChunkVerdict.STALE
-                : destination.take(chunk, rows, offset, length, staging, guards);
+                ? ChunkResult.STALE
+                : destination.importChunk(chunk, rows, offset, length, staging, guards);
     }
 
     /** Returns the copy position of an incoming shard, or a zero cursor if there is no import. */
@@ -215,24 +215,24 @@ public final class GroupShards {
         DestinationShard destination = destinations.get(shard);
         return destination == null
                 ? new ChunkCursor(0, 0, 0)
-                : new ChunkCursor(destination.holding().stagedIndex(), destination.attempt(), destination.nextNumber());
+                : new ChunkCursor(destination.ownership().stagedIndex(), destination.attempt(), destination.nextSequence());
     }
 
     /** Step 6: the destination compares its staged index, row count and digest with the sealed source. */
-    public DestinationView.Check verify(int shard, long migrationId, long sealedIndex, ContentDigest sealed) {
+    public DestinationView.Verification verify(int shard, long migrationId, long sealedIndex, ContentDigest sealedDigest) {
         DestinationShard destination = destinations.get(shard);
-        if (destination == null || destination.holding().staging() != migrationId) {
-            return DestinationView.Check.PENDING;
+        if (destination == null || destination.ownership().staging() != migrationId) {
+            return DestinationView.Verification.PENDING;
         }
-        return destination.verify(migrationId, sealedIndex, sealed, () -> staging.digest(shard, migrationId), guards);
+        return destination.verify(migrationId, sealedIndex, sealedDigest, () -> staging.digest(shard, migrationId), guards);
     }
 
     /**
      * Step 9: the destination takes ownership once the migration has committed. Writes stay blocked until
      * {@link #open}.
      */
-    public boolean own(int shard, long migrationId, boolean commitIsCommitted) {
-        return !own(Map.of(shard, migrationId), commitIsCommitted).isEmpty();
+    public boolean takeOwnership(int shard, long migrationId, boolean migrationCommitted) {
+        return !takeOwnership(Map.of(shard, migrationId), migrationCommitted).isEmpty();
     }
 
     /**
@@ -241,100 +241,100 @@ public final class GroupShards {
      * @param migrationIds migration id by shard
      * @return the shards acquired
      */
-    public Set<Integer> own(Map<Integer, Long> migrationIds, boolean commitIsCommitted) {
-        Map<Integer, Long> owned = new TreeMap<>();
+    public Set<Integer> takeOwnership(Map<Integer, Long> migrationIds, boolean migrationCommitted) {
+        Map<Integer, Long> acquired = new TreeMap<>();
         migrationIds.forEach((shard, migrationId) -> {
             DestinationShard destination = destinations.get(shard);
-            if (destination != null && destination.mayOwn(migrationId, commitIsCommitted, guards)) {
+            if (destination != null && destination.mayOwn(migrationId, migrationCommitted, guards)) {
                 staging.publish(shard, migrationId);
-                owned.put(shard, migrationId);
+                acquired.put(shard, migrationId);
             }
         });
-        Map<Integer, ContentDigest> published = owned.isEmpty() ? Map.of() : staging.published();
-        owned.forEach((shard, migrationId) -> {
+        Map<Integer, ContentDigest> published = acquired.isEmpty() ? Map.of() : staging.drainPublishedDigests();
+        acquired.forEach((shard, migrationId) -> {
             DestinationShard destination = Objects.requireNonNull(destinations.get(shard));
             ContentDigest digest = Objects.requireNonNull(published.get(shard), "no digest for published shard " + shard);
-            destination.own(migrationId, commitIsCommitted, digest, guards);
-            settle(shard, destination.holding());
+            destination.takeOwnership(migrationId, migrationCommitted, digest, guards);
+            updateOwnership(shard, destination.ownership());
         });
-        return owned.keySet();
+        return acquired.keySet();
     }
 
     /** Step 11: the destination starts accepting writes, provided the source has released the shard. */
-    public boolean open(int shard, long migrationId, boolean sourceHasLetGo) {
+    public boolean open(int shard, long migrationId, boolean sourceReleased) {
         DestinationShard destination = destinations.get(shard);
         return destination != null
-                && destination.open(migrationId, sourceHasLetGo, guards)
-                && settle(shard, destination.holding());
+                && destination.open(migrationId, sourceReleased, guards)
+                && updateOwnership(shard, destination.ownership());
     }
 
     /** Applies a committed abort. A source resumes writes, and a destination discards its staged rows. */
     public boolean abort(int shard, long migrationId) {
         SourceShard source = sources.get(shard);
         DestinationShard destination = destinations.get(shard);
-        if (source != null && source.holding().exporting() == migrationId) {
-            return source.unseal(migrationId, true, guards) && forget(shard, source.holding());
+        if (source != null && source.ownership().exporting() == migrationId) {
+            return source.unseal(migrationId, true, guards) && clearMigration(shard, source.ownership());
         }
-        if (destination != null && destination.holding().staging() == migrationId) {
+        if (destination != null && destination.ownership().staging() == migrationId) {
             boolean cleaned = destination.abort(migrationId, guards);
             if (cleaned) {
                 staging.discard(shard, migrationId);
             }
-            return cleaned && forget(shard, destination.holding());
+            return cleaned && clearMigration(shard, destination.ownership());
         }
         // The migration never started here. Close it anyway so that a delayed command cannot start it.
-        boolean unheard = !isBusy(shard) && migrationId > closedThrough[shard];
-        return unheard && forget(shard, holding(shard).abort(migrationId, guards));
+        boolean neverStarted = !hasPendingMigration(shard) && migrationId > closedThrough[shard];
+        return neverStarted && clearMigration(shard, ownership(shard).abort(migrationId, guards));
     }
 
     /**
      * Attempts to unseal a shard after a timeout. Always returns false with the default guards, because only the
      * metadata group's decision can end a seal.
      */
-    public boolean timeOut(int shard, long migrationId) {
+    public boolean onTimeout(int shard, long migrationId) {
         SourceShard source = sources.get(shard);
-        return source != null && source.unseal(migrationId, false, guards) && forget(shard, source.holding());
+        return source != null && source.unseal(migrationId, false, guards) && clearMigration(shard, source.ownership());
     }
 
     /** Returns whether state from an unfinished migration prevents a new one from starting. */
-    private boolean isBusy(int shard) {
+    private boolean hasPendingMigration(int shard) {
         DestinationShard destination = destinations.get(shard);
         return sources.containsKey(shard)
                 || (destination != null
-                        && (destination.holding().staging() != 0
-                                || destination.holding().sealedFor() != 0));
+                        && (destination.ownership().staging() != 0
+                                || destination.ownership().sealedFor() != 0));
     }
 
-    private ShardHolding holding(int shard) {
+    private ShardOwnershipState ownership(int shard) {
         SourceShard source = sources.get(shard);
         DestinationShard destination = destinations.get(shard);
         if (source != null) {
-            return source.holding();
+            return source.ownership();
         }
         return destination != null
-                ? destination.holding()
-                : new ShardHolding(owned[shard], 0, 0, ShardHolding.NOT_SEALED, 0, 0, closedThrough[shard]);
+                ? destination.ownership()
+                : new ShardOwnershipState(owned[shard], 0, 0, ShardOwnershipState.NOT_SEALED, 0, 0, closedThrough[shard]);
     }
 
-    private boolean forget(int shard, ShardHolding last) {
+    private boolean clearMigration(int shard, ShardOwnershipState state) {
         sources.remove(shard);
         destinations.remove(shard);
-        return settle(shard, last);
+        return updateOwnership(shard, state);
     }
 
-    private boolean settle(int shard, ShardHolding last) {
-        owned[shard] = last.owner();
-        closedThrough[shard] = last.closedThrough();
-        return publish(shard);
+    private boolean updateOwnership(int shard, ShardOwnershipState state) {
+        owned[shard] = state.owner();
+        closedThrough[shard] = state.closedThrough();
+        return publishAccess(shard);
     }
 
-    private boolean publish(int shard) {
-        ShardHolding now = holding(shard);
-        byte next = now.acceptsWrites() ? OWNED : now.owner() ? SEALED : NOT_OWNED;
+    private boolean publishAccess(int shard) {
+        ShardOwnershipState current = ownership(shard);
+        byte next = current.acceptsWrites() ? OWNED : current.owner() ? SEALED : NOT_OWNED;
         if (access[shard] != next) {
-            byte[] changed = access.clone();
-            changed[shard] = next;
-            access = changed;
+            byte[] updated = access.clone();
+            updated[shard] = next;
+            access = updated;
         }
         return true;
     }
@@ -345,28 +345,28 @@ public final class GroupShards {
      */
     public int hash(int shard) {
         long hash = (Hashing.hash(closedThrough[shard]) * 31L + movedTo[shard]) * 2 + (owned[shard] ? 1 : 0);
-        if (!rests(shard)) {
-            Bytes way = new Bytes(new ExpandableArrayBuffer(WAY_BYTES));
+        if (!isIdle(shard)) {
+            ByteCursor migrationState = new ByteCursor(new ExpandableArrayBuffer(MIGRATION_STATE_BYTES));
             SourceShard source = sources.get(shard);
             DestinationShard destination = destinations.get(shard);
             if (source != null) {
-                source.encode(way, false);
+                source.encode(migrationState, false);
             }
             if (destination != null) {
-                destination.encode(way);
+                destination.encode(migrationState);
             }
-            hash = hash * 31 + Arrays.hashCode(way.toArray());
+            hash = hash * 31 + Arrays.hashCode(migrationState.toArray());
         }
         return Hashing.hash(hash * owned.length + shard);
     }
 
     /** Serializes the state deterministically. */
     public byte[] encode() {
-        Bytes out = new Bytes(new ExpandableArrayBuffer(64 + owned.length * 16));
+        ByteCursor out = new ByteCursor(new ExpandableArrayBuffer(64 + owned.length * 16));
         out.putInt(VERSION).putInt(owned.length);
-        int[] moved = movedTo;
+        int[] newOwners = movedTo;
         for (int shard = 0; shard < owned.length; shard++) {
-            out.putLong(closedThrough[shard]).putInt(owned[shard] ? 1 : 0).putInt(moved[shard]);
+            out.putLong(closedThrough[shard]).putInt(owned[shard] ? 1 : 0).putInt(newOwners[shard]);
         }
         out.putInt(sources.size());
         sources.forEach((shard, source) -> source.encode(out.putInt(shard), true));
@@ -382,29 +382,29 @@ public final class GroupShards {
      * @throws IllegalArgumentException if the format version or shard count does not match
      */
     public void decode(DirectBuffer state, int offset, int length) {
-        Bytes in = new Bytes(state, offset, length);
+        ByteCursor in = new ByteCursor(state, offset, length);
         in.requireVersion(VERSION, "shards");
         int count = in.getInt();
         if (count != owned.length) {
             throw new IllegalArgumentException("saved state has " + count + " shards, but the cluster has " + owned.length);
         }
-        int[] moved = new int[count];
+        int[] newOwners = new int[count];
         for (int shard = 0; shard < count; shard++) {
             closedThrough[shard] = in.getLong();
             owned[shard] = in.getInt() != 0;
-            moved[shard] = in.getInt();
+            newOwners[shard] = in.getInt();
         }
         sources.clear();
-        for (int left = in.getCount(Integer.BYTES); left > 0; left--) {
+        for (int remaining = in.getCount(Integer.BYTES); remaining > 0; remaining--) {
             sources.put(in.getIntBelow(count), SourceShard.decode(in, maxChanges));
         }
         destinations.clear();
-        for (int left = in.getCount(Integer.BYTES); left > 0; left--) {
+        for (int remaining = in.getCount(Integer.BYTES); remaining > 0; remaining--) {
             destinations.put(in.getIntBelow(count), DestinationShard.decode(in));
         }
-        movedTo = moved;
+        movedTo = newOwners;
         for (int shard = 0; shard < count; shard++) {
-            publish(shard);
+            publishAccess(shard);
         }
     }
 

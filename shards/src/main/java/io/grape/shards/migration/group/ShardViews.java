@@ -1,10 +1,10 @@
 package io.grape.shards.migration.group;
 
-import io.grape.shards.migration.Bytes;
+import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.DestinationView;
-import io.grape.shards.migration.DestinationView.Check;
-import io.grape.shards.migration.ShardHolding;
+import io.grape.shards.migration.DestinationView.Verification;
+import io.grape.shards.migration.ShardOwnershipState;
 import io.grape.shards.migration.SourceView;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -40,33 +40,33 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
     public static final int ENCODED_BYTES = 176;
 
     private static final int VERSION = 1;
-    private static final int CHECK_OFFSET = 152;
-    private static final List<Check> CHECKS = List.of(Check.PENDING, Check.EQUAL, Check.DIFFERENT);
+    private static final int VERIFICATION_OFFSET = 152;
+    private static final List<Verification> VERIFICATION_BY_CODE = List.of(Verification.PENDING, Verification.EQUAL, Verification.DIFFERENT);
 
     /** Serializes the views deterministically. */
     public byte[] encode() {
-        Bytes out = new Bytes(new ExpandableArrayBuffer(ENCODED_BYTES)).putInt(VERSION);
-        source.holding().encode(out);
-        out.putInt(source.isOverfull() ? 1 : 0);
-        source.sealed().encode(out);
-        out.putInt(source.awaitsPurge() ? 1 : 0);
-        destination.holding().encode(out);
+        ByteCursor out = new ByteCursor(new ExpandableArrayBuffer(ENCODED_BYTES)).putInt(VERSION);
+        source.ownership().encode(out);
+        out.putInt(source.hasOverflowed() ? 1 : 0);
+        source.sealedDigest().encode(out);
+        out.putInt(source.isPurgePending() ? 1 : 0);
+        destination.ownership().encode(out);
         out.putInt(destination.rounds())
                 .putLong(destination.lastRoundRows())
-                .putInt(CHECKS.indexOf(destination.check()))
+                .putInt(VERIFICATION_BY_CODE.indexOf(destination.verification()))
                 .putLong(cursor.stagedIndex())
                 .putLong(cursor.attempt())
-                .putInt(cursor.nextNumber());
+                .putInt(cursor.nextSequence());
         return out.toArray();
     }
 
     /** Returns whether the bytes are in a supported format. The sender may be running a different version. */
-    public static boolean isReadable(DirectBuffer buffer, int offset, int length) {
+    public static boolean canDecode(DirectBuffer buffer, int offset, int length) {
         if (length != ENCODED_BYTES || buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN) != VERSION) {
             return false;
         }
-        int check = buffer.getInt(offset + CHECK_OFFSET, ByteOrder.LITTLE_ENDIAN);
-        return check >= 0 && check < CHECKS.size();
+        int verification = buffer.getInt(offset + VERIFICATION_OFFSET, ByteOrder.LITTLE_ENDIAN);
+        return verification >= 0 && verification < VERIFICATION_BY_CODE.size();
     }
 
     /**
@@ -75,12 +75,12 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
      * @throws IllegalArgumentException if the input is malformed or has an unsupported version
      */
     public static ShardViews decode(DirectBuffer buffer, int offset, int length) {
-        Bytes in = new Bytes(buffer, offset, length);
+        ByteCursor in = new ByteCursor(buffer, offset, length);
         in.requireVersion(VERSION, "shard views");
         SourceView source = new SourceView(
-                ShardHolding.decode(in), in.getInt() != 0, ContentDigest.decode(in), in.getInt() != 0);
+                ShardOwnershipState.decode(in), in.getInt() != 0, ContentDigest.decode(in), in.getInt() != 0);
         DestinationView destination = new DestinationView(
-                ShardHolding.decode(in), in.getInt(), in.getLong(), CHECKS.get(in.getIntBelow(CHECKS.size())));
+                ShardOwnershipState.decode(in), in.getInt(), in.getLong(), VERIFICATION_BY_CODE.get(in.getIntBelow(VERIFICATION_BY_CODE.size())));
         return new ShardViews(source, destination, new ChunkCursor(in.getLong(), in.getLong(), in.getInt()));
     }
 }

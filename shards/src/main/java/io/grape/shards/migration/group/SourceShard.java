@@ -1,9 +1,9 @@
 package io.grape.shards.migration.group;
 
-import io.grape.shards.migration.Bytes;
+import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.ContentDigest;
-import io.grape.shards.migration.HandoffGuards;
-import io.grape.shards.migration.ShardHolding;
+import io.grape.shards.migration.MigrationGuards;
+import io.grape.shards.migration.ShardOwnershipState;
 import io.grape.shards.migration.SourceView;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,46 +24,46 @@ final class SourceShard {
     private final ConcurrentHashMap<PointKey, Long> changes = new ConcurrentHashMap<>();
 
     private final int maxChanges;
-    private ShardHolding holding;
-    private boolean overfull;
-    private ContentDigest sealed = ContentDigest.EMPTY;
-    private boolean awaitsPurge;
+    private ShardOwnershipState ownership;
+    private boolean overflowed;
+    private ContentDigest sealedDigest = ContentDigest.EMPTY;
+    private boolean purgePending;
 
     /** Identifies a point across collections. */
-    record PointKey(int collectionId, long idMost, long idLeast) implements Comparable<PointKey> {
+    record PointKey(int collectionId, long idHigh, long idLow) implements Comparable<PointKey> {
         @Override
         public int compareTo(PointKey other) {
             int byCollection = Integer.compare(collectionId, other.collectionId);
-            int byMost = Long.compareUnsigned(idMost, other.idMost);
-            int byId = byMost != 0 ? byMost : Long.compareUnsigned(idLeast, other.idLeast);
+            int byHighBits = Long.compareUnsigned(idHigh, other.idHigh);
+            int byId = byHighBits != 0 ? byHighBits : Long.compareUnsigned(idLow, other.idLow);
             return byCollection != 0 ? byCollection : byId;
         }
     }
 
-    SourceShard(ShardHolding holding, int maxChanges) {
-        this.holding = holding;
+    SourceShard(ShardOwnershipState ownership, int maxChanges) {
+        this.ownership = ownership;
         this.maxChanges = maxChanges;
     }
 
-    ShardHolding holding() {
-        return holding;
+    ShardOwnershipState ownership() {
+        return ownership;
     }
 
     SourceView view() {
-        return new SourceView(holding, overfull, sealed, awaitsPurge);
+        return new SourceView(ownership, overflowed, sealedDigest, purgePending);
     }
 
-    boolean awaitsPurge() {
-        return awaitsPurge;
+    boolean isPurgePending() {
+        return purgePending;
     }
 
-    void changed(int collectionId, long idMost, long idLeast, long index) {
-        if (overfull) {
+    void recordChange(int collectionId, long idHigh, long idLow, long index) {
+        if (overflowed) {
             return;
         }
-        changes.put(new PointKey(collectionId, idMost, idLeast), index);
+        changes.put(new PointKey(collectionId, idHigh, idLow), index);
         if (changes.size() > maxChanges) {
-            overfull = true;
+            overflowed = true;
             changes.clear();
         }
     }
@@ -71,64 +71,64 @@ final class SourceShard {
     void forEachChangeAfter(long index, ChangeConsumer consumer) {
         changes.forEach((key, changedAt) -> {
             if (changedAt > index) {
-                consumer.changed(key.collectionId(), key.idMost(), key.idLeast());
+                consumer.onChange(key.collectionId(), key.idHigh(), key.idLow());
             }
         });
     }
 
     boolean seal(long migrationId, long index, ContentDigest digest) {
-        ShardHolding next = overfull ? holding : holding.seal(migrationId, index);
-        boolean applies = !next.equals(holding);
+        ShardOwnershipState next = overflowed ? ownership : ownership.seal(migrationId, index);
+        boolean applies = !next.equals(ownership);
         if (applies) {
-            holding = next;
-            sealed = digest;
+            ownership = next;
+            sealedDigest = digest;
         }
         return applies;
     }
 
-    boolean drop(long migrationId, HandoffGuards guards) {
-        ShardHolding next = holding.drop(migrationId, guards);
-        boolean applies = !next.equals(holding);
+    boolean drop(long migrationId, MigrationGuards guards) {
+        ShardOwnershipState next = ownership.drop(migrationId, guards);
+        boolean applies = !next.equals(ownership);
         if (applies) {
-            holding = next;
-            awaitsPurge = true;
+            ownership = next;
+            purgePending = true;
             changes.clear();
         }
         return applies;
     }
 
-    boolean unseal(long migrationId, boolean abortIsCommitted, HandoffGuards guards) {
-        ShardHolding next = holding.unseal(migrationId, abortIsCommitted, guards);
-        boolean applies = !next.equals(holding);
-        holding = next;
+    boolean unseal(long migrationId, boolean migrationAborted, MigrationGuards guards) {
+        ShardOwnershipState next = ownership.unseal(migrationId, migrationAborted, guards);
+        boolean applies = !next.equals(ownership);
+        ownership = next;
         return applies;
     }
 
     /**
      * Serializes this state.
      *
-     * @param withChanges whether to include the change set and overflow flag, which ordinary writes modify
+     * @param includeChanges whether to include the change set and overflow flag, which ordinary writes modify
      */
-    void encode(Bytes out, boolean withChanges) {
-        holding.encode(out);
-        out.putInt(withChanges && overfull ? 1 : 0).putInt(awaitsPurge ? 1 : 0);
-        sealed.encode(out);
-        if (!withChanges) {
+    void encode(ByteCursor out, boolean includeChanges) {
+        ownership.encode(out);
+        out.putInt(includeChanges && overflowed ? 1 : 0).putInt(purgePending ? 1 : 0);
+        sealedDigest.encode(out);
+        if (!includeChanges) {
             return;
         }
         out.putInt(changes.size());
         new TreeMap<>(changes)
                 .forEach((key, index) -> out.putInt(key.collectionId())
-                        .putLong(key.idMost())
-                        .putLong(key.idLeast())
+                        .putLong(key.idHigh())
+                        .putLong(key.idLow())
                         .putLong(index));
     }
 
-    static SourceShard decode(Bytes in, int maxChanges) {
-        SourceShard shard = new SourceShard(ShardHolding.decode(in), maxChanges);
-        shard.overfull = in.getInt() != 0;
-        shard.awaitsPurge = in.getInt() != 0;
-        shard.sealed = ContentDigest.decode(in);
+    static SourceShard decode(ByteCursor in, int maxChanges) {
+        SourceShard shard = new SourceShard(ShardOwnershipState.decode(in), maxChanges);
+        shard.overflowed = in.getInt() != 0;
+        shard.purgePending = in.getInt() != 0;
+        shard.sealedDigest = ContentDigest.decode(in);
         int count = in.getCount(28);
         for (int i = 0; i < count; i++) {
             PointKey key = new PointKey(in.getInt(), in.getLong(), in.getLong());

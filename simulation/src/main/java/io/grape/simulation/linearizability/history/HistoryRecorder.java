@@ -13,8 +13,8 @@ import org.agrona.collections.LongArrayList;
  */
 public final class HistoryRecorder {
     private static final int CLIENT = 0;
-    private static final int KEY_MOST = 1;
-    private static final int KEY_LEAST = 2;
+    private static final int KEY_HIGH = 1;
+    private static final int KEY_LOW = 2;
     private static final int CALL = 3;
     private static final int CALL_FIRST = 4;
     private static final int CALL_SECOND = 5;
@@ -38,7 +38,7 @@ public final class HistoryRecorder {
     private static final int FOUND = 4;
     private static final int MISSING = 5;
 
-    private static final Outcome OPEN = new Outcome.Unknown();
+    private static final Outcome PENDING = new Outcome.Unknown();
 
     private final LongArrayList rows;
 
@@ -57,34 +57,34 @@ public final class HistoryRecorder {
     }
 
     /** Records the call of an upsert. Returns the operation's id. */
-    public int upsert(long client, long keyMost, long keyLeast, long value, long expectedVersion, long at) {
-        return invoke(client, keyMost, keyLeast, UPSERT, value, expectedVersion, at);
+    public int upsert(long client, long keyHigh, long keyLow, long value, long expectedVersion, long time) {
+        return invoke(client, keyHigh, keyLow, UPSERT, value, expectedVersion, time);
     }
 
     /** Records the call of a delete. Returns the operation's id. */
-    public int delete(long client, long keyMost, long keyLeast, long expectedVersion, long at) {
-        return invoke(client, keyMost, keyLeast, DELETE, expectedVersion, 0, at);
+    public int delete(long client, long keyHigh, long keyLow, long expectedVersion, long time) {
+        return invoke(client, keyHigh, keyLow, DELETE, expectedVersion, 0, time);
     }
 
     /** Records the call of a linearizable read. Returns the operation's id. */
-    public int read(long client, long keyMost, long keyLeast, long at) {
-        return invoke(client, keyMost, keyLeast, READ, 0, 0, at);
+    public int read(long client, long keyHigh, long keyLow, long time) {
+        return invoke(client, keyHigh, keyLow, READ, 0, 0, time);
     }
 
     /** Records the call of a read that may be stale. Returns the operation's id. */
-    public int readAt(long client, long keyMost, long keyLeast, long minPosition, long at) {
-        return invoke(client, keyMost, keyLeast, READ_AT, minPosition, 0, at);
+    public int readAt(long client, long keyHigh, long keyLow, long minPosition, long time) {
+        return invoke(client, keyHigh, keyLow, READ_AT, minPosition, 0, time);
     }
 
-    private int invoke(long client, long keyMost, long keyLeast, int call, long first, long second, long at) {
+    private int invoke(long client, long keyHigh, long keyLow, int call, long first, long second, long time) {
         int id = size();
         rows.addLong(client);
-        rows.addLong(keyMost);
-        rows.addLong(keyLeast);
+        rows.addLong(keyHigh);
+        rows.addLong(keyLow);
         rows.addLong(call);
         rows.addLong(first);
         rows.addLong(second);
-        rows.addLong(at);
+        rows.addLong(time);
         rows.addLong(UNKNOWN);
         rows.addLong(0);
         rows.addLong(0);
@@ -94,31 +94,31 @@ public final class HistoryRecorder {
     }
 
     /** Records that a write was applied; see {@link Outcome.Written}. */
-    public void written(int id, long version, long changed, long at) {
-        end(id, WRITTEN, version, changed, 0, at);
+    public void written(int id, long version, long changed, long time) {
+        complete(id, WRITTEN, version, changed, 0, time);
     }
 
     /** Records that a write was rejected with a version mismatch; see {@link Outcome.Mismatch}. */
-    public void mismatch(int id, long currentVersion, long at) {
-        end(id, MISMATCH, currentVersion, 0, 0, at);
+    public void mismatch(int id, long currentVersion, long time) {
+        complete(id, MISMATCH, currentVersion, 0, 0, time);
     }
 
     /** Records that an operation definitely had no effect. */
-    public void failed(int id, long at) {
-        end(id, FAILED, 0, 0, 0, at);
+    public void failed(int id, long time) {
+        complete(id, FAILED, 0, 0, 0, time);
     }
 
     /** Records that a read found the point; see {@link Outcome.Found}. */
-    public void found(int id, long version, long value, long position, long at) {
-        end(id, FOUND, version, value, position, at);
+    public void found(int id, long version, long value, long position, long time) {
+        complete(id, FOUND, version, value, position, time);
     }
 
     /** Records that a read did not find the point; see {@link Outcome.Missing}. */
-    public void missing(int id, long position, long at) {
-        end(id, MISSING, position, 0, 0, at);
+    public void missing(int id, long position, long time) {
+        complete(id, MISSING, position, 0, 0, time);
     }
 
-    private void end(int id, int outcome, long first, long second, long third, long at) {
+    private void complete(int id, int outcome, long first, long second, long third, long time) {
         int row = id * ROW_LENGTH;
         if (rows.getLong(row + OUTCOME) != UNKNOWN) {
             throw new IllegalStateException("operation " + id + " has already completed");
@@ -127,7 +127,7 @@ public final class HistoryRecorder {
         rows.setLong(row + OUTCOME_FIRST, first);
         rows.setLong(row + OUTCOME_SECOND, second);
         rows.setLong(row + OUTCOME_THIRD, third);
-        rows.setLong(row + RETURNED_AT, at);
+        rows.setLong(row + RETURNED_AT, time);
     }
 
     /** Removes all operations, retaining the allocated capacity. */
@@ -154,7 +154,7 @@ public final class HistoryRecorder {
             operations.add(new Operation(
                     operations.size(),
                     rows.getLong(row + CLIENT),
-                    new PointKey(rows.getLong(row + KEY_MOST), rows.getLong(row + KEY_LEAST)),
+                    new PointKey(rows.getLong(row + KEY_HIGH), rows.getLong(row + KEY_LOW)),
                     call(row),
                     rows.getLong(row + INVOKED_AT),
                     outcome(row),
@@ -176,7 +176,7 @@ public final class HistoryRecorder {
         long first = rows.getLong(row + OUTCOME_FIRST);
         long second = rows.getLong(row + OUTCOME_SECOND);
         return switch ((int) rows.getLong(row + OUTCOME)) {
-            case UNKNOWN -> OPEN;
+            case UNKNOWN -> PENDING;
             case FAILED -> new Outcome.Failed();
             case WRITTEN -> new Outcome.Written(first, second);
             case MISMATCH -> new Outcome.Mismatch(first);

@@ -2,15 +2,15 @@ package io.grape.simulation.linearizability.history;
 
 /** Formats calls and outcomes for counterexamples. A dash stands for a value that the response did not include. */
 public final class HistoryWriter {
-    private static final String NOT_SAID = "-";
+    private static final String NOT_REPORTED = "-";
 
     private HistoryWriter() {}
 
     /** Returns the text form of a call. */
     public static String describe(Call call) {
         return switch (call) {
-            case Call.Upsert upsert -> "upsert " + upsert.value() + " if " + condition(upsert.expectedVersion());
-            case Call.Delete delete -> "delete if " + condition(delete.expectedVersion());
+            case Call.Upsert upsert -> "upsert " + upsert.value() + " if " + formatCondition(upsert.expectedVersion());
+            case Call.Delete delete -> "delete if " + formatCondition(delete.expectedVersion());
             case Call.Read _ -> "read";
             case Call.ReadAt read -> "read-at " + read.minPosition();
         };
@@ -22,27 +22,27 @@ public final class HistoryWriter {
             case Outcome.Unknown _ -> "unknown";
             case Outcome.Failed _ -> "failed";
             case Outcome.Written written ->
-                "written " + said(written.version()) + " changed " + said(written.changed());
-            case Outcome.Mismatch mismatch -> "mismatch " + current(mismatch.currentVersion());
+                "written " + formatOptional(written.version()) + " changed " + formatOptional(written.changed());
+            case Outcome.Mismatch mismatch -> "mismatch " + formatCurrentVersion(mismatch.currentVersion());
             case Outcome.Found found ->
-                "found " + said(found.version()) + " value " + said(found.value()) + " position "
-                        + said(found.position());
-            case Outcome.Missing missing -> "missing position " + said(missing.position());
+                "found " + formatOptional(found.version()) + " value " + formatOptional(found.value()) + " position "
+                        + formatOptional(found.position());
+            case Outcome.Missing missing -> "missing position " + formatOptional(missing.position());
         };
     }
 
-    private static String condition(long expectedVersion) {
+    private static String formatCondition(long expectedVersion) {
         if (expectedVersion == Call.ANY_VERSION) {
             return "any";
         }
         return expectedVersion == Call.ABSENT_VERSION ? "absent" : Long.toString(expectedVersion);
     }
 
-    private static String current(long version) {
-        return version == Call.ABSENT_VERSION ? "absent" : said(version);
+    private static String formatCurrentVersion(long version) {
+        return version == Call.ABSENT_VERSION ? "absent" : formatOptional(version);
     }
 
-    private static String said(long number) {
-        return number == Outcome.NOT_SAID ? NOT_SAID : Long.toString(number);
+    private static String formatOptional(long number) {
+        return number == Outcome.NOT_REPORTED ? NOT_REPORTED : Long.toString(number);
     }
 }

@@ -25,12 +25,12 @@ public record Operation(
             throw new IllegalArgumentException(
                     "operation " + id + " returned at " + returnedAt + ", before its call at " + invokedAt);
         }
-        if (!fits(call, outcome)) {
+        if (!isValidOutcome(call, outcome)) {
             throw new IllegalArgumentException("operation " + id + ": " + call + " cannot have outcome " + outcome);
         }
     }
 
-    private static boolean fits(Call call, Outcome outcome) {
+    private static boolean isValidOutcome(Call call, Outcome outcome) {
         return switch (outcome) {
             case Outcome.Unknown _, Outcome.Failed _ -> true;
             case Outcome.Written _ -> call instanceof Call.Write;
@@ -40,7 +40,7 @@ public record Operation(
     }
 
     /** Returns whether the outcome is known, in which case any effect occurred before {@link #returnedAt}. */
-    public boolean isAnswered() {
+    public boolean isCompleted() {
         return !(outcome instanceof Outcome.Unknown);
     }
 }

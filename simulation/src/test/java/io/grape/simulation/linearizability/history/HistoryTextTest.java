@@ -7,14 +7,14 @@ import org.junit.jupiter.api.Test;
 
 class HistoryTextTest {
 
-    private static HistoryRecorder recorded() {
+    private static HistoryRecorder sampleRecorder() {
         HistoryRecorder recorder = new HistoryRecorder(1);
         int write = recorder.upsert(7, 0, 42, 99, Call.ANY_VERSION, 10);
         int delete = recorder.delete(8, 255, -1, Call.ABSENT_VERSION, 11);
         recorder.upsert(8, 0, 42, -5, 17, 12);
-        recorder.written(write, 5, Outcome.NOT_SAID, 12);
+        recorder.written(write, 5, Outcome.NOT_REPORTED, 12);
         recorder.mismatch(delete, Call.ABSENT_VERSION, 13);
-        recorder.found(recorder.read(9, 0, 42, 14), 5, 99, Outcome.NOT_SAID, 15);
+        recorder.found(recorder.read(9, 0, 42, 14), 5, 99, Outcome.NOT_REPORTED, 15);
         recorder.missing(recorder.readAt(9, 0, 42, 4, 16), 4, 17);
         recorder.failed(recorder.delete(9, 0, 43, Call.ANY_VERSION, 18), 19);
         return recorder;
@@ -22,7 +22,7 @@ class HistoryTextTest {
 
     @Test
     void recordedCallsAndOutcomesAreDescribed() {
-        assertThat(recorded().history(History.Positions.AT_LEAST).operations())
+        assertThat(sampleRecorder().history(History.Positions.AT_LEAST).operations())
                 .map(each -> HistoryWriter.describe(each.call()) + " -> " + HistoryWriter.describe(each.outcome()))
                 .containsExactly(
                         "upsert 99 if any -> written 5 changed -",
@@ -34,7 +34,7 @@ class HistoryTextTest {
     }
 
     @Test
-    void anAnswerMustFitItsCallAndComeOnceAndAfterIt() {
+    void rejectsDuplicateEarlyAndMismatchedResponses() {
         HistoryRecorder recorder = new HistoryRecorder(1);
         int read = recorder.read(1, 0, 1, 10);
         recorder.missing(read, 3, 9);
@@ -46,8 +46,8 @@ class HistoryTextTest {
     }
 
     @Test
-    void threadsRecordApartAndAreJoined() {
-        History merged = HistoryRecorder.merge(History.Positions.EXACT, recorded(), recorded());
+    void mergeAssignsUniqueOperationIds() {
+        History merged = HistoryRecorder.merge(History.Positions.EXACT, sampleRecorder(), sampleRecorder());
         assertThat(merged.operations()).hasSize(12).extracting(Operation::id).doesNotHaveDuplicates();
         assertThat(merged.operations().get(6).key()).isEqualTo(new PointKey(0, 42));
     }

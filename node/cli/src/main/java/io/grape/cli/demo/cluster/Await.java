@@ -15,20 +15,20 @@ public final class Await {
     /**
      * Polls {@code condition} every 10 ms until it is true.
      *
-     * @param what description of the condition, used in the error message
+     * @param description description of the condition, used in the error message
      * @param timeout maximum time to wait
      * @param condition evaluated on the calling thread
      * @throws GrapeException with {@code TIMED_OUT} on timeout or interruption
      */
-    public static void until(String what, Duration timeout, BooleanSupplier condition) {
+    public static void until(String description, Duration timeout, BooleanSupplier condition) {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNs > 0) {
                 throw new GrapeException(
-                        ErrorCode.TIMED_OUT, "timed out after " + timeout.toMillis() + " ms waiting for: " + what);
+                        ErrorCode.TIMED_OUT, "timed out after " + timeout.toMillis() + " ms waiting for: " + description);
             }
             if (Thread.currentThread().isInterrupted()) {
-                throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while waiting for: " + what);
+                throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while waiting for: " + description);
             }
             LockSupport.parkNanos(POLL_INTERVAL_NS);
         }

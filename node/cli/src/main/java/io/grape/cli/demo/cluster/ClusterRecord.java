@@ -28,7 +28,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * @param members nodes in ascending id order
  */
 public record ClusterRecord(List<Member> members) {
-    private static final String FILE = "cluster.yaml";
+    private static final String FILE_NAME = "cluster.yaml";
 
     /**
      * A node process.
@@ -42,12 +42,12 @@ public record ClusterRecord(List<Member> members) {
         /** Returns the process if it is still alive. */
         public Optional<ProcessHandle> process() {
             return ProcessHandle.of(processId)
-                    .filter(found -> beginningMs(found) == startedMs)
+                    .filter(handle -> startTimeMs(handle) == startedMs)
                     .filter(ProcessHandle::isAlive);
         }
     }
 
-    private static long beginningMs(ProcessHandle process) {
+    private static long startTimeMs(ProcessHandle process) {
         return process.info()
                 .startInstant()
                 .map(instant -> instant.toEpochMilli())
@@ -60,7 +60,7 @@ public record ClusterRecord(List<Member> members) {
         for (int nodeId = 1; nodeId <= cluster.size(); nodeId++) {
             long processId = cluster.pid(nodeId);
             long startedMs =
-                    ProcessHandle.of(processId).map(ClusterRecord::beginningMs).orElse(0L);
+                    ProcessHandle.of(processId).map(ClusterRecord::startTimeMs).orElse(0L);
             members.add(new Member(nodeId, processId, startedMs, cluster.endpoint(nodeId)));
         }
         return new ClusterRecord(members);
@@ -78,7 +78,7 @@ public record ClusterRecord(List<Member> members) {
             nodes.add(node);
         }
         String text = new Dump(DumpSettings.builder().build()).dumpToString(Map.of("nodes", nodes));
-        Files.writeString(directory.resolve(FILE), text);
+        Files.writeString(directory.resolve(FILE_NAME), text);
     }
 
     /**
@@ -88,7 +88,7 @@ public record ClusterRecord(List<Member> members) {
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the file is malformed
      */
     public static Optional<ClusterRecord> read(Path directory) throws IOException {
-        Path file = directory.resolve(FILE);
+        Path file = directory.resolve(FILE_NAME);
         if (!Files.exists(file)) {
             return Optional.empty();
         }
@@ -136,12 +136,12 @@ public record ClusterRecord(List<Member> members) {
         List<ProcessHandle> processes =
                 members.stream().flatMap(member -> member.process().stream()).toList();
         processes.forEach(ProcessHandle::destroy);
-        CompletableFuture<Void> ended = CompletableFuture.allOf(
+        CompletableFuture<Void> allExited = CompletableFuture.allOf(
                 processes.stream().map(ProcessHandle::onExit).toArray(CompletableFuture[]::new));
         int killed = 0;
         try {
-            ended.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException | ExecutionException slow) {
+            allExited.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException ex) {
             for (ProcessHandle process : processes) {
                 killed += process.isAlive() && process.destroyForcibly() ? 1 : 0;
             }

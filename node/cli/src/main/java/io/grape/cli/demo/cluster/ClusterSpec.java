@@ -15,13 +15,13 @@ import java.util.List;
  * @param syncPolicy force, async or none
  */
 public record ClusterSpec(int nodes, Path directory, List<String> program, String syncPolicy) {
-    private static final int MOST_NODES = 9;
+    private static final int MAX_NODES = 9;
 
     /** Validates the node count. */
     public ClusterSpec {
-        if (nodes < 1 || nodes > MOST_NODES) {
+        if (nodes < 1 || nodes > MAX_NODES) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "the number of nodes must be 1 to " + MOST_NODES + ", got " + nodes);
+                    ErrorCode.INVALID_CONFIGURATION, "the number of nodes must be 1 to " + MAX_NODES + ", got " + nodes);
         }
         program = List.copyOf(program);
     }

@@ -30,32 +30,32 @@ public final class LocalCluster implements AutoCloseable {
     private final ClusterSpec spec;
     private final Hosts hosts;
     private final List<Integer> ports;
-    private final boolean keepable;
+    private final boolean detachable;
     private final List<NodeProcess> processes = new CopyOnWriteArrayList<>();
-    private final ShutdownHook endOnShutdown = ShutdownHook.add("end-local-cluster", this::endAll);
+    private final ShutdownHook shutdownHook = ShutdownHook.add("end-local-cluster", this::stopAll);
     private final Set<Integer> retired = ConcurrentHashMap.newKeySet();
-    private boolean left;
+    private boolean detached;
 
-    private LocalCluster(ClusterSpec spec, Hosts hosts, List<Integer> ports, boolean keepable) {
+    private LocalCluster(ClusterSpec spec, Hosts hosts, List<Integer> ports, boolean detachable) {
         this.hosts = hosts;
         this.spec = spec;
         this.ports = new CopyOnWriteArrayList<>(ports);
-        this.keepable = keepable;
+        this.detachable = detachable;
     }
 
     /**
      * Allocates loopback ports and writes each node's configuration without starting any process.
      *
-     * @param keepable whether {@link #leaveRunning} is allowed; if true, nodes do not watch the parent process
+     * @param detachable whether {@link #leaveRunning} is allowed; if true, nodes do not watch the parent process
      * @throws IOException if the directory cannot be written or no port is free
      */
-    public static LocalCluster create(ClusterSpec spec, boolean keepable) throws IOException {
-        return create(spec, Hosts.LOOPBACK, keepable);
+    public static LocalCluster create(ClusterSpec spec, boolean detachable) throws IOException {
+        return create(spec, Hosts.LOOPBACK, detachable);
     }
 
     /** Like {@link #create(ClusterSpec, boolean)}, but places the nodes on the given hosts. */
-    public static LocalCluster create(ClusterSpec spec, Hosts hosts, boolean keepable) throws IOException {
-        LocalCluster cluster = new LocalCluster(spec, hosts, FreePorts.find(spec.nodes()), keepable);
+    public static LocalCluster create(ClusterSpec spec, Hosts hosts, boolean detachable) throws IOException {
+        LocalCluster cluster = new LocalCluster(spec, hosts, FreePorts.find(spec.nodes()), detachable);
         for (int nodeId = 1; nodeId <= spec.nodes(); nodeId++) {
             cluster.processes.add(cluster.prepare(nodeId));
         }
@@ -66,13 +66,13 @@ public final class LocalCluster implements AutoCloseable {
         Path directory = Files.createDirectories(spec.directory().resolve("node-" + nodeId));
         List<String> command = new ArrayList<>(hosts.command(nodeId, spec.program()));
         command.addAll(List.of(
-                "serve", "--config", NodeProcess.configuration(directory).toString()));
-        if (!keepable) {
+                "serve", "--config", NodeProcess.configFile(directory).toString()));
+        if (!detachable) {
             command.addAll(
                     List.of("--parent-pid", Long.toString(ProcessHandle.current().pid())));
         }
         NodeProcess process = new NodeProcess(nodeId, directory, command);
-        Files.writeString(NodeProcess.configuration(directory), configuration(nodeId, process.dataDirectory()));
+        Files.writeString(NodeProcess.configFile(directory), configuration(nodeId, process.dataDirectory()));
         return process;
     }
 
@@ -83,21 +83,21 @@ public final class LocalCluster implements AutoCloseable {
      * @return the new node's id
      * @throws IOException if the directory cannot be written or no port is free
      */
-    public int addJoining() throws IOException {
-        Path last = NodeProcess.configuration(spec.directory().resolve("node-" + spec.nodes()));
+    public int addJoiningNode() throws IOException {
+        Path templateFile = NodeProcess.configFile(spec.directory().resolve("node-" + spec.nodes()));
         int nodeId = processes.size() + 1;
-        List<Integer> free = FreePorts.find(ports.size() + 1);
-        free.removeAll(ports); // ports of stopped nodes appear to be free
-        ports.add(free.getFirst());
+        List<Integer> freePorts = FreePorts.find(ports.size() + 1);
+        freePorts.removeAll(ports); // ports of stopped nodes appear to be free
+        ports.add(freePorts.getFirst());
         NodeProcess process = prepare(nodeId);
-        String itself = "    - { id: " + nodeId + ", endpoint: \"" + endpoint(nodeId) + "\", joining: true }\n";
-        String like = Files.readString(last)
+        String memberEntry = "    - { id: " + nodeId + ", endpoint: \"" + endpoint(nodeId) + "\", joining: true }\n";
+        String configText = Files.readString(templateFile)
                 .replace("  id: " + spec.nodes() + "\n", "  id: " + nodeId + "\n")
                 .replace(
                         dataDirectory(spec.nodes()).toString(),
                         process.dataDirectory().toString())
-                .replace("data:\n", itself + "data:\n");
-        Files.writeString(NodeProcess.configuration(spec.directory().resolve("node-" + nodeId)), like);
+                .replace("data:\n", memberEntry + "data:\n");
+        Files.writeString(NodeProcess.configFile(spec.directory().resolve("node-" + nodeId)), configText);
         processes.add(process);
         return nodeId;
     }
@@ -209,24 +209,24 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Detaches the nodes, so that they keep running after {@link #close} and after this process exits. */
     public void leaveRunning() {
-        if (!keepable) {
+        if (!detachable) {
             throw new IllegalStateException("the cluster was not created as detachable");
         }
-        left = true;
-        endOnShutdown.close();
+        detached = true;
+        shutdownHook.close();
     }
 
     /** Stops all nodes unless they are detached. Sends SIGTERM, then SIGKILL after a timeout. */
     @Override
     public void close() {
-        if (!left) {
-            endAll();
-            endOnShutdown.close();
+        if (!detached) {
+            stopAll();
+            shutdownHook.close();
         }
     }
 
     /** Tries SIGTERM first, because a clean shutdown deletes the media driver's files and frees limited tmpfs space. */
-    private void endAll() {
+    private void stopAll() {
         processes.forEach(NodeProcess::terminate);
         processes.forEach(process -> process.stop(STOP_TIMEOUT));
         processes.forEach(NodeProcess::kill);

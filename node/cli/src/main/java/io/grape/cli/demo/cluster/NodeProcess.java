@@ -33,7 +33,7 @@ final class NodeProcess {
         return directory.resolve("data");
     }
 
-    static Path configuration(Path directory) {
+    static Path configFile(Path directory) {
         return directory.resolve("node.yaml");
     }
 
@@ -93,10 +93,10 @@ final class NodeProcess {
     /** Returns the last lines of the log, for use in error messages. */
     String logTail() {
         try (Stream<String> lines = Files.lines(log())) {
-            List<String> all = lines.toList();
-            return String.join("\n", all.subList(Math.max(0, all.size() - LOG_TAIL_LINES), all.size()));
-        } catch (IOException unreadable) {
-            return "(" + log() + " cannot be read: " + unreadable.getMessage() + ")";
+            List<String> allLines = lines.toList();
+            return String.join("\n", allLines.subList(Math.max(0, allLines.size() - LOG_TAIL_LINES), allLines.size()));
+        } catch (IOException ex) {
+            return "(" + log() + " cannot be read: " + ex.getMessage() + ")";
         }
     }
 
@@ -107,7 +107,7 @@ final class NodeProcess {
             while (true) {
                 try {
                     return process.waitFor(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
-                } catch (InterruptedException wakeUp) {
+                } catch (InterruptedException ex) {
                     interrupted = true;
                 }
             }

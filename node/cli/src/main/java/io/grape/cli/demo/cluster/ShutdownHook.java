@@ -21,7 +21,7 @@ public final class ShutdownHook implements AutoCloseable {
     public void close() {
         try {
             Runtime.getRuntime().removeShutdownHook(thread);
-        } catch (IllegalStateException ending) {
+        } catch (IllegalStateException shutdownInProgress) {
             // The hook is already running.
         }
     }

@@ -33,13 +33,13 @@ public final class ImageSetConverter {
     public static String convert(Path images, Path labels, Path target) throws IOException {
         ByteBuffer pixels = ByteBuffer.wrap(Files.readAllBytes(images));
         ByteBuffer digits = ByteBuffer.wrap(Files.readAllBytes(labels));
-        int count = axes(images, pixels, IMAGES_MAGIC, 3);
-        long pixelsOfOne = (long) pixels.getInt(Integer.BYTES * 2) * pixels.getInt(Integer.BYTES * 3);
-        if (pixelsOfOne > VectorFile.MAX_DIMENSION) {
-            throw malformed(images, "images have " + pixelsOfOne + " pixels; the maximum is " + VectorFile.MAX_DIMENSION);
+        int count = readHeader(images, pixels, IMAGES_MAGIC, 3);
+        long pixelsPerImage = (long) pixels.getInt(Integer.BYTES * 2) * pixels.getInt(Integer.BYTES * 3);
+        if (pixelsPerImage > VectorFile.MAX_DIMENSION) {
+            throw malformed(images, "images have " + pixelsPerImage + " pixels; the maximum is " + VectorFile.MAX_DIMENSION);
         }
-        int dimension = (int) pixelsOfOne;
-        if (axes(labels, digits, LABELS_MAGIC, 1) != count
+        int dimension = (int) pixelsPerImage;
+        if (readHeader(labels, digits, LABELS_MAGIC, 1) != count
                 || digits.remaining() != count
                 || pixels.remaining() != (long) count * dimension) {
             throw malformed(images, "the size of this file or of " + labels + " does not match the IDX headers");
@@ -56,12 +56,12 @@ public final class ImageSetConverter {
                 }
                 writer.add(row);
             }
-            return Conversions.describe(target, writer.finish());
+            return ConversionSummary.describe(target, writer.finish());
         }
     }
 
     /** Validates the header, positions the buffer after it and returns the length of the first axis. */
-    private static int axes(Path path, ByteBuffer file, int magic, int axes) {
+    private static int readHeader(Path path, ByteBuffer file, int magic, int axes) {
         int headerLength = Integer.BYTES * (1 + axes);
         if (file.remaining() < headerLength || file.getInt(0) != magic) {
             throw malformed(path, "not an IDX file of unsigned bytes with " + axes + " axes");

@@ -41,18 +41,18 @@ public enum VectorEncoding {
 
         @Override
         void encode(float[] row, ByteBuffer target) {
-            float largest = 0;
+            float maxMagnitude = 0;
             for (float component : row) {
-                largest = Math.max(largest, Math.abs(component));
+                maxMagnitude = Math.max(maxMagnitude, Math.abs(component));
             }
-            float scale = largest / Short.MAX_VALUE;
+            float scale = maxMagnitude / Short.MAX_VALUE;
             target.putFloat(scale);
             for (float component : row) {
-                target.putShort(scale == 0 ? 0 : toStep(component, scale));
+                target.putShort(scale == 0 ? 0 : quantize(component, scale));
             }
         }
 
-        private short toStep(float component, float scale) {
+        private short quantize(float component, float scale) {
             long step = Math.round((double) component / scale);
             return (short) Math.clamp(step, -Short.MAX_VALUE, Short.MAX_VALUE);
         }

@@ -87,7 +87,7 @@ public final class VectorFile implements AutoCloseable {
                 throw corrupt(path, "length", HEADER_LENGTH + CRC_LENGTH + " bytes to 2 GiB", length);
             }
             MemorySegment file = channel.map(FileChannel.MapMode.READ_ONLY, 0, length, arena);
-            return new Checker(path, file).open(arena);
+            return new Validator(path, file).open(arena);
         } catch (IOException | RuntimeException failure) {
             arena.close();
             throw failure;
@@ -131,14 +131,14 @@ public final class VectorFile implements AutoCloseable {
         arena.close();
     }
 
-    private static GrapeException corrupt(Path path, String field, Object expected, Object found) {
+    private static GrapeException corrupt(Path path, String field, Object expected, Object actual) {
         return new GrapeException(
                 ErrorCode.DATA_CORRUPT,
-                path + ": corrupt vector file: " + field + " should be " + expected + " but is " + found);
+                path + ": corrupt vector file: " + field + " should be " + expected + " but is " + actual);
     }
 
     /** Validates a mapped file, checking each field before it is used. */
-    private record Checker(Path path, MemorySegment file) {
+    private record Validator(Path path, MemorySegment file) {
         VectorFile open(Arena arena) {
             require("magic", MAGIC, file.get(LONG, 0));
             int version = file.get(INT, FORMAT_VERSION_OFFSET);
@@ -156,8 +156,8 @@ public final class VectorFile implements AutoCloseable {
             if (encoding == null) {
                 throw corrupt(path, "encoding", "0 to 2", file.get(INT, ENCODING_OFFSET));
             }
-            int count = inRange("count", COUNT_OFFSET, Integer.MAX_VALUE);
-            int dimension = inRange("dimension", DIMENSION_OFFSET, MAX_DIMENSION);
+            int count = readInRange("count", COUNT_OFFSET, Integer.MAX_VALUE);
+            int dimension = readInRange("dimension", DIMENSION_OFFSET, MAX_DIMENSION);
             long labelsOffset = HEADER_LENGTH + (long) count * encoding.rowLengthBytes(dimension);
             require("labelsOffset", labelsOffset, file.get(LONG, LABELS_OFFSET_OFFSET));
             if (labelsOffset + count > crcOffset) {
@@ -166,16 +166,16 @@ public final class VectorFile implements AutoCloseable {
             return new VectorFile(arena, file, encoding, dimension, labels(labelsOffset, crcOffset, count));
         }
 
-        private void require(String field, long expected, long found) {
-            if (expected != found) {
-                throw corrupt(path, field, expected, found);
+        private void require(String field, long expected, long actual) {
+            if (expected != actual) {
+                throw corrupt(path, field, expected, actual);
             }
         }
 
-        private int inRange(String field, int offset, int most) {
+        private int readInRange(String field, int offset, int max) {
             int value = file.get(INT, offset);
-            if (value < 1 || value > most) {
-                throw corrupt(path, field, "1 to " + most, value);
+            if (value < 1 || value > max) {
+                throw corrupt(path, field, "1 to " + max, value);
             }
             return value;
         }
@@ -194,14 +194,14 @@ public final class VectorFile implements AutoCloseable {
                 if (offset + 1 + length > end) {
                     throw corrupt(path, "label " + i, "before offset " + end, offset + 1 + length);
                 }
-                labels[i] = text(file.asSlice(offset + 1, length).asByteBuffer(), i);
+                labels[i] = decodeLabel(file.asSlice(offset + 1, length).asByteBuffer(), i);
                 offset += 1 + length;
             }
             require("end of the labels", end, offset);
             return labels;
         }
 
-        private String text(ByteBuffer bytes, int row) {
+        private String decodeLabel(ByteBuffer bytes, int row) {
             try {
                 return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
             } catch (CharacterCodingException malformed) {

@@ -24,32 +24,32 @@ public final class VectorFileWriter implements AutoCloseable {
     private static final int BUFFER_LENGTH = 1 << 20;
 
     private final Path target;
-    private final Path part;
+    private final Path tempFile;
     private final FileChannel channel;
     private final VectorEncoding encoding;
     private final byte[] labels;
     private final int count;
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
     private final MemorySegment bufferSegment = MemorySegment.ofBuffer(buffer);
-    private final float[] readBack;
+    private final float[] decodedRow;
     private final CRC32C crc = new CRC32C();
-    private int written;
-    private double largestError;
+    private int rowsWritten;
+    private double maxError;
     private double squaredErrors;
 
     /** Size of a finished file, and the maximum and root-mean-square encoding error per vector element. */
     public record Summary(
-            int count, int dimension, long fileLengthBytes, double largestError, double meanSquareRootError) {}
+            int count, int dimension, long fileLengthBytes, double maxError, double rmsError) {}
 
     private VectorFileWriter(
             Path target, FileChannel channel, VectorEncoding encoding, byte[] labels, int count, int dimension) {
         this.target = target;
-        this.part = partOf(target);
+        this.tempFile = tempFileFor(target);
         this.channel = channel;
         this.encoding = encoding;
         this.labels = labels;
         this.count = count;
-        this.readBack = new float[dimension];
+        this.decodedRow = new float[dimension];
     }
 
     /**
@@ -65,7 +65,7 @@ public final class VectorFileWriter implements AutoCloseable {
         }
         byte[] labelBytes = encode(labels);
         FileChannel channel = FileChannel.open(
-                partOf(target),
+                tempFileFor(target),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.WRITE);
@@ -76,8 +76,8 @@ public final class VectorFileWriter implements AutoCloseable {
 
     /** Appends the next row, in the order of the labels. */
     public void add(float[] row) throws IOException {
-        if (written == count || row.length != readBack.length) {
-            throw new IllegalArgumentException("cannot add row " + written + " with " + row.length + " dimensions; expected " + count + " rows of dimension " + readBack.length);
+        if (rowsWritten == count || row.length != decodedRow.length) {
+            throw new IllegalArgumentException("cannot add row " + rowsWritten + " with " + row.length + " dimensions; expected " + count + " rows of dimension " + decodedRow.length);
         }
         int rowLength = encoding.rowLengthBytes(row.length);
         if (buffer.remaining() < rowLength) {
@@ -85,64 +85,64 @@ public final class VectorFileWriter implements AutoCloseable {
         }
         int offset = buffer.position();
         encoding.encode(row, buffer);
-        encoding.decode(bufferSegment, offset, readBack);
+        encoding.decode(bufferSegment, offset, decodedRow);
         for (int i = 0; i < row.length; i++) {
-            double error = Math.abs((double) row[i] - readBack[i]);
-            largestError = Math.max(largestError, error);
+            double error = Math.abs((double) row[i] - decodedRow[i]);
+            maxError = Math.max(maxError, error);
             squaredErrors += error * error;
         }
-        written++;
+        rowsWritten++;
     }
 
     /** Writes the labels and checksum, syncs the file and renames it to its final name. */
     public Summary finish() throws IOException {
-        if (written != count) {
-            throw new IllegalStateException("expected " + count + " rows, got " + written);
+        if (rowsWritten != count) {
+            throw new IllegalStateException("expected " + count + " rows, got " + rowsWritten);
         }
         flush();
-        writeAndSum(ByteBuffer.wrap(labels));
+        writeWithChecksum(ByteBuffer.wrap(labels));
         buffer.putInt((int) crc.getValue());
         flush();
         channel.force(true);
         long length = channel.size();
         channel.close();
-        Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        double components = (double) count * readBack.length;
-        return new Summary(count, readBack.length, length, largestError, Math.sqrt(squaredErrors / components));
+        Files.move(tempFile, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        double components = (double) count * decodedRow.length;
+        return new Summary(count, decodedRow.length, length, maxError, Math.sqrt(squaredErrors / components));
     }
 
     /** Closes the writer and deletes the temporary file if it was not finished. */
     @Override
     public void close() throws IOException {
         channel.close();
-        Files.deleteIfExists(part);
+        Files.deleteIfExists(tempFile);
     }
 
     private void putHeader() {
-        long labelsOffset = VectorFile.HEADER_LENGTH + (long) count * encoding.rowLengthBytes(readBack.length);
+        long labelsOffset = VectorFile.HEADER_LENGTH + (long) count * encoding.rowLengthBytes(decodedRow.length);
         buffer.putLong(VectorFile.MAGIC)
                 .putInt(VectorFile.FORMAT_VERSION)
                 .putInt(encoding.code())
                 .putInt(count)
-                .putInt(readBack.length)
+                .putInt(decodedRow.length)
                 .putLong(labelsOffset)
                 .putLong(labelsOffset + labels.length + VectorFile.CRC_LENGTH)
                 .put(new byte[VectorFile.HEADER_LENGTH - buffer.position()]);
     }
 
     private void flush() throws IOException {
-        writeAndSum(buffer.flip());
+        writeWithChecksum(buffer.flip());
         buffer.clear();
     }
 
-    private void writeAndSum(ByteBuffer bytes) throws IOException {
+    private void writeWithChecksum(ByteBuffer bytes) throws IOException {
         crc.update(bytes.duplicate());
         while (bytes.hasRemaining()) {
             channel.write(bytes);
         }
     }
 
-    private static Path partOf(Path target) {
+    private static Path tempFileFor(Path target) {
         return target.resolveSibling(target.getFileName() + ".part");
     }
 

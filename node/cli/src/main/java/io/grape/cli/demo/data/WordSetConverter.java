@@ -48,7 +48,7 @@ public final class WordSetConverter {
             }
         }
 
-        List<String> choose(List<String> words) {
+        List<String> select(List<String> words) {
             return words.stream()
                     .filter(word -> !plainWordsOnly || PLAIN_WORD.matcher(word).matches())
                     .limit(limit)
@@ -70,7 +70,7 @@ public final class WordSetConverter {
             for (float[] row : words.rows) {
                 writer.add(row);
             }
-            return Conversions.describe(target, writer.finish());
+            return ConversionSummary.describe(target, writer.finish());
         }
     }
 
@@ -80,8 +80,8 @@ public final class WordSetConverter {
             return new Parser(tokens, selection).parse();
         } catch (StreamReadException malformed) {
             throw new GrapeException(ErrorCode.DATA_CORRUPT, source + ": " + malformed.getMessage(), malformed);
-        } catch (JacksonIOException failed) {
-            throw failed.getCause();
+        } catch (JacksonIOException ex) {
+            throw ex.getCause();
         } catch (GrapeException malformed) {
             throw new GrapeException(malformed.code(), source + ": " + malformed.getMessage(), malformed);
         }
@@ -106,9 +106,9 @@ public final class WordSetConverter {
             expect(JsonToken.START_OBJECT);
             while (tokens.nextToken() == JsonToken.PROPERTY_NAME) {
                 switch (tokens.currentName()) {
-                    case "dimensions" -> dimension = (int) number();
-                    case "words" -> labels = selection.choose(words());
-                    case "vectors" -> rows = vectors();
+                    case "dimensions" -> dimension = (int) readNumber();
+                    case "words" -> labels = selection.select(readWords());
+                    case "vectors" -> rows = readVectors();
                     default -> skipValue();
                 }
             }
@@ -123,7 +123,7 @@ public final class WordSetConverter {
             return new WordSet(labels, dimension, List.of(rows));
         }
 
-        private List<String> words() {
+        private List<String> readWords() {
             List<String> words = new ArrayList<>();
             expect(JsonToken.START_ARRAY);
             while (tokens.nextToken() == JsonToken.VALUE_STRING) {
@@ -133,31 +133,31 @@ public final class WordSetConverter {
             return words;
         }
 
-        private float[][] vectors() {
+        private float[][] readVectors() {
             if (labels.isEmpty() || dimension < 1 || dimension > VectorFile.MAX_DIMENSION) {
                 throw malformed("valid 'words' and 'dimensions' fields must precede 'vectors'");
             }
-            Map<String, Integer> rowOf = new HashMap<>();
+            Map<String, Integer> rowByLabel = new HashMap<>();
             for (String label : labels) {
-                rowOf.put(label, rowOf.size());
+                rowByLabel.put(label, rowByLabel.size());
             }
-            float[][] found = new float[labels.size()][0];
+            float[][] result = new float[labels.size()][0];
             expect(JsonToken.START_OBJECT);
             while (tokens.nextToken() == JsonToken.PROPERTY_NAME) {
-                Integer row = rowOf.get(tokens.currentName());
+                Integer row = rowByLabel.get(tokens.currentName());
                 if (row == null) {
                     skipValue();
                 } else {
-                    found[row] = vector(tokens.currentName());
+                    result[row] = readVector(tokens.currentName());
                 }
             }
             require(JsonToken.END_OBJECT);
-            return found;
+            return result;
         }
 
-        private float[] vector(String word) {
+        private float[] readVector(String word) {
             float[] row = new float[dimension];
-            double squares = 0;
+            double squaredNorm = 0;
             expect(JsonToken.START_ARRAY);
             for (int i = 0; i < dimension + 2; i++) {
                 if (tokens.nextToken() == JsonToken.END_ARRAY) {
@@ -166,11 +166,11 @@ public final class WordSetConverter {
                 requireNumber();
                 if (i < dimension) {
                     row[i] = (float) tokens.getDoubleValue();
-                    squares += (double) row[i] * row[i];
+                    squaredNorm += (double) row[i] * row[i];
                 }
             }
             expect(JsonToken.END_ARRAY);
-            if (!(squares > 0) || Double.isInfinite(squares)) {
+            if (!(squaredNorm > 0) || Double.isInfinite(squaredNorm)) {
                 throw malformed("vector for '" + word + "' is zero or not finite");
             }
             return row;
@@ -181,7 +181,7 @@ public final class WordSetConverter {
             tokens.skipChildren();
         }
 
-        private double number() {
+        private double readNumber() {
             tokens.nextToken();
             requireNumber();
             return tokens.getDoubleValue();
@@ -194,19 +194,19 @@ public final class WordSetConverter {
             }
         }
 
-        private void expect(JsonToken wanted) {
+        private void expect(JsonToken expected) {
             tokens.nextToken();
-            require(wanted);
+            require(expected);
         }
 
-        private void require(JsonToken wanted) {
-            if (tokens.currentToken() != wanted) {
-                throw unexpected(wanted.toString());
+        private void require(JsonToken expected) {
+            if (tokens.currentToken() != expected) {
+                throw unexpected(expected.toString());
             }
         }
 
-        private GrapeException unexpected(String wanted) {
-            return malformed("expected " + wanted + " but found " + tokens.currentToken() + " at line " + tokens.currentLocation().getLineNr() + ", column " + tokens.currentLocation().getColumnNr());
+        private GrapeException unexpected(String expected) {
+            return malformed("expected " + expected + " but found " + tokens.currentToken() + " at line " + tokens.currentLocation().getLineNr() + ", column " + tokens.currentLocation().getColumnNr());
         }
 
         private static GrapeException malformed(String text) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * is treated as a header if none of its fields is numeric.
  */
 final class CsvSource implements RowSource {
-    private static final int MAX_FIELD = 1 << 20;
+    private static final int MAX_FIELD_LENGTH = 1 << 20;
 
     private final Path path;
     private final CountingInput input;
@@ -30,7 +30,7 @@ final class CsvSource implements RowSource {
     private final int idColumn;
     private final int vectorColumn;
     private final int payloadColumn;
-    private @Nullable CsvRecord ahead;
+    private @Nullable CsvRecord lookahead;
     private long row;
 
     CsvSource(Path path, char separator, ReadOptions options) throws IOException {
@@ -44,20 +44,20 @@ final class CsvSource implements RowSource {
                     .allowMissingFields(true)
                     .allowExtraCharsAfterClosingQuote(true)
                     .detectBomHeader(true)
-                    .maxBufferSize(2 * MAX_FIELD)
+                    .maxBufferSize(2 * MAX_FIELD_LENGTH)
                     .build(
-                            CsvRecordHandler.of(limits -> limits.maxFields(InputRow.MAX_COMPONENTS * 2)
-                                    .maxFieldSize(MAX_FIELD)
-                                    .maxRecordSize(4 * MAX_FIELD)),
+                            CsvRecordHandler.of(limits -> limits.maxFields(InputRow.MAX_DIMENSION * 2)
+                                    .maxFieldSize(MAX_FIELD_LENGTH)
+                                    .maxRecordSize(4 * MAX_FIELD_LENGTH)),
                             input,
                             StandardCharsets.UTF_8)
                     .iterator();
             CsvRecord first = read();
             boolean isHeader = first != null && isHeader(first);
-            idColumn = column(first, isHeader, options.idColumn(), "id");
-            vectorColumn = column(first, isHeader, options.vectorColumn(), null);
-            payloadColumn = column(first, isHeader, options.payloadColumn(), null);
-            ahead = isHeader ? null : first;
+            idColumn = resolveColumn(first, isHeader, options.idColumn(), "id");
+            vectorColumn = resolveColumn(first, isHeader, options.vectorColumn(), null);
+            payloadColumn = resolveColumn(first, isHeader, options.payloadColumn(), null);
+            lookahead = isHeader ? null : first;
         } catch (IOException | RuntimeException failure) {
             input.close();
             throw failure;
@@ -78,14 +78,14 @@ final class CsvSource implements RowSource {
         try {
             Float.parseFloat(field);
             return true;
-        } catch (NumberFormatException notOne) {
+        } catch (NumberFormatException ex) {
             return false;
         }
     }
 
     /** Returns the zero-based index of a column, or -1 if none was requested and the default is absent. */
-    private int column(@Nullable CsvRecord first, boolean isHeader, @Nullable String asked, @Nullable String usual) {
-        String name = asked == null ? usual : asked;
+    private int resolveColumn(@Nullable CsvRecord first, boolean isHeader, @Nullable String requestedName, @Nullable String defaultName) {
+        String name = requestedName == null ? defaultName : requestedName;
         if (name == null || first == null) {
             return -1;
         }
@@ -96,96 +96,96 @@ final class CsvSource implements RowSource {
                 }
             }
         }
-        if (asked == null) {
+        if (requestedName == null) {
             return -1;
         }
-        if (asked.matches("[1-9]\\d{0,3}")) {
-            return Integer.parseInt(asked) - 1;
+        if (requestedName.matches("[1-9]\\d{0,3}")) {
+            return Integer.parseInt(requestedName) - 1;
         }
         throw new GrapeException(
                 ErrorCode.INVALID_CONFIGURATION,
-                path + ": no column '" + asked + "'" + (isHeader ? "; available columns: " + first.getFields() : "; the file has no header, so use a 1-based column number"));
+                path + ": no column '" + requestedName + "'" + (isHeader ? "; available columns: " + first.getFields() : "; the file has no header, so use a 1-based column number"));
     }
 
     private @Nullable CsvRecord read() throws IOException {
         try {
             return records.hasNext() ? records.next() : null;
-        } catch (CsvParseException unreadable) {
+        } catch (CsvParseException ex) {
             throw new GrapeException(
-                    ErrorCode.DATA_CORRUPT, path + ": parse error after row " + row + ": " + unreadable.getMessage(), unreadable);
-        } catch (UncheckedIOException failed) {
-            throw failed.getCause();
+                    ErrorCode.DATA_CORRUPT, path + ": parse error after row " + row + ": " + ex.getMessage(), ex);
+        } catch (UncheckedIOException ex) {
+            throw ex.getCause();
         }
     }
 
-    private @Nullable CsvRecord take() throws IOException {
-        CsvRecord first = ahead;
+    private @Nullable CsvRecord nextRecord() throws IOException {
+        CsvRecord first = lookahead;
         if (first == null) {
             return read();
         }
-        ahead = null;
+        lookahead = null;
         return first;
     }
 
     @Override
-    public boolean next(InputRow into) throws IOException {
-        CsvRecord record = take();
+    public boolean next(InputRow target) throws IOException {
+        CsvRecord record = nextRecord();
         if (record == null) {
             return false;
         }
-        into.begin(row++, record.getStartingLineNumber(), firstId);
+        target.reset(row++, record.getStartingLineNumber(), firstId);
         if (idColumn >= 0) {
-            into.expectId();
+            target.expectId();
         }
         for (int i = 0; i < record.getFieldCount(); i++) {
             String field = record.getField(i);
             if (i == idColumn) {
-                PointIds.read(field, into);
+                PointIds.parse(field, target);
             } else if (i == payloadColumn) {
-                into.payload(field.isEmpty() ? null : field.getBytes(StandardCharsets.UTF_8));
+                target.payload(field.isEmpty() ? null : field.getBytes(StandardCharsets.UTF_8));
             } else if (vectorColumn < 0) {
-                component(field, i, into);
+                parseElement(field, i, target);
             } else if (i == vectorColumn) {
-                components(field, i, into);
+                parseVector(field, i, target);
             }
         }
         if (idColumn >= record.getFieldCount()) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "missing id column " + (idColumn + 1));
+            target.reject(ErrorCode.MALFORMED_MESSAGE, "missing id column " + (idColumn + 1));
         }
         return true;
     }
 
-    private static void components(String field, int column, InputRow into) {
+    private static void parseVector(String field, int column, InputRow target) {
         String inner = field.strip();
         if (inner.startsWith("[") && inner.endsWith("]")) {
             inner = inner.substring(1, inner.length() - 1).strip();
         }
         if (!inner.isEmpty()) {
-            for (String each : inner.split("\\s*[,;]\\s*|\\s+", -1)) {
-                component(each, column, into);
+            for (String element : inner.split("\\s*[,;]\\s*|\\s+", -1)) {
+                parseElement(element, column, target);
             }
         }
     }
 
-    private static void component(String text, int column, InputRow into) {
+    private static void parseElement(String text, int column, InputRow target) {
         try {
-            into.add(Float.parseFloat(text));
-        } catch (NumberFormatException notANumber) {
-            into.reject(
+            target.add(Float.parseFloat(text));
+        } catch (NumberFormatException ex) {
+            target.reject(
                     ErrorCode.MALFORMED_MESSAGE,
-                    "'" + PointIds.shorten(text) + "' in column " + (column + 1) + " is not a number" + (text.startsWith("[") ? "; use --vector-column if this column contains the vector" : ""));
+                    "'" + PointIds.abbreviate(text) + "' in column " + (column + 1) + " is not a number" + (text.startsWith("[") ? "; use --vector-column if this column contains the vector" : ""));
         }
     }
 
     @Override
     public void skip(long count) throws IOException {
-        for (long i = 0; i < count && take() != null; i++) {
+        for (long i = 0; i < count && nextRecord() != null; i++) {
             row++;
         }
     }
 
     @Override
-    public double fraction() {
+    public double progress() {
         return input.fraction();
     }
 

@@ -15,12 +15,12 @@ import java.nio.file.StandardOpenOption;
  * of crashing the process. Not thread-safe.
  */
 final class FileWindow implements Closeable {
-    private static final int LENGTH = 1 << 20;
+    private static final int CAPACITY = 1 << 20;
 
     private final Path path;
     private final FileChannel channel;
     private final long fileLength;
-    private final ByteBuffer buffer = ByteBuffer.allocate(LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+    private final ByteBuffer buffer = ByteBuffer.allocate(CAPACITY).order(ByteOrder.LITTLE_ENDIAN);
     private long start;
     private int filled;
 
@@ -42,9 +42,9 @@ final class FileWindow implements Closeable {
      * @param length number of bytes; must not exceed the buffer capacity
      * @throws GrapeException with {@code DATA_CORRUPT} if the range extends past the end of the file
      */
-    ByteBuffer at(long position, int length) throws IOException {
-        if (length > LENGTH) {
-            throw new IllegalArgumentException("read of " + length + " bytes exceeds the buffer capacity of " + LENGTH);
+    ByteBuffer read(long position, int length) throws IOException {
+        if (length > CAPACITY) {
+            throw new IllegalArgumentException("read of " + length + " bytes exceeds the buffer capacity of " + CAPACITY);
         }
         if (position < start || position + length > start + filled) {
             fill(position, length);
@@ -54,21 +54,21 @@ final class FileWindow implements Closeable {
         return buffer;
     }
 
-    private void fill(long position, int least) throws IOException {
+    private void fill(long position, int minBytes) throws IOException {
         buffer.clear();
         start = position;
         filled = 0;
-        while (filled < LENGTH) {
+        while (filled < CAPACITY) {
             int read = channel.read(buffer, position + filled);
             if (read < 0) {
                 break;
             }
             filled += read;
         }
-        if (filled < least) {
+        if (filled < minBytes) {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT,
-                    path + ": unexpected end of file at byte " + (position + filled) + "; expected at least " + (position + least) + " bytes");
+                    path + ": unexpected end of file at byte " + (position + filled) + "; expected at least " + (position + minBytes) + " bytes");
         }
     }
 

@@ -8,28 +8,28 @@ import java.nio.file.Path;
 /** Reads Grape's {@code .gvec} files, using each label as the payload. The entire file is validated on open. */
 final class GvecSource implements RowSource {
     private final VectorFile file;
-    private final float[] components;
+    private final float[] vector;
     private final long firstId;
     private int row;
 
     GvecSource(Path path, ReadOptions options) throws IOException {
         this.file = VectorFile.open(path);
-        this.components = new float[file.dimension()];
+        this.vector = new float[file.dimension()];
         this.firstId = options.firstId();
     }
 
     @Override
-    public boolean next(InputRow into) {
+    public boolean next(InputRow target) {
         if (row == file.count()) {
             return false;
         }
-        into.begin(row, 0, firstId);
-        file.vector(row, components);
-        for (float component : components) {
-            into.add(component);
+        target.reset(row, 0, firstId);
+        file.vector(row, vector);
+        for (float component : vector) {
+            target.add(component);
         }
         String label = file.label(row);
-        into.payload(label.isEmpty() ? null : label.getBytes(StandardCharsets.UTF_8));
+        target.payload(label.isEmpty() ? null : label.getBytes(StandardCharsets.UTF_8));
         row++;
         return true;
     }
@@ -40,7 +40,7 @@ final class GvecSource implements RowSource {
     }
 
     @Override
-    public double fraction() {
+    public double progress() {
         return row / (double) file.count();
     }
 

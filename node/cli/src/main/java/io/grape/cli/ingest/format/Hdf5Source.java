@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Hdf5Source implements RowSource {
     private static final int BLOCK_BYTES = 1 << 20;
-    private static final String USUAL = "train";
+    private static final String DEFAULT_DATASET = "train";
 
     private final Path path;
     private final HdfFile file;
@@ -38,13 +38,13 @@ final class Hdf5Source implements RowSource {
         this.firstId = options.firstId();
         try {
             this.file = new HdfFile(path);
-        } catch (RuntimeException | OutOfMemoryError unreadable) {
-            throw corrupt(unreadable);
+        } catch (RuntimeException | OutOfMemoryError ex) {
+            throw corrupt(ex);
         }
         try {
-            dataset = find(options.dataset());
+            dataset = findDataset(options.dataset());
             int[] shape = dataset.getDimensions();
-            if (shape.length != 2 || shape[0] < 0 || shape[1] < 1 || shape[1] > InputRow.MAX_COMPONENTS) {
+            if (shape.length != 2 || shape[0] < 0 || shape[1] < 1 || shape[1] > InputRow.MAX_DIMENSION) {
                 throw unsupported("unsupported dataset shape " + java.util.Arrays.toString(shape) + "; expected a matrix with 1 to 4096 columns");
             }
             rows = shape[0];
@@ -55,65 +55,65 @@ final class Hdf5Source implements RowSource {
                     .contains(type)) {
                 throw unsupported("unsupported element type " + type.getSimpleName() + "; expected float, double, int, short or byte");
             }
-        } catch (GrapeException told) {
+        } catch (GrapeException ex) {
             file.close();
-            throw told;
-        } catch (RuntimeException | OutOfMemoryError unreadable) {
+            throw ex;
+        } catch (RuntimeException | OutOfMemoryError ex) {
             file.close();
-            throw corrupt(unreadable);
+            throw corrupt(ex);
         }
     }
 
-    private Dataset find(@Nullable String asked) {
-        if (asked != null) {
-            return file.getDatasetByPath(asked);
+    private Dataset findDataset(@Nullable String datasetPath) {
+        if (datasetPath != null) {
+            return file.getDatasetByPath(datasetPath);
         }
-        Node usual = file.getChildren().get(USUAL);
-        if (usual instanceof Dataset train) {
+        Node defaultNode = file.getChildren().get(DEFAULT_DATASET);
+        if (defaultNode instanceof Dataset train) {
             return train;
         }
-        List<Dataset> all = file.getChildren().values().stream()
+        List<Dataset> datasets = file.getChildren().values().stream()
                 .filter(Dataset.class::isInstance)
                 .map(Dataset.class::cast)
                 .toList();
-        if (all.size() == 1) {
-            return all.getFirst();
+        if (datasets.size() == 1) {
+            return datasets.getFirst();
         }
         throw new GrapeException(
                 ErrorCode.INVALID_CONFIGURATION,
-                path + ": select a dataset with --dataset; available datasets: " + all.stream().map(Node::getName).toList());
+                path + ": select a dataset with --dataset; available datasets: " + datasets.stream().map(Node::getName).toList());
     }
 
     @Override
-    public boolean next(InputRow into) {
+    public boolean next(InputRow target) {
         if (row == rows) {
             return false;
         }
         if (row >= blockEnd) {
             readBlock();
         }
-        into.begin(row, 0, firstId);
-        int at = row - blockStart;
+        target.reset(row, 0, firstId);
+        int rowInBlock = row - blockStart;
         switch (block) {
-            case float[][] floats -> add(floats[at], into);
+            case float[][] floats -> add(floats[rowInBlock], target);
             case double[][] doubles -> {
-                for (double component : doubles[at]) {
-                    into.add((float) component);
+                for (double component : doubles[rowInBlock]) {
+                    target.add((float) component);
                 }
             }
             case int[][] ints -> {
-                for (int component : ints[at]) {
-                    into.add(component);
+                for (int component : ints[rowInBlock]) {
+                    target.add(component);
                 }
             }
             case short[][] shorts -> {
-                for (short component : shorts[at]) {
-                    into.add(component);
+                for (short component : shorts[rowInBlock]) {
+                    target.add(component);
                 }
             }
             case byte[][] bytes -> {
-                for (byte component : bytes[at]) {
-                    into.add(component);
+                for (byte component : bytes[rowInBlock]) {
+                    target.add(component);
                 }
             }
             default -> throw unsupported("unsupported block type " + block.getClass().getSimpleName());
@@ -122,9 +122,9 @@ final class Hdf5Source implements RowSource {
         return true;
     }
 
-    private static void add(float[] components, InputRow into) {
+    private static void add(float[] components, InputRow target) {
         for (float component : components) {
-            into.add(component);
+            target.add(component);
         }
     }
 
@@ -132,8 +132,8 @@ final class Hdf5Source implements RowSource {
         int count = Math.min(blockRows, rows - row);
         try {
             block = dataset.getData(new long[] {row, 0}, new int[] {count, dimension});
-        } catch (RuntimeException | OutOfMemoryError unreadable) {
-            throw corrupt(unreadable);
+        } catch (RuntimeException | OutOfMemoryError ex) {
+            throw corrupt(ex);
         }
         blockStart = row;
         blockEnd = row + count;
@@ -145,7 +145,7 @@ final class Hdf5Source implements RowSource {
     }
 
     @Override
-    public double fraction() {
+    public double progress() {
         return rows == 0 ? 1 : row / (double) rows;
     }
 

@@ -33,9 +33,9 @@ public enum InputFormat {
     /** Apache Parquet. */
     PARQUET;
 
-    private static final int SNIFFED = 512;
+    private static final int DETECTION_BYTES = 512;
     /** Maximum number of rows examined to detect the vector dimension. */
-    private static final int ROWS_FOR_DIMENSION = 1000;
+    private static final int DIMENSION_SAMPLE_ROWS = 1000;
 
     /**
      * Detects a file's format from its magic number, then its extension, then its content.
@@ -43,27 +43,27 @@ public enum InputFormat {
      * @throws GrapeException with {@code DATA_FORMAT_UNSUPPORTED} if the format is not recognized
      */
     public static InputFormat detect(Path path) throws IOException {
-        byte[] start;
+        byte[] prefix;
         try (InputStream in = Files.newInputStream(path)) {
-            start = in.readNBytes(SNIFFED);
+            prefix = in.readNBytes(DETECTION_BYTES);
         }
-        InputFormat found = byMagic(start);
-        if (found == null) {
-            found = byName(path);
+        InputFormat format = byMagic(prefix);
+        if (format == null) {
+            format = byExtension(path);
         }
-        if (found == null) {
-            found = byText(start);
+        if (format == null) {
+            format = byContent(prefix);
         }
-        if (found == null) {
+        if (format == null) {
             throw new GrapeException(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
                     path + ": cannot detect the file format; specify it with --format");
         }
-        return found;
+        return format;
     }
 
-    private static @Nullable InputFormat byMagic(byte[] start) {
-        String text = new String(start, 0, Math.min(8, start.length), StandardCharsets.ISO_8859_1);
+    private static @Nullable InputFormat byMagic(byte[] prefix) {
+        String text = new String(prefix, 0, Math.min(8, prefix.length), StandardCharsets.ISO_8859_1);
         if (text.startsWith("\u0093NUMPY")) {
             return NPY;
         }
@@ -79,7 +79,7 @@ public enum InputFormat {
         return null;
     }
 
-    private static @Nullable InputFormat byName(Path path) {
+    private static @Nullable InputFormat byExtension(Path path) {
         String name = String.valueOf(path.getFileName()).toLowerCase(Locale.ROOT);
         return switch (name.substring(name.lastIndexOf('.') + 1)) {
             case "fvecs" -> FVECS;
@@ -96,8 +96,8 @@ public enum InputFormat {
         };
     }
 
-    private static @Nullable InputFormat byText(byte[] start) {
-        String text = new String(start, StandardCharsets.ISO_8859_1).strip();
+    private static @Nullable InputFormat byContent(byte[] prefix) {
+        String text = new String(prefix, StandardCharsets.ISO_8859_1).strip();
         return text.startsWith("{") || text.startsWith("[") ? JSONL : null;
     }
 
@@ -127,20 +127,20 @@ public enum InputFormat {
      * @throws GrapeException with {@code DATA_CORRUPT} if none of the sampled rows has a valid vector
      */
     public int dimension(Path path, ReadOptions options) throws IOException {
-        String why = "";
+        String firstError = "";
         try (RowSource rows = open(path, options)) {
             InputRow row = new InputRow();
-            for (int i = 0; i < ROWS_FOR_DIMENSION && rows.next(row); i++) {
-                if (row.isUsable() && row.dimension() > 0 && row.dimension() <= InputRow.MAX_COMPONENTS) {
+            for (int i = 0; i < DIMENSION_SAMPLE_ROWS && rows.next(row); i++) {
+                if (row.isValid() && row.dimension() > 0 && row.dimension() <= InputRow.MAX_DIMENSION) {
                     return row.dimension();
                 }
-                if (why.isEmpty() && !row.isUsable()) {
-                    why = "; row " + row.number() + ": " + row.reason();
+                if (firstError.isEmpty() && !row.isValid()) {
+                    firstError = "; row " + row.number() + ": " + row.reason();
                 }
             }
         }
         throw new GrapeException(
                 ErrorCode.DATA_CORRUPT,
-                path + ": no valid vector in the first " + ROWS_FOR_DIMENSION + " rows" + why);
+                path + ": no valid vector in the first " + DIMENSION_SAMPLE_ROWS + " rows" + firstError);
     }
 }

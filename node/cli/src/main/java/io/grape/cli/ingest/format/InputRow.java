@@ -11,22 +11,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InputRow {
     /** Largest dimension of any collection. Further elements are not stored. */
-    static final int MAX_COMPONENTS = 4096;
+    static final int MAX_DIMENSION = 4096;
 
     private long number;
     private long line;
     private long idMost;
     private long idLeast;
     private boolean hasId;
-    private float[] components = new float[256];
-    private float[] exact = new float[0];
+    private float[] values = new float[256];
+    private float[] trimmed = new float[0];
     private int dimension;
     private byte @Nullable [] payload;
     private ErrorCode code = ErrorCode.OK;
     private String reason = "";
 
     /** Clears the row and assigns the default id, {@code firstId + rowNumber}. */
-    void begin(long rowNumber, long rowLine, long firstId) {
+    void reset(long rowNumber, long rowLine, long firstId) {
         number = rowNumber;
         line = rowLine;
         idMost = 0;
@@ -38,9 +38,9 @@ public final class InputRow {
         reason = "";
     }
 
-    void id(long most, long least) {
-        idMost = most;
-        idLeast = least;
+    void setId(long highBits, long lowBits) {
+        idMost = highBits;
+        idLeast = lowBits;
         hasId = true;
     }
 
@@ -50,7 +50,7 @@ public final class InputRow {
     }
 
     /** Accepts the default id, for a row that has no explicit id. */
-    void idIsNumber() {
+    void useGeneratedId() {
         hasId = true;
     }
 
@@ -65,11 +65,11 @@ public final class InputRow {
 
     /** Appends a vector element. Elements beyond the maximum dimension are counted but not stored. */
     void add(float component) {
-        if (dimension < MAX_COMPONENTS) {
-            if (dimension == components.length) {
-                components = Arrays.copyOf(components, Math.min(MAX_COMPONENTS, dimension * 2));
+        if (dimension < MAX_DIMENSION) {
+            if (dimension == values.length) {
+                values = Arrays.copyOf(values, Math.min(MAX_DIMENSION, dimension * 2));
             }
-            components[dimension] = component;
+            values[dimension] = component;
         }
         dimension++;
     }
@@ -77,13 +77,13 @@ public final class InputRow {
     /**
      * Marks the row as invalid. Only the first rejection is kept.
      *
-     * @param why error code that the server would return
-     * @param text human-readable reason
+     * @param errorCode error code that the server would return
+     * @param message human-readable reason
      */
-    public void reject(ErrorCode why, String text) {
+    public void reject(ErrorCode errorCode, String message) {
         if (code == ErrorCode.OK) {
-            code = why;
-            reason = text;
+            code = errorCode;
+            reason = message;
         }
     }
 
@@ -119,15 +119,15 @@ public final class InputRow {
 
     /** Returns the vector. The array is valid until the next row is read. */
     public float[] vector() {
-        int kept = Math.min(dimension, MAX_COMPONENTS);
-        if (components.length == kept) {
-            return components;
+        int length = Math.min(dimension, MAX_DIMENSION);
+        if (values.length == length) {
+            return values;
         }
-        if (exact.length != kept) {
-            exact = new float[kept];
+        if (trimmed.length != length) {
+            trimmed = new float[length];
         }
-        System.arraycopy(components, 0, exact, 0, kept);
-        return exact;
+        System.arraycopy(values, 0, trimmed, 0, length);
+        return trimmed;
     }
 
     /** Returns the payload, or null. */
@@ -136,7 +136,7 @@ public final class InputRow {
     }
 
     /** Returns whether the row has not been rejected. */
-    public boolean isUsable() {
+    public boolean isValid() {
         return code == ErrorCode.OK;
     }
 

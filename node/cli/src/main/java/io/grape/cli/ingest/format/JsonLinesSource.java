@@ -25,14 +25,14 @@ final class JsonLinesSource implements RowSource {
     private final LineReader lines;
     private final long firstId;
     private final String idField;
-    private final boolean needsId;
+    private final boolean idRequired;
     private final String vectorField;
     private final String payloadField;
     private long row;
 
     JsonLinesSource(Path path, ReadOptions options) throws IOException {
         this.firstId = options.firstId();
-        this.needsId = options.idColumn() != null;
+        this.idRequired = options.idColumn() != null;
         this.idField = Objects.requireNonNullElse(options.idColumn(), "id");
         this.vectorField = Objects.requireNonNullElse(options.vectorColumn(), "vector");
         this.payloadField = Objects.requireNonNullElse(options.payloadColumn(), "payload");
@@ -49,104 +49,104 @@ final class JsonLinesSource implements RowSource {
     }
 
     @Override
-    public boolean next(InputRow into) throws IOException {
+    public boolean next(InputRow target) throws IOException {
         if (!nextLine()) {
             return false;
         }
-        into.begin(row++, lines.number(), firstId);
-        into.expectId();
+        target.reset(row++, lines.lineNumber(), firstId);
+        target.expectId();
         if (lines.isTooLong()) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "the line is longer than " + LineReader.MAX_LENGTH + " bytes");
+            target.reject(ErrorCode.MALFORMED_MESSAGE, "the line is longer than " + LineReader.MAX_LENGTH + " bytes");
             return true;
         }
-        try (JsonParser tokens = json.createParser(ObjectReadContext.empty(), lines.bytes(), 0, lines.length())) {
-            parse(tokens, into);
-            if (into.isUsable() && tokens.nextToken() != null) {
-                into.reject(ErrorCode.MALFORMED_MESSAGE, "trailing content after the JSON value");
+        try (JsonParser parser = json.createParser(ObjectReadContext.empty(), lines.bytes(), 0, lines.length())) {
+            parse(parser, target);
+            if (target.isValid() && parser.nextToken() != null) {
+                target.reject(ErrorCode.MALFORMED_MESSAGE, "trailing content after the JSON value");
             }
         } catch (JacksonException malformed) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "invalid JSON: " + malformed.getOriginalMessage());
+            target.reject(ErrorCode.MALFORMED_MESSAGE, "invalid JSON: " + malformed.getOriginalMessage());
         }
         return true;
     }
 
-    private void parse(JsonParser tokens, InputRow into) {
-        JsonToken first = tokens.nextToken();
+    private void parse(JsonParser parser, InputRow target) {
+        JsonToken first = parser.nextToken();
         if (first == JsonToken.START_ARRAY) {
-            into.idIsNumber();
-            vector(tokens, into);
+            target.useGeneratedId();
+            readVector(parser, target);
             return;
         }
         if (first != JsonToken.START_OBJECT) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "expected a JSON object or array");
+            target.reject(ErrorCode.MALFORMED_MESSAGE, "expected a JSON object or array");
             return;
         }
         boolean hasId = false;
         boolean hasVector = false;
-        while (into.isUsable() && tokens.nextToken() == JsonToken.PROPERTY_NAME) {
-            String name = tokens.currentName();
-            JsonToken value = tokens.nextToken();
+        while (target.isValid() && parser.nextToken() == JsonToken.PROPERTY_NAME) {
+            String name = parser.currentName();
+            JsonToken value = parser.nextToken();
             if (name.equals(vectorField)) {
                 hasVector = true;
-                into.clearVector();
+                target.clearVector();
                 if (value == JsonToken.START_ARRAY) {
-                    vector(tokens, into);
+                    readVector(parser, target);
                 } else {
-                    into.reject(ErrorCode.MALFORMED_MESSAGE, "'" + vectorField + "' is not an array");
+                    target.reject(ErrorCode.MALFORMED_MESSAGE, "'" + vectorField + "' is not an array");
                 }
             } else if (name.equals(idField)) {
                 hasId = true;
-                id(tokens, value, into);
+                readId(parser, value, target);
             } else if (name.equals(payloadField)) {
-                into.payload(payload(tokens, value));
+                target.payload(readPayload(parser, value));
             } else {
-                tokens.skipChildren();
+                parser.skipChildren();
             }
         }
         if (!hasVector) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "missing field '" + vectorField + "'");
+            target.reject(ErrorCode.MALFORMED_MESSAGE, "missing field '" + vectorField + "'");
         }
-        if (needsId && !hasId) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "missing field '" + idField + "'");
+        if (idRequired && !hasId) {
+            target.reject(ErrorCode.MALFORMED_MESSAGE, "missing field '" + idField + "'");
         }
-        if (!hasId && into.isUsable()) {
-            into.idIsNumber();
+        if (!hasId && target.isValid()) {
+            target.useGeneratedId();
         }
     }
 
-    private static void vector(JsonParser tokens, InputRow into) {
-        JsonToken token = tokens.nextToken();
+    private static void readVector(JsonParser parser, InputRow target) {
+        JsonToken token = parser.nextToken();
         while (token != JsonToken.END_ARRAY) {
             if (token == null || !token.isNumeric()) {
-                into.reject(
+                target.reject(
                         ErrorCode.MALFORMED_MESSAGE,
-                        "vector element " + into.dimension() + " is " + token + ", expected a number");
+                        "vector element " + target.dimension() + " is " + token + ", expected a number");
                 return;
             }
-            into.add((float) tokens.getDoubleValue());
-            token = tokens.nextToken();
+            target.add((float) parser.getDoubleValue());
+            token = parser.nextToken();
         }
     }
 
-    private void id(JsonParser tokens, @Nullable JsonToken value, InputRow into) {
+    private void readId(JsonParser parser, @Nullable JsonToken value, InputRow target) {
         if (value == JsonToken.VALUE_NUMBER_INT || value == JsonToken.VALUE_STRING) {
-            PointIds.read(tokens.getString(), into);
+            PointIds.parse(parser.getString(), target);
         } else {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "'" + idField + "' must be an integer or a string");
+            target.reject(ErrorCode.MALFORMED_MESSAGE, "'" + idField + "' must be an integer or a string");
         }
     }
 
-    private byte @Nullable [] payload(JsonParser tokens, @Nullable JsonToken value) {
+    private byte @Nullable [] readPayload(JsonParser parser, @Nullable JsonToken value) {
         if (value == null || value == JsonToken.VALUE_NULL) {
             return null;
         }
         if (value == JsonToken.VALUE_STRING) {
-            return tokens.getString().getBytes(StandardCharsets.UTF_8);
+            return parser.getString().getBytes(StandardCharsets.UTF_8);
         }
-        int from = (int) tokens.currentTokenLocation().getByteOffset();
-        tokens.skipChildren();
-        tokens.getString();
-        int to = (int) tokens.currentLocation().getByteOffset();
+        int from = (int) parser.currentTokenLocation().getByteOffset();
+        parser.skipChildren();
+        parser.getString();
+        int to = (int) parser.currentLocation().getByteOffset();
         return Arrays.copyOfRange(lines.bytes(), from, to);
     }
 
@@ -158,7 +158,7 @@ final class JsonLinesSource implements RowSource {
     }
 
     @Override
-    public double fraction() {
+    public double progress() {
         return input.fraction();
     }
 

@@ -12,11 +12,11 @@ final class LineReader implements Closeable {
 
     private final InputStream in;
     private final byte[] chunk = new byte[64 * 1024];
-    private int next;
-    private int end;
+    private int position;
+    private int limit;
     private byte[] line = new byte[16 * 1024];
     private int length;
-    private long number;
+    private long lineNumber;
     private boolean isTooLong;
 
     LineReader(InputStream in) {
@@ -27,25 +27,25 @@ final class LineReader implements Closeable {
     boolean next() throws IOException {
         length = 0;
         isTooLong = false;
-        number++;
-        boolean any = false;
+        lineNumber++;
+        boolean hasData = false;
         while (true) {
-            if (next == end) {
-                end = Math.max(0, in.read(chunk, 0, chunk.length));
-                next = 0;
-                if (end == 0) {
-                    return any;
+            if (position == limit) {
+                limit = Math.max(0, in.read(chunk, 0, chunk.length));
+                position = 0;
+                if (limit == 0) {
+                    return hasData;
                 }
             }
-            any = true;
-            int stop = next;
-            while (stop < end && chunk[stop] != '\n') {
-                stop++;
+            hasData = true;
+            int lineEnd = position;
+            while (lineEnd < limit && chunk[lineEnd] != '\n') {
+                lineEnd++;
             }
-            append(stop - next);
-            next = stop;
-            if (stop < end) {
-                next++;
+            append(lineEnd - position);
+            position = lineEnd;
+            if (lineEnd < limit) {
+                position++;
                 return true;
             }
         }
@@ -59,7 +59,7 @@ final class LineReader implements Closeable {
         if (length + count > line.length) {
             line = Arrays.copyOf(line, Math.max(length + count, Math.min(MAX_LENGTH, line.length * 2)));
         }
-        System.arraycopy(chunk, next, line, length, count);
+        System.arraycopy(chunk, position, line, length, count);
         length += count;
     }
 
@@ -89,8 +89,8 @@ final class LineReader implements Closeable {
     }
 
     /** Returns the 1-based line number. */
-    long number() {
-        return number;
+    long lineNumber() {
+        return lineNumber;
     }
 
     @Override

@@ -27,9 +27,9 @@ import java.util.regex.Pattern;
  */
 record NpyHeader(Type type, long rows, int dimension, long dataOffset) {
     /** Combined length of the magic and version fields in bytes. */
-    private static final int PREFIX = 8;
+    private static final int PREFIX_LENGTH = 8;
 
-    private static final int MAX_HEADER = 64 * 1024;
+    private static final int MAX_HEADER_LENGTH = 64 * 1024;
     private static final Pattern DESCR = Pattern.compile("'descr'\\s*:\\s*'([^']{1,16})'");
     private static final Pattern ORDER = Pattern.compile("'fortran_order'\\s*:\\s*(True|False)");
     private static final Pattern SHAPE =
@@ -60,49 +60,49 @@ record NpyHeader(Type type, long rows, int dimension, long dataOffset) {
             return bytes;
         }
 
-        float read(ByteBuffer from) {
+        float read(ByteBuffer buffer) {
             return switch (this) {
-                case FLOAT16 -> Float.float16ToFloat(from.getShort());
-                case FLOAT32 -> from.getFloat();
-                case FLOAT64 -> (float) from.getDouble();
-                case INT8 -> from.get();
-                case UINT8 -> from.get() & 0xFF;
+                case FLOAT16 -> Float.float16ToFloat(buffer.getShort());
+                case FLOAT32 -> buffer.getFloat();
+                case FLOAT64 -> (float) buffer.getDouble();
+                case INT8 -> buffer.get();
+                case UINT8 -> buffer.get() & 0xFF;
             };
         }
     }
 
     static NpyHeader read(Path path, FileWindow file) throws IOException {
-        if (file.fileLength() < PREFIX + Integer.BYTES) {
+        if (file.fileLength() < PREFIX_LENGTH + Integer.BYTES) {
             throw corrupt(path, "file is too short to contain an .npy header");
         }
-        ByteBuffer start = file.at(0, PREFIX + Integer.BYTES);
+        ByteBuffer prefix = file.read(0, PREFIX_LENGTH + Integer.BYTES);
         byte[] magic = new byte[6];
-        start.get(magic);
+        prefix.get(magic);
         if (magic[0] != (byte) 0x93 || !"NUMPY".equals(new String(magic, 1, 5, StandardCharsets.US_ASCII))) {
             throw corrupt(path, "not an .npy file: wrong magic number");
         }
-        int major = start.get();
-        start.get();
+        int major = prefix.get();
+        prefix.get();
         if (major < 1 || major > 3) {
             throw new GrapeException(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED, path + ": unsupported .npy version " + major + "; supported versions are 1 to 3");
         }
-        long headerLength = major == 1 ? start.getShort() & 0xFFFF : start.getInt() & 0xFFFF_FFFFL;
-        int headerOffset = PREFIX + (major == 1 ? Short.BYTES : Integer.BYTES);
-        if (headerLength > MAX_HEADER || headerOffset + headerLength > file.fileLength()) {
-            throw corrupt(path, "header length " + headerLength + " exceeds the file size or the limit of " + MAX_HEADER + " bytes");
+        long headerLength = major == 1 ? prefix.getShort() & 0xFFFF : prefix.getInt() & 0xFFFF_FFFFL;
+        int headerOffset = PREFIX_LENGTH + (major == 1 ? Short.BYTES : Integer.BYTES);
+        if (headerLength > MAX_HEADER_LENGTH || headerOffset + headerLength > file.fileLength()) {
+            throw corrupt(path, "header length " + headerLength + " exceeds the file size or the limit of " + MAX_HEADER_LENGTH + " bytes");
         }
         byte[] header = new byte[(int) headerLength];
-        file.at(headerOffset, header.length).get(header);
+        file.read(headerOffset, header.length).get(header);
         return parse(path, new String(header, StandardCharsets.UTF_8), headerOffset + headerLength, file.fileLength());
     }
 
     private static NpyHeader parse(Path path, String header, long dataOffset, long fileLength) {
         String descr = find(path, DESCR, "descr", header).group(1);
         Type type = null;
-        for (Type each : Type.values()) {
-            if (each.descr.equals(descr)) {
-                type = each;
+        for (Type candidate : Type.values()) {
+            if (candidate.descr.equals(descr)) {
+                type = candidate;
             }
         }
         if (type == null) {
@@ -118,9 +118,9 @@ record NpyHeader(Type type, long rows, int dimension, long dataOffset) {
         Matcher shape = find(path, SHAPE, "2-D shape", header);
         long rows = Long.parseLong(shape.group(1));
         int dimension = Integer.parseInt(shape.group(2));
-        if (dimension < 1 || dimension > InputRow.MAX_COMPONENTS) {
+        if (dimension < 1 || dimension > InputRow.MAX_DIMENSION) {
             throw corrupt(
-                    path, "invalid vector dimension " + dimension + "; expected 1 to " + InputRow.MAX_COMPONENTS);
+                    path, "invalid vector dimension " + dimension + "; expected 1 to " + InputRow.MAX_DIMENSION);
         }
         long rowLength = (long) dimension * type.bytes;
         if ((fileLength - dataOffset) % rowLength != 0 || (fileLength - dataOffset) / rowLength != rows) {
@@ -131,10 +131,10 @@ record NpyHeader(Type type, long rows, int dimension, long dataOffset) {
         return new NpyHeader(type, rows, dimension, dataOffset);
     }
 
-    private static Matcher find(Path path, Pattern pattern, String what, String header) {
+    private static Matcher find(Path path, Pattern pattern, String field, String header) {
         Matcher matcher = pattern.matcher(header);
         if (!matcher.find()) {
-            throw corrupt(path, "header has no " + what + "; expected an array with two dimensions");
+            throw corrupt(path, "header has no " + field + "; expected an array with two dimensions");
         }
         return matcher;
     }

@@ -25,14 +25,14 @@ final class NpySource implements RowSource {
     }
 
     @Override
-    public boolean next(InputRow into) throws IOException {
+    public boolean next(InputRow target) throws IOException {
         if (row == header.rows()) {
             return false;
         }
-        ByteBuffer bytes = file.at(header.dataOffset() + row * rowLength, rowLength);
-        into.begin(row, 0, firstId);
+        ByteBuffer bytes = file.read(header.dataOffset() + row * rowLength, rowLength);
+        target.reset(row, 0, firstId);
         for (int i = 0; i < header.dimension(); i++) {
-            into.add(header.type().read(bytes));
+            target.add(header.type().read(bytes));
         }
         row++;
         return true;
@@ -44,7 +44,7 @@ final class NpySource implements RowSource {
     }
 
     @Override
-    public double fraction() {
+    public double progress() {
         return header.rows() == 0 ? 1 : row / (double) header.rows();
     }
 

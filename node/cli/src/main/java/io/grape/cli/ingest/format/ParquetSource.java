@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ParquetSource implements RowSource {
     private static final int THREADS = 1;
-    private static final Set<PhysicalType> NUMBERS =
+    private static final Set<PhysicalType> NUMERIC_TYPES =
             EnumSet.of(PhysicalType.FLOAT, PhysicalType.DOUBLE, PhysicalType.INT32, PhysicalType.INT64);
 
     /** Thrown by Hardwood for an unknown codec or encoding, or a decompressor that is not on the class path. */
-    private static final Set<Class<?>> NOT_KNOWN =
+    private static final Set<Class<?>> UNSUPPORTED_FEATURE_ERRORS =
             Set.of(UnsupportedOperationException.class, NoClassDefFoundError.class);
 
     private final Path path;
@@ -41,8 +41,8 @@ final class ParquetSource implements RowSource {
     private final HardwoodContext context;
     private final ParquetFileReader file;
     private final long rows;
-    private final List<PrimitiveNode> components = new ArrayList<>();
-    private @Nullable GroupNode list;
+    private final List<PrimitiveNode> elementColumns = new ArrayList<>();
+    private @Nullable GroupNode listColumn;
     private @Nullable PrimitiveNode id;
     private @Nullable PrimitiveNode payload;
     private RowReader reader;
@@ -53,133 +53,133 @@ final class ParquetSource implements RowSource {
         this.path = path;
         this.options = options;
         this.context = HardwoodContext.create(THREADS);
-        WindowedFile input = new WindowedFile(path);
+        ChannelInputFile input = new ChannelInputFile(path);
         try {
             file = ParquetFileReader.open(input, context);
-        } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError unreadable) {
+        } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError ex) {
             context.close();
             input.close();
-            throw told(unreadable);
+            throw translateException(ex);
         }
         try {
             rows = file.getFileMetaData().numRows();
             if (rows < 0) {
-                throw refused(ErrorCode.DATA_CORRUPT, "invalid row count " + rows);
+                throw error(ErrorCode.DATA_CORRUPT, "invalid row count " + rows);
             }
-            columns(file.getFileSchema().getRootNode());
+            resolveColumns(file.getFileSchema().getRootNode());
             reader = file.rowReader();
-        } catch (RuntimeException | LinkageError | OutOfMemoryError unreadable) {
+        } catch (RuntimeException | LinkageError | OutOfMemoryError ex) {
             close();
-            throw told(unreadable);
+            throw translateException(ex);
         }
     }
 
-    private void columns(GroupNode root) {
+    private void resolveColumns(GroupNode root) {
         String idColumn = Objects.requireNonNullElse(options.idColumn(), "id");
         String payloadColumn = Objects.requireNonNullElse(options.payloadColumn(), "payload");
         String vectorColumn = Objects.requireNonNullElse(options.vectorColumn(), "vector");
         for (SchemaNode node : root.children()) {
             if (node.name().equals(vectorColumn) && node instanceof GroupNode group && group.isList()) {
-                list = group;
+                listColumn = group;
             } else if (node instanceof PrimitiveNode column && column.name().equals(idColumn)) {
                 id = column;
             } else if (node instanceof PrimitiveNode column && column.name().equals(payloadColumn)) {
                 payload = column;
-            } else if (node instanceof PrimitiveNode column && NUMBERS.contains(column.type())) {
-                components.add(column);
+            } else if (node instanceof PrimitiveNode column && NUMERIC_TYPES.contains(column.type())) {
+                elementColumns.add(column);
             }
         }
-        require(options.idColumn(), id);
-        require(options.payloadColumn(), payload);
-        require(options.vectorColumn(), list);
-        if (list == null && components.isEmpty()) {
-            throw refused(
+        requireColumn(options.idColumn(), id);
+        requireColumn(options.payloadColumn(), payload);
+        requireColumn(options.vectorColumn(), listColumn);
+        if (listColumn == null && elementColumns.isEmpty()) {
+            throw error(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
                     "no list column '" + vectorColumn + "' and no numeric columns; use --vector-column to select one of " + root.children().stream().map(SchemaNode::name).toList());
         }
-        if (list != null
-                && !(list.getListElement() instanceof PrimitiveNode element && NUMBERS.contains(element.type()))) {
-            throw refused(
-                    ErrorCode.DATA_FORMAT_UNSUPPORTED, "column '" + list.name() + "' is not a list of numbers");
+        if (listColumn != null
+                && !(listColumn.getListElement() instanceof PrimitiveNode element && NUMERIC_TYPES.contains(element.type()))) {
+            throw error(
+                    ErrorCode.DATA_FORMAT_UNSUPPORTED, "column '" + listColumn.name() + "' is not a list of numbers");
         }
     }
 
-    private void require(@Nullable String asked, @Nullable SchemaNode found) {
-        if (asked != null && found == null) {
-            throw refused(ErrorCode.INVALID_CONFIGURATION, "column '" + asked + "' is missing or has an unsupported type");
+    private void requireColumn(@Nullable String requestedName, @Nullable SchemaNode column) {
+        if (requestedName != null && column == null) {
+            throw error(ErrorCode.INVALID_CONFIGURATION, "column '" + requestedName + "' is missing or has an unsupported type");
         }
     }
 
     @Override
-    public boolean next(InputRow into) throws IOException {
+    public boolean next(InputRow target) throws IOException {
         try {
             if (!reader.hasNext()) {
                 if (row != rows) {
-                    throw refused(ErrorCode.DATA_CORRUPT, "unexpected end of file after " + row + " of " + rows + " rows");
+                    throw error(ErrorCode.DATA_CORRUPT, "unexpected end of file after " + row + " of " + rows + " rows");
                 }
                 return false;
             }
             reader.next();
-            into.begin(row++, 0, options.firstId());
-            readId(into);
-            if (list == null) {
-                readComponents(into);
+            target.reset(row++, 0, options.firstId());
+            readId(target);
+            if (listColumn == null) {
+                readElementColumns(target);
             } else {
-                readList(list, into);
+                readList(listColumn, target);
             }
-            into.payload(readPayload());
+            target.payload(readPayload());
             return true;
-        } catch (RuntimeException | LinkageError | OutOfMemoryError unreadable) {
-            throw told(unreadable);
+        } catch (RuntimeException | LinkageError | OutOfMemoryError ex) {
+            throw translateException(ex);
         }
     }
 
-    private void readId(InputRow into) {
+    private void readId(InputRow target) {
         if (id == null) {
             return;
         }
-        into.expectId();
+        target.expectId();
         String name = id.name();
         if (reader.isNull(name)) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "column '" + name + "' is null");
+            target.reject(ErrorCode.MALFORMED_MESSAGE, "column '" + name + "' is null");
             return;
         }
         switch (id.type()) {
-            case INT64 -> into.id(0, reader.getLong(name));
-            case INT32 -> into.id(0, Integer.toUnsignedLong(reader.getInt(name)));
-            default -> PointIds.read(String.valueOf(reader.getValue(name)), into);
+            case INT64 -> target.setId(0, reader.getLong(name));
+            case INT32 -> target.setId(0, Integer.toUnsignedLong(reader.getInt(name)));
+            default -> PointIds.parse(String.valueOf(reader.getValue(name)), target);
         }
     }
 
-    private void readComponents(InputRow into) {
-        for (PrimitiveNode column : components) {
+    private void readElementColumns(InputRow target) {
+        for (PrimitiveNode column : elementColumns) {
             String name = column.name();
             if (reader.isNull(name)) {
-                into.reject(ErrorCode.MALFORMED_MESSAGE, "column '" + name + "' is null");
+                target.reject(ErrorCode.MALFORMED_MESSAGE, "column '" + name + "' is null");
                 return;
             }
             switch (column.type()) {
-                case FLOAT -> into.add(reader.getFloat(name));
-                case DOUBLE -> into.add((float) reader.getDouble(name));
-                case INT32 -> into.add(reader.getInt(name));
-                default -> into.add((float) reader.getLong(name));
+                case FLOAT -> target.add(reader.getFloat(name));
+                case DOUBLE -> target.add((float) reader.getDouble(name));
+                case INT32 -> target.add(reader.getInt(name));
+                default -> target.add((float) reader.getLong(name));
             }
         }
     }
 
-    private void readList(GroupNode column, InputRow into) {
+    private void readList(GroupNode column, InputRow target) {
         if (reader.isNull(column.name())) {
-            into.reject(ErrorCode.MALFORMED_MESSAGE, "column '" + column.name() + "' is null");
+            target.reject(ErrorCode.MALFORMED_MESSAGE, "column '" + column.name() + "' is null");
             return;
         }
         PqList numbers = Objects.requireNonNull(reader.getList(column.name()));
         int size = numbers.size();
         for (int i = 0; i < size; i++) {
             if (numbers.isNull(i)) {
-                into.reject(ErrorCode.MALFORMED_MESSAGE, "vector element " + i + " is null");
+                target.reject(ErrorCode.MALFORMED_MESSAGE, "vector element " + i + " is null");
                 return;
             }
-            into.add(((Number) numbers.get(i)).floatValue());
+            target.add(((Number) numbers.get(i)).floatValue());
         }
     }
 
@@ -199,13 +199,13 @@ final class ParquetSource implements RowSource {
         reader.close();
         try {
             reader = file.buildRowReader().skip(row).build();
-        } catch (RuntimeException | LinkageError | OutOfMemoryError unreadable) {
-            throw told(unreadable);
+        } catch (RuntimeException | LinkageError | OutOfMemoryError ex) {
+            throw translateException(ex);
         }
     }
 
     @Override
-    public double fraction() {
+    public double progress() {
         return rows == 0 ? 1 : row / (double) rows;
     }
 
@@ -218,19 +218,19 @@ final class ParquetSource implements RowSource {
         context.close();
     }
 
-    private GrapeException refused(ErrorCode code, String text) {
+    private GrapeException error(ErrorCode code, String text) {
         return new GrapeException(code, path + ": " + text);
     }
 
-    private GrapeException told(Throwable cause) {
-        if (cause instanceof GrapeException already) {
-            return already;
+    private GrapeException translateException(Throwable cause) {
+        if (cause instanceof GrapeException translated) {
+            return translated;
         }
-        for (Throwable each = cause; each != null; each = each.getCause()) {
-            if (NOT_KNOWN.contains(each.getClass())) {
+        for (Throwable current = cause; current != null; current = current.getCause()) {
+            if (UNSUPPORTED_FEATURE_ERRORS.contains(current.getClass())) {
                 return new GrapeException(
                         ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                        path + ": " + each.getMessage() + "; rewrite the file uncompressed, or with gzip or Snappy",
+                        path + ": " + current.getMessage() + "; rewrite the file uncompressed, or with gzip or Snappy",
                         cause);
             }
         }

@@ -9,28 +9,28 @@ final class PointIds {
 
     private PointIds() {}
 
-    static void read(String text, InputRow row) {
+    static void parse(String text, InputRow row) {
         String id = text.strip();
         try {
             if (id.length() == UUID_LENGTH) {
                 UUID uuid = UUID.fromString(id);
                 if (uuid.toString().equalsIgnoreCase(id)) {
-                    row.id(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
+                    row.setId(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
                     return;
                 }
             } else if (!id.startsWith("+")) {
-                row.id(0, Long.parseUnsignedLong(id));
+                row.setId(0, Long.parseUnsignedLong(id));
                 return;
             }
-        } catch (IllegalArgumentException neither) {
+        } catch (IllegalArgumentException ex) {
             // The row is rejected below.
         }
         row.reject(
-                ErrorCode.MALFORMED_MESSAGE, "invalid id '" + shorten(id) + "': expected an unsigned 64-bit integer or a UUID");
+                ErrorCode.MALFORMED_MESSAGE, "invalid id '" + abbreviate(id) + "': expected an unsigned 64-bit integer or a UUID");
     }
 
     /** Truncates text for use in an error message. */
-    static String shorten(String text) {
+    static String abbreviate(String text) {
         return text.length() <= 40 ? text : text.substring(0, 40) + "...";
     }
 }

@@ -26,7 +26,7 @@ public interface RowSource extends AutoCloseable {
     void skip(long count) throws IOException;
 
     /** Returns the fraction of the file read, from 0 to 1. */
-    double fraction();
+    double progress();
 
     @Override
     void close() throws IOException;

@@ -22,25 +22,25 @@ import java.nio.file.Path;
 final class VecsSource implements RowSource {
     private final FileWindow file;
     private final Path path;
-    private final InputFormat kind;
+    private final InputFormat format;
     private final long firstId;
     private final int dimension;
     private final int rowLength;
     private final long rowCount;
     private long row;
 
-    VecsSource(Path path, InputFormat kind, ReadOptions options) throws IOException {
+    VecsSource(Path path, InputFormat format, ReadOptions options) throws IOException {
         this.path = path;
-        this.kind = kind;
+        this.format = format;
         this.firstId = options.firstId();
         this.file = new FileWindow(path);
         try {
             dimension = readDimension();
-            rowLength = Integer.BYTES + dimension * (kind == InputFormat.BVECS ? 1 : Integer.BYTES);
+            rowLength = Integer.BYTES + dimension * (format == InputFormat.BVECS ? 1 : Integer.BYTES);
             rowCount = file.fileLength() / rowLength;
-            long rest = file.fileLength() % rowLength;
-            if (rest != 0) {
-                throw corrupt("file ends " + rest + " bytes into row " + rowCount + " (row size " + rowLength + " bytes); it is truncated or in a different format");
+            long trailingBytes = file.fileLength() % rowLength;
+            if (trailingBytes != 0) {
+                throw corrupt("file ends " + trailingBytes + " bytes into row " + rowCount + " (row size " + rowLength + " bytes); it is truncated or in a different format");
             }
         } catch (IOException | RuntimeException failure) {
             file.close();
@@ -52,39 +52,39 @@ final class VecsSource implements RowSource {
         if (file.fileLength() == 0) {
             throw corrupt("file is empty");
         }
-        int found = file.at(0, Integer.BYTES).getInt();
-        if (found < 1 || found > InputRow.MAX_COMPONENTS) {
-            throw corrupt("invalid dimension " + found + " in the first row; expected 1 to " + InputRow.MAX_COMPONENTS);
+        int rowDimension = file.read(0, Integer.BYTES).getInt();
+        if (rowDimension < 1 || rowDimension > InputRow.MAX_DIMENSION) {
+            throw corrupt("invalid dimension " + rowDimension + " in the first row; expected 1 to " + InputRow.MAX_DIMENSION);
         }
-        return found;
+        return rowDimension;
     }
 
     @Override
-    public boolean next(InputRow into) throws IOException {
+    public boolean next(InputRow target) throws IOException {
         if (row == rowCount) {
             return false;
         }
         long offset = row * rowLength;
-        ByteBuffer bytes = file.at(offset, rowLength);
-        int found = bytes.getInt();
-        if (found != dimension) {
-            throw corrupt("row " + row + " at byte " + offset + " has dimension " + found + ", but the first row has " + dimension);
+        ByteBuffer bytes = file.read(offset, rowLength);
+        int rowDimension = bytes.getInt();
+        if (rowDimension != dimension) {
+            throw corrupt("row " + row + " at byte " + offset + " has dimension " + rowDimension + ", but the first row has " + dimension);
         }
-        into.begin(row, 0, firstId);
-        switch (kind) {
+        target.reset(row, 0, firstId);
+        switch (format) {
             case BVECS -> {
                 for (int i = 0; i < dimension; i++) {
-                    into.add(bytes.get() & 0xFF);
+                    target.add(bytes.get() & 0xFF);
                 }
             }
             case IVECS -> {
                 for (int i = 0; i < dimension; i++) {
-                    into.add(bytes.getInt());
+                    target.add(bytes.getInt());
                 }
             }
             default -> {
                 for (int i = 0; i < dimension; i++) {
-                    into.add(bytes.getFloat());
+                    target.add(bytes.getFloat());
                 }
             }
         }
@@ -98,7 +98,7 @@ final class VecsSource implements RowSource {
     }
 
     @Override
-    public double fraction() {
+    public double progress() {
         return row / (double) rowCount;
     }
 

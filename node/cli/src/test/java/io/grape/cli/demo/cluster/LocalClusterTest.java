@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests process management with a stub node that prints its arguments and waits. */
 class LocalClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     private Path directory;
@@ -25,8 +25,8 @@ class LocalClusterTest {
         try (LocalCluster cluster = create(2, WaitingProgram.class)) {
             assertThat(cluster.pid(1)).isEqualTo(-1);
             cluster.startAll();
-            awaitPrinted(cluster, 1, "started");
-            awaitPrinted(cluster, 2, "started");
+            awaitLogMessage(cluster, 1, "started");
+            awaitLogMessage(cluster, 2, "started");
 
             cluster.requireRunning();
             assertThat(cluster.pid(1)).isNotEqualTo(cluster.pid(2));
@@ -45,35 +45,35 @@ class LocalClusterTest {
     }
 
     @Test
-    void aKilledNodeIsGoneAndCanBeStartedAgain() throws IOException {
+    void killedNodeCanBeRestarted() throws IOException {
         try (LocalCluster cluster = create(1, WaitingProgram.class)) {
             cluster.startAll();
-            awaitPrinted(cluster, 1, "started");
-            long first = cluster.pid(1);
+            awaitLogMessage(cluster, 1, "started");
+            long originalPid = cluster.pid(1);
             cluster.kill(1);
             assertThat(cluster.isRunning(1)).isFalse();
-            assertThat(ProcessHandle.of(first).filter(ProcessHandle::isAlive)).isEmpty();
+            assertThat(ProcessHandle.of(originalPid).filter(ProcessHandle::isAlive)).isEmpty();
             assertThat(cluster.log(1)).content().doesNotContain("ended");
 
             cluster.start(1);
             assertThatThrownBy(() -> cluster.start(1)).hasMessageContaining("is already running");
-            assertThat(cluster.pid(1)).isNotEqualTo(first);
+            assertThat(cluster.pid(1)).isNotEqualTo(originalPid);
         }
     }
 
     @Test
-    void aStoppedNodeMayFinishItsWork() throws IOException {
+    void stopLetsShutdownHooksRun() throws IOException {
         try (LocalCluster cluster = create(1, WaitingProgram.class)) {
-            assertThat(cluster.stop(1, PATIENCE)).isZero();
+            assertThat(cluster.stop(1, TIMEOUT)).isZero();
             cluster.startAll();
-            awaitPrinted(cluster, 1, "started");
-            assertThat(cluster.stop(1, PATIENCE)).isEqualTo(143);
+            awaitLogMessage(cluster, 1, "started");
+            assertThat(cluster.stop(1, TIMEOUT)).isEqualTo(143);
             assertThat(cluster.log(1)).content().contains("ended");
         }
     }
 
     @Test
-    void closingEndsEveryProcess() throws IOException {
+    void closeStopsAllProcesses() throws IOException {
         LocalCluster cluster = create(2, WaitingProgram.class);
         cluster.startAll();
         cluster.close();
@@ -82,10 +82,10 @@ class LocalClusterTest {
     }
 
     @Test
-    void aNodeThatFailsIsReportedWithTheEndOfItsLog() throws IOException {
+    void reportsFailedNodeWithLogTail() throws IOException {
         try (LocalCluster cluster = create(1, FailingProgram.class)) {
             cluster.startAll();
-            Await.until("the node to exit", PATIENCE, () -> !cluster.isRunning(1));
+            Await.until("the node to exit", TIMEOUT, () -> !cluster.isRunning(1));
             assertThatThrownBy(cluster::requireRunning)
                     .isInstanceOfSatisfying(
                             GrapeException.class,
@@ -96,7 +96,7 @@ class LocalClusterTest {
     }
 
     @Test
-    void aNumberOfNodesOrANodeOutOfRangeIsRefused() throws IOException {
+    void rejectsInvalidNodeCountAndNodeId() throws IOException {
         assertThatThrownBy(() -> create(0, WaitingProgram.class)).hasMessageContaining("1 to 9");
         assertThatThrownBy(() -> create(10, WaitingProgram.class)).hasMessageContaining("1 to 9");
         try (LocalCluster cluster = create(1, WaitingProgram.class)) {
@@ -106,13 +106,13 @@ class LocalClusterTest {
     }
 
     @Test
-    void waitingInVainNamesWhatWasWaitedFor() {
+    void awaitTimeoutDescribesCondition() {
         assertThatThrownBy(() -> Await.until("a miracle", Duration.ofMillis(30), () -> false))
                 .isInstanceOfSatisfying(
-                        GrapeException.class, late -> assertThat(late.code()).isEqualTo(ErrorCode.TIMED_OUT))
+                        GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.TIMED_OUT))
                 .hasMessageContaining("a miracle");
         Thread.currentThread().interrupt();
-        assertThatThrownBy(() -> Await.until("a miracle", PATIENCE, () -> false))
+        assertThatThrownBy(() -> Await.until("a miracle", TIMEOUT, () -> false))
                 .hasMessageContaining("interrupted");
         assertThat(Thread.interrupted()).isTrue();
     }
@@ -122,12 +122,12 @@ class LocalClusterTest {
         return LocalCluster.create(spec, false);
     }
 
-    private static void awaitPrinted(LocalCluster cluster, int nodeId, String text) {
-        Await.until("'" + text + "' from node " + nodeId, PATIENCE, () -> {
+    private static void awaitLogMessage(LocalCluster cluster, int nodeId, String text) {
+        Await.until("'" + text + "' from node " + nodeId, TIMEOUT, () -> {
             try {
                 return Files.readString(cluster.log(nodeId)).contains(text);
-            } catch (IOException unreadable) {
-                throw new java.io.UncheckedIOException(unreadable);
+            } catch (IOException ex) {
+                throw new java.io.UncheckedIOException(ex);
             }
         });
     }

@@ -17,7 +17,7 @@ class ImageSetConverterTest {
     private Path directory;
 
     @Test
-    void eachImageBecomesARowLabelledWithItsDigit() throws IOException {
+    void convertsEachImageToLabelledRow() throws IOException {
         String summary = convert(images(2, 2, 3, 12), labels(2, 7, 0));
 
         assertThat(summary).contains("2 vectors of 6 dimensions");
@@ -31,19 +31,19 @@ class ImageSetConverterTest {
     }
 
     @Test
-    void filesThatContradictEachOtherOrThemselvesAreRefused() {
-        assertRefused(images(2, 2, 3, 12), labels(3, 7, 0, 1));
-        assertRefused(images(2, 2, 3, 11), labels(2, 7, 0));
-        assertRefused(images(2, 2, 3, 12), labels(2, 7));
-        assertRefused(images(0, 2, 3, 0), labels(0));
-        assertRefused(images(2, 0, 3, 0), labels(2, 7, 0));
-        assertRefused(images(1, 65, 65, 65 * 65), labels(1, 7));
-        assertRefused(labels(2, 7, 0), labels(2, 7, 0));
-        assertRefused(images(2, 2, 3, 12), images(2, 2, 3, 12));
-        assertRefused(new byte[3], labels(2, 7, 0));
+    void rejectsInconsistentFiles() {
+        assertRejected(images(2, 2, 3, 12), labels(3, 7, 0, 1));
+        assertRejected(images(2, 2, 3, 11), labels(2, 7, 0));
+        assertRejected(images(2, 2, 3, 12), labels(2, 7));
+        assertRejected(images(0, 2, 3, 0), labels(0));
+        assertRejected(images(2, 0, 3, 0), labels(2, 7, 0));
+        assertRejected(images(1, 65, 65, 65 * 65), labels(1, 7));
+        assertRejected(labels(2, 7, 0), labels(2, 7, 0));
+        assertRejected(images(2, 2, 3, 12), images(2, 2, 3, 12));
+        assertRejected(new byte[3], labels(2, 7, 0));
     }
 
-    private void assertRefused(byte[] images, byte[] labels) {
+    private void assertRejected(byte[] images, byte[] labels) {
         assertThatThrownBy(() -> convert(images, labels)).isInstanceOf(GrapeException.class);
     }
 

@@ -27,52 +27,52 @@ class VectorFileTest {
     private Path file;
 
     @BeforeEach
-    void writeAFile() throws IOException {
+    void writeFile() throws IOException {
         file = directory.resolve("small.gvec");
         write(file, VectorEncoding.FLOAT32, ROWS);
     }
 
     @Test
-    void float32RowsComeBackBitForBit() throws IOException {
-        try (VectorFile opened = VectorFile.open(file)) {
-            assertThat(opened.count()).isEqualTo(2);
-            assertThat(opened.dimension()).isEqualTo(3);
-            assertThat(opened.encoding()).isEqualTo(VectorEncoding.FLOAT32);
-            assertThat(opened.label(1)).isEqualTo("tweede \u00e9");
-            assertThat(row(opened, 0)).containsExactly(ROWS[0]);
-            assertThat(row(opened, 1)).containsExactly(ROWS[1]);
+    void float32RoundTripsExactly() throws IOException {
+        try (VectorFile reader = VectorFile.open(file)) {
+            assertThat(reader.count()).isEqualTo(2);
+            assertThat(reader.dimension()).isEqualTo(3);
+            assertThat(reader.encoding()).isEqualTo(VectorEncoding.FLOAT32);
+            assertThat(reader.label(1)).isEqualTo("tweede \u00e9");
+            assertThat(row(reader, 0)).containsExactly(ROWS[0]);
+            assertThat(row(reader, 1)).containsExactly(ROWS[1]);
         }
     }
 
     @Test
-    void scaledRowsComeBackWithinHalfAStep() throws IOException {
+    void int16RoundTripsWithinHalfStep() throws IOException {
         VectorFileWriter.Summary summary = write(file, VectorEncoding.INT16_SCALED, ROWS);
-        try (VectorFile opened = VectorFile.open(file)) {
+        try (VectorFile reader = VectorFile.open(file)) {
             for (int i = 0; i < ROWS.length; i++) {
-                float[] found = row(opened, i);
-                for (int j = 0; j < found.length; j++) {
+                float[] actual = row(reader, i);
+                for (int j = 0; j < actual.length; j++) {
                     float largest = i == 0 ? 2 : 1000;
-                    assertThat(Math.abs(found[j] - ROWS[i][j])).isLessThanOrEqualTo(largest / 32767 * 0.501f);
+                    assertThat(Math.abs(actual[j] - ROWS[i][j])).isLessThanOrEqualTo(largest / 32767 * 0.501f);
                 }
             }
         }
         // In a row that contains 1000, the value 0.001 is quantized to zero.
-        assertThat(summary.largestError()).isBetween(0.0009, 0.0011);
+        assertThat(summary.maxError()).isBetween(0.0009, 0.0011);
     }
 
     @Test
-    void aZeroRowStaysZeroWhenScaled() throws IOException {
+    void int16PreservesZeroRow() throws IOException {
         write(file, VectorEncoding.INT16_SCALED, new float[][] {{0, 0, 0}, {0, 0, 1}});
-        try (VectorFile opened = VectorFile.open(file)) {
-            assertThat(row(opened, 0)).containsExactly(0, 0, 0);
+        try (VectorFile reader = VectorFile.open(file)) {
+            assertThat(row(reader, 0)).containsExactly(0, 0, 0);
         }
     }
 
     @Test
-    void bytesComeBackExactlyAndOtherNumbersAreRefused() throws IOException {
+    void uint8RoundTripsBytesAndRejectsOtherValues() throws IOException {
         write(file, VectorEncoding.UINT8, new float[][] {{0, 128, 255}, {1, 2, 3}});
-        try (VectorFile opened = VectorFile.open(file)) {
-            assertThat(row(opened, 0)).containsExactly(0, 128, 255);
+        try (VectorFile reader = VectorFile.open(file)) {
+            assertThat(row(reader, 0)).containsExactly(0, 128, 255);
         }
         assertThatThrownBy(() -> write(file, VectorEncoding.UINT8, new float[][] {{0, 1.5f, 2}, {1, 2, 3}}))
                 .hasMessageContaining("1.5");
@@ -81,44 +81,44 @@ class VectorFileTest {
     }
 
     @Test
-    void everyFlippedByteIsNoticed() throws IOException {
-        byte[] good = Files.readAllBytes(file);
-        for (int i = 0; i < good.length; i++) {
-            byte[] bad = good.clone();
-            bad[i] ^= 0x10;
-            Files.write(file, bad);
+    void detectsBitFlipAtEveryOffset() throws IOException {
+        byte[] original = Files.readAllBytes(file);
+        for (int i = 0; i < original.length; i++) {
+            byte[] corrupted = original.clone();
+            corrupted[i] ^= 0x10;
+            Files.write(file, corrupted);
             assertThatThrownBy(() -> VectorFile.open(file))
                     .as("byte %d", i)
                     .isInstanceOfSatisfying(
                             GrapeException.class,
-                            refused -> assertThat(refused.code())
+                            rejection -> assertThat(rejection.code())
                                     .isIn(ErrorCode.DATA_CORRUPT, ErrorCode.DATA_FORMAT_UNSUPPORTED));
         }
     }
 
     @Test
-    void everyTruncationIsNoticed() throws IOException {
-        byte[] good = Files.readAllBytes(file);
-        for (int length = 0; length < good.length; length++) {
-            Files.write(file, Arrays.copyOf(good, length));
+    void detectsTruncationAtEveryLength() throws IOException {
+        byte[] original = Files.readAllBytes(file);
+        for (int length = 0; length < original.length; length++) {
+            Files.write(file, Arrays.copyOf(original, length));
             assertCorrupt("truncated to " + length);
         }
     }
 
     @Test
-    void aNewerFormatIsRefusedAsSuch() throws IOException {
+    void rejectsNewerFormatVersion() throws IOException {
         rewrite(bytes -> bytes.putInt(VectorFile.FORMAT_VERSION_OFFSET, 2));
         assertThatThrownBy(() -> VectorFile.open(file))
                 .isInstanceOfSatisfying(
                         GrapeException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(ErrorCode.DATA_FORMAT_UNSUPPORTED))
+                        rejection -> assertThat(rejection.code()).isEqualTo(ErrorCode.DATA_FORMAT_UNSUPPORTED))
                 .hasMessageContaining("format version 2");
     }
 
     @Test
-    void fieldsThatContradictEachOtherAreRefusedEvenWithAGoodChecksum() throws IOException {
-        byte[] good = Files.readAllBytes(file);
-        List<Consumer<ByteBuffer>> damages = List.of(
+    void rejectsInconsistentFieldsDespiteValidChecksum() throws IOException {
+        byte[] original = Files.readAllBytes(file);
+        List<Consumer<ByteBuffer>> corruptions = List.of(
                 bytes -> bytes.putInt(VectorFile.FORMAT_VERSION_OFFSET, 0),
                 bytes -> bytes.putInt(VectorFile.ENCODING_OFFSET, 3),
                 bytes -> bytes.putInt(VectorFile.ENCODING_OFFSET, 1),
@@ -137,29 +137,29 @@ class VectorFileTest {
                 bytes -> bytes.putInt(VectorFile.COUNT_OFFSET, 9)
                         .putInt(VectorFile.DIMENSION_OFFSET, 1)
                         .putLong(VectorFile.LABELS_OFFSET_OFFSET, 64 + 36));
-        for (int i = 0; i < damages.size(); i++) {
-            Files.write(file, good);
-            rewrite(damages.get(i));
+        for (int i = 0; i < corruptions.size(); i++) {
+            Files.write(file, original);
+            rewrite(corruptions.get(i));
             assertCorrupt("corruption " + i);
         }
     }
 
     @Test
-    void anAbsentFileIsAnIoFailure() {
+    void missingFileThrowsIoException() {
         assertThatThrownBy(() -> VectorFile.open(directory.resolve("absent"))).isInstanceOf(IOException.class);
     }
 
     @Test
-    void aRowOutOfRangeOrATargetOfAnotherLengthIsRefused() throws IOException {
-        try (VectorFile opened = VectorFile.open(file)) {
-            assertThatThrownBy(() -> opened.vector(2, new float[3])).isInstanceOf(IndexOutOfBoundsException.class);
-            assertThatThrownBy(() -> opened.vector(-1, new float[3])).isInstanceOf(IndexOutOfBoundsException.class);
-            assertThatThrownBy(() -> opened.vector(0, new float[4])).hasMessageContaining("4 dimensions");
+    void rejectsInvalidRowIndexAndTargetLength() throws IOException {
+        try (VectorFile reader = VectorFile.open(file)) {
+            assertThatThrownBy(() -> reader.vector(2, new float[3])).isInstanceOf(IndexOutOfBoundsException.class);
+            assertThatThrownBy(() -> reader.vector(-1, new float[3])).isInstanceOf(IndexOutOfBoundsException.class);
+            assertThatThrownBy(() -> reader.vector(0, new float[4])).hasMessageContaining("4 dimensions");
         }
     }
 
     @Test
-    void anUnfinishedFileLeavesNothingBehind() throws IOException {
+    void closeDeletesUnfinishedFile() throws IOException {
         Path target = directory.resolve("unfinished.gvec");
         try (VectorFileWriter writer =
                 VectorFileWriter.create(target, VectorEncoding.FLOAT32, List.of("one", "two"), 3)) {
@@ -173,7 +173,7 @@ class VectorFileTest {
     }
 
     @Test
-    void aShapeThatCannotBeReadBackIsNotWritten() {
+    void writerRejectsInvalidLabelsAndDimension() {
         Path target = directory.resolve("refused.gvec");
         assertThatThrownBy(() -> VectorFileWriter.create(target, VectorEncoding.FLOAT32, List.of(), 3))
                 .hasMessageContaining("0 labels");
@@ -183,12 +183,12 @@ class VectorFileTest {
                 .hasMessageContaining("256");
     }
 
-    private void assertCorrupt(String what) {
+    private void assertCorrupt(String description) {
         assertThatThrownBy(() -> VectorFile.open(file))
-                .as(what)
+                .as(description)
                 .isInstanceOfSatisfying(
                         GrapeException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(ErrorCode.DATA_CORRUPT))
+                        rejection -> assertThat(rejection.code()).isEqualTo(ErrorCode.DATA_CORRUPT))
                 .hasMessageContaining(file.toString());
     }
 

@@ -31,7 +31,7 @@ class WordSetConverterTest {
     private Path directory;
 
     @Test
-    void rowsComeInTheOrderOfTheWords() throws IOException {
+    void rowsFollowWordOrder() throws IOException {
         String summary = convert(SOURCE, new Selection(false, 3));
 
         assertThat(summary).contains("3 vectors of 2 dimensions", "max 0.00e+00");
@@ -46,7 +46,7 @@ class WordSetConverterTest {
     }
 
     @Test
-    void plainWordsLeaveOutPunctuationAndSingleLetters() throws IOException {
+    void plainSelectionExcludesPunctuationAndSingleLetters() throws IOException {
         convert(SOURCE, new Selection(true, 10));
         try (VectorFile file = VectorFile.open(target())) {
             assertThat(file.count()).isEqualTo(2);
@@ -69,17 +69,17 @@ class WordSetConverterTest {
                 "{\"dimensions\":2}",
                 "{\"dimensions\":2,\"words\":[\"the\"],\"vectors\":{\"the\":[1,2,"
             })
-    void whatIsNotSuchAFileIsRefusedByName(String source) {
+    void rejectsMalformedSourceWithFileName(String source) {
         assertThatThrownBy(() -> convert(source, new Selection(false, 10)))
                 .isInstanceOfSatisfying(
                         GrapeException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(ErrorCode.DATA_CORRUPT))
+                        rejection -> assertThat(rejection.code()).isEqualTo(ErrorCode.DATA_CORRUPT))
                 .hasMessageContaining("source.json");
         assertThat(target()).doesNotExist();
     }
 
     @Test
-    void aLimitBelowOneIsRefused() {
+    void rejectsLimitBelowOne() {
         assertThatThrownBy(() -> new Selection(true, 0)).hasMessageContaining("at least 1");
     }
 

@@ -30,7 +30,7 @@ class BinaryFormatsTest {
         return file;
     }
 
-    private static void assertRefused(ThrowingCallable call, ErrorCode code, String text) {
+    private static void assertRejected(ThrowingCallable call, ErrorCode code, String text) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(code))
@@ -38,13 +38,13 @@ class BinaryFormatsTest {
     }
 
     @Test
-    void vecsRowsAreFloatsBytesAndInts() throws IOException {
+    void readsFvecsBvecsAndIvecs() throws IOException {
         Path fvecs = file("a.fvecs", InputFiles.fvecs(new float[][] {{1.5f, -2}, {3, 4}}));
         assertThat(Rows.read(fvecs, ReadOptions.DEFAULTS))
-                .extracting(Rows.Seen::vector)
+                .extracting(Rows.Row::vector)
                 .containsExactly(floats(1.5f, -2), floats(3, 4));
         assertThat(Rows.read(fvecs, ReadOptions.DEFAULTS, 1))
-                .extracting(Rows.Seen::id)
+                .extracting(Rows.Row::id)
                 .containsExactly(1L);
         Path bvecs = file("a.bvecs", InputFiles.bvecs(0, 128, 255), InputFiles.bvecs(1, 2, 3));
         assertThat(Rows.read(bvecs, ReadOptions.DEFAULTS).getFirst().vector()).isEqualTo(floats(0, 128, 255));
@@ -54,24 +54,24 @@ class BinaryFormatsTest {
     }
 
     @Test
-    void vecsThatAreCutOrContradictThemselvesAreRefusedWithThePlace() throws IOException {
-        byte[] whole = InputFiles.fvecs(new float[][] {{1, 2}, {3, 4}});
-        Path cut = file("cut.fvecs", java.util.Arrays.copyOf(whole, whole.length - 1));
-        assertRefused(() -> Rows.read(cut, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "ends 11 bytes into row 1");
+    void rejectsTruncatedOrInconsistentVecsWithPosition() throws IOException {
+        byte[] valid = InputFiles.fvecs(new float[][] {{1, 2}, {3, 4}});
+        Path truncated = file("cut.fvecs", java.util.Arrays.copyOf(valid, valid.length - 1));
+        assertRejected(() -> Rows.read(truncated, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "ends 11 bytes into row 1");
         Path mixed = file("mixed.ivecs", InputFiles.ivecs(1, 2, 3), InputFiles.ivecs(9, 8), new byte[4]);
-        assertRefused(
+        assertRejected(
                 () -> Rows.read(mixed, ReadOptions.DEFAULTS),
                 ErrorCode.DATA_CORRUPT,
                 "row 1 at byte 16 has dimension 2");
         Path empty = file("empty.fvecs");
-        assertRefused(() -> Rows.read(empty, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "is empty");
+        assertRejected(() -> Rows.read(empty, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "is empty");
         Path wide = file("wide.fvecs", new byte[] {-1, -1, -1, 127});
-        assertRefused(() -> Rows.read(wide, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "dimension 2147483647");
+        assertRejected(() -> Rows.read(wide, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "dimension 2147483647");
     }
 
     @Test
-    void npyOfAllVersionsAndTypesIsRead() throws IOException {
-        byte[] floats = InputFiles.little(16)
+    void readsAllNpyVersionsAndTypes() throws IOException {
+        byte[] floats = InputFiles.littleEndianBuffer(16)
                 .putFloat(1)
                 .putFloat(2)
                 .putFloat(3)
@@ -81,10 +81,10 @@ class BinaryFormatsTest {
             Path file = file("v" + major, InputFiles.npy(major, "<f4", "2, 2", floats));
             assertThat(InputFormat.detect(file)).isEqualTo(InputFormat.NPY);
             assertThat(Rows.read(file, ReadOptions.DEFAULTS))
-                    .extracting(Rows.Seen::vector)
+                    .extracting(Rows.Row::vector)
                     .containsExactly(floats(1, 2), floats(3, 4));
         }
-        byte[] doubles = InputFiles.little(16).putDouble(0.1).putDouble(-1e300).array();
+        byte[] doubles = InputFiles.littleEndianBuffer(16).putDouble(0.1).putDouble(-1e300).array();
         assertThat(Rows.read(file("d.npy", InputFiles.npy(1, "<f8", "1, 2", doubles)), ReadOptions.DEFAULTS)
                         .getFirst()
                         .vector())
@@ -101,7 +101,7 @@ class BinaryFormatsTest {
                         .getFirst()
                         .vector())
                 .isEqualTo(floats(255, 127));
-        byte[] halves = InputFiles.little(4)
+        byte[] halves = InputFiles.littleEndianBuffer(4)
                 .putShort(Float.floatToFloat16(0.5f))
                 .putShort(Float.floatToFloat16(-2))
                 .array();
@@ -112,29 +112,29 @@ class BinaryFormatsTest {
     }
 
     @Test
-    void npyThatCannotBeReadIsRefusedWithTheReason() throws IOException {
+    void rejectsInvalidNpyWithReason() throws IOException {
         byte[] data = new byte[16];
-        Path big = file("big.npy", InputFiles.npy(1, ">f4", "2, 2", data));
-        assertRefused(() -> Rows.read(big, ReadOptions.DEFAULTS), ErrorCode.DATA_FORMAT_UNSUPPORTED, "'>f4'");
+        Path bigEndian = file("big.npy", InputFiles.npy(1, ">f4", "2, 2", data));
+        assertRejected(() -> Rows.read(bigEndian, ReadOptions.DEFAULTS), ErrorCode.DATA_FORMAT_UNSUPPORTED, "'>f4'");
         Path flat = file("flat.npy", InputFiles.npy(1, "<f4", "4,", data));
-        assertRefused(() -> Rows.read(flat, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "two dimensions");
+        assertRejected(() -> Rows.read(flat, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "two dimensions");
         Path shorter = file("short.npy", InputFiles.npy(1, "<f4", "3, 2", data));
-        assertRefused(() -> Rows.read(shorter, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "3 rows of 8 bytes");
-        Path later = file("later.npy", InputFiles.npy(4, "<f4", "2, 2", data));
-        assertRefused(() -> Rows.read(later, ReadOptions.DEFAULTS), ErrorCode.DATA_FORMAT_UNSUPPORTED, "version 4");
+        assertRejected(() -> Rows.read(shorter, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "3 rows of 8 bytes");
+        Path newerVersion = file("later.npy", InputFiles.npy(4, "<f4", "2, 2", data));
+        assertRejected(() -> Rows.read(newerVersion, ReadOptions.DEFAULTS), ErrorCode.DATA_FORMAT_UNSUPPORTED, "version 4");
         byte[] fortran = new String(
                         InputFiles.npy(1, "<f4", "2, 2", data), java.nio.charset.StandardCharsets.ISO_8859_1)
                 .replace("False", "True ")
                 .getBytes(java.nio.charset.StandardCharsets.ISO_8859_1);
-        Path turned = file("turned.npy", fortran);
-        assertRefused(
-                () -> Rows.read(turned, ReadOptions.DEFAULTS), ErrorCode.DATA_FORMAT_UNSUPPORTED, "Fortran order");
+        Path fortranFile = file("turned.npy", fortran);
+        assertRejected(
+                () -> Rows.read(fortranFile, ReadOptions.DEFAULTS), ErrorCode.DATA_FORMAT_UNSUPPORTED, "Fortran order");
         Path tiny = file("tiny.npy", new byte[] {(byte) 0x93, 'N', 'U', 'M', 'P', 'Y', 1, 0});
-        assertRefused(() -> Rows.read(tiny, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "too short");
+        assertRejected(() -> Rows.read(tiny, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "too short");
     }
 
     @Test
-    void anHdf5DataSetIsReadInBlocks() throws IOException {
+    void readsHdf5DatasetInBlocks() throws IOException {
         Path path = directory.resolve("ann.hdf5");
         float[][] train = new float[700][300];
         for (int row = 0; row < train.length; row++) {
@@ -151,22 +151,22 @@ class BinaryFormatsTest {
         assertThat(rows).hasSize(50);
         assertThat(rows.getLast().vector()).hasSize(300).startsWith(699f).endsWith(-699f);
         assertThat(Rows.read(path, new ReadOptions(null, null, null, null, "/small", 10)))
-                .extracting(Rows.Seen::id, Rows.Seen::vector)
+                .extracting(Rows.Row::id, Rows.Row::vector)
                 .containsExactly(
                         org.assertj.core.groups.Tuple.tuple(10L, floats(0.5f, 1)),
                         org.assertj.core.groups.Tuple.tuple(11L, floats(2, 3)));
-        assertRefused(
+        assertRejected(
                 () -> Rows.read(path, new ReadOptions(null, null, null, null, "line", 0)),
                 ErrorCode.DATA_FORMAT_UNSUPPORTED,
                 "shape [2]");
-        assertRefused(
+        assertRejected(
                 () -> Rows.read(path, new ReadOptions(null, null, null, null, "absent", 0)),
                 ErrorCode.DATA_CORRUPT,
                 "absent");
     }
 
     @Test
-    void ourOwnFilesGiveTheirLabelsAsPayloads() throws IOException {
+    void readsGvecLabelsAsPayloads() throws IOException {
         var rows = Rows.read(Repository.wordFile(), ReadOptions.DEFAULTS, 19_998);
         assertThat(rows).hasSize(2);
         assertThat(rows.getFirst().vector()).hasSize(100);
@@ -175,7 +175,7 @@ class BinaryFormatsTest {
     }
 
     @Test
-    void whatAFileIsIsToldByItsBytesThenItsNameThenItsText() throws IOException {
+    void detectsFormatByMagicThenExtensionThenContent() throws IOException {
         assertThat(InputFormat.detect(file("x.csv", InputFiles.npy(1, "<f4", "0, 2", new byte[0]))))
                 .isEqualTo(InputFormat.NPY);
         assertThat(InputFormat.detect(file("x.TSV", new byte[0]))).isEqualTo(InputFormat.TSV);
@@ -183,9 +183,9 @@ class BinaryFormatsTest {
         assertThat(InputFormat.detect(file("x.dat", " {\"vector\":[1]}".getBytes())))
                 .isEqualTo(InputFormat.JSONL);
         Path unknown = file("x.bin", new byte[] {1, 2, 3});
-        assertRefused(() -> InputFormat.detect(unknown), ErrorCode.DATA_FORMAT_UNSUPPORTED, "--format");
+        assertRejected(() -> InputFormat.detect(unknown), ErrorCode.DATA_FORMAT_UNSUPPORTED, "--format");
         Path parquet = file("x.parquet", "PAR1....".getBytes());
         assertThat(InputFormat.detect(parquet)).isEqualTo(InputFormat.PARQUET);
-        assertRefused(() -> Rows.read(parquet, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "Parquet");
+        assertRejected(() -> Rows.read(parquet, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "Parquet");
     }
 }

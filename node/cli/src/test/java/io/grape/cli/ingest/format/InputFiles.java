@@ -107,7 +107,7 @@ public final class InputFiles {
         }
     }
 
-    static ByteBuffer little(int bytes) {
+    static ByteBuffer littleEndianBuffer(int bytes) {
         return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 }

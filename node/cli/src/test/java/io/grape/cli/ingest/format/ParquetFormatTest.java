@@ -27,14 +27,14 @@ class ParquetFormatTest {
     }
 
     @Test
-    void aListIsTheVectorAndIdAndPayloadStandBesideIt() throws IOException {
+    void readsListVectorWithIdAndPayload() throws IOException {
         Path path = file("lists-snappy.parquet");
 
         assertThat(InputFormat.detect(path)).isEqualTo(InputFormat.PARQUET);
         assertThat(InputFormat.PARQUET.dimension(path, ReadOptions.DEFAULTS)).isEqualTo(3);
-        List<Rows.Seen> rows = Rows.read(path, ReadOptions.DEFAULTS);
+        List<Rows.Row> rows = Rows.read(path, ReadOptions.DEFAULTS);
         assertThat(rows).hasSize(300);
-        assertThat(rows.get(150)).isEqualTo(new Rows.Seen(150, 0, 1150, Rows.floats(150, 150.5f, -150), "row 150", ""));
+        assertThat(rows.get(150)).isEqualTo(new Rows.Row(150, 0, 1150, Rows.floats(150, 150.5f, -150), "row 150", ""));
         assertThat(rows.get(151).payload()).isEmpty();
         assertThat(rows.get(7).reason()).contains("column 'vector' is null");
         assertThat(rows.get(8).reason()).contains("element 1 is null");
@@ -42,8 +42,8 @@ class ParquetFormatTest {
     }
 
     @Test
-    void rowsOfAnEarlierRunArePassedOver() throws IOException {
-        List<Rows.Seen> rows = Rows.read(file("lists-snappy.parquet"), ReadOptions.DEFAULTS, 200);
+    void skipsRows() throws IOException {
+        List<Rows.Row> rows = Rows.read(file("lists-snappy.parquet"), ReadOptions.DEFAULTS, 200);
 
         assertThat(rows).hasSize(100);
         assertThat(rows.getFirst().number()).isEqualTo(200);
@@ -51,45 +51,45 @@ class ParquetFormatTest {
     }
 
     @Test
-    void doublesAreRoundedAndRowsWithoutIdsAreNumbered() throws IOException {
+    void readsDoublesAndGeneratesMissingIds() throws IOException {
         Path path = file("lists-double-gzip.parquet");
 
-        List<Rows.Seen> rows = Rows.read(path, new ReadOptions(null, null, null, null, null, 40));
+        List<Rows.Row> rows = Rows.read(path, new ReadOptions(null, null, null, null, null, 40));
 
         assertThat(rows)
                 .containsExactly(
-                        new Rows.Seen(0, 0, 40, Rows.floats(1, 2), "", ""),
-                        new Rows.Seen(1, 0, 41, Rows.floats(3, 4.5f), "", ""));
+                        new Rows.Row(0, 0, 40, Rows.floats(1, 2), "", ""),
+                        new Rows.Row(1, 0, 41, Rows.floats(3, 4.5f), "", ""));
     }
 
     @Test
-    void columnsOfNumbersAreComponentsAndIdsMayBeTexts() throws IOException {
-        List<Rows.Seen> rows = Rows.read(file("columns.parquet"), ReadOptions.DEFAULTS);
+    void readsScalarColumnsAndStringIds() throws IOException {
+        List<Rows.Row> rows = Rows.read(file("columns.parquet"), ReadOptions.DEFAULTS);
 
-        assertThat(rows.getFirst()).isEqualTo(new Rows.Seen(0, 0, 7, Rows.floats(1, 0.5f, -1), "", ""));
+        assertThat(rows.getFirst()).isEqualTo(new Rows.Row(0, 0, 7, Rows.floats(1, 0.5f, -1), "", ""));
         assertThat(rows.get(1).idMost()).isEqualTo(0x123e4567e89b12d3L);
         assertThat(rows.get(2).reason()).contains("invalid id 'x'");
     }
 
     @Test
-    void whatCannotBeReadIsRefusedWithWhatToDo() throws IOException {
-        assertRefused(file("zstd.parquet"), ReadOptions.DEFAULTS, ErrorCode.DATA_FORMAT_UNSUPPORTED, "gzip or Snappy");
-        assertRefused(file("no-vector.parquet"), ReadOptions.DEFAULTS, ErrorCode.DATA_FORMAT_UNSUPPORTED, "words");
-        assertRefused(
+    void rejectsUnreadableFilesWithReason() throws IOException {
+        assertRejected(file("zstd.parquet"), ReadOptions.DEFAULTS, ErrorCode.DATA_FORMAT_UNSUPPORTED, "gzip or Snappy");
+        assertRejected(file("no-vector.parquet"), ReadOptions.DEFAULTS, ErrorCode.DATA_FORMAT_UNSUPPORTED, "words");
+        assertRejected(
                 file("columns.parquet"),
                 new ReadOptions(null, null, "embedding", null, null, 0),
                 ErrorCode.INVALID_CONFIGURATION,
                 "embedding");
-        byte[] whole = InputFiles.parquet("lists-snappy.parquet");
-        Path cut = Files.write(directory.resolve("cut.parquet"), Arrays.copyOf(whole, whole.length / 2));
-        assertRefused(cut, ReadOptions.DEFAULTS, ErrorCode.DATA_CORRUPT, "cut.parquet");
+        byte[] valid = InputFiles.parquet("lists-snappy.parquet");
+        Path truncated = Files.write(directory.resolve("cut.parquet"), Arrays.copyOf(valid, valid.length / 2));
+        assertRejected(truncated, ReadOptions.DEFAULTS, ErrorCode.DATA_CORRUPT, "cut.parquet");
     }
 
-    private static void assertRefused(Path path, ReadOptions options, ErrorCode code, String text) {
+    private static void assertRejected(Path path, ReadOptions options, ErrorCode code, String text) {
         assertThatThrownBy(() -> Rows.read(path, options))
                 .isInstanceOfSatisfying(
                         GrapeException.class,
-                        refused -> assertThat(refused.code()).isEqualTo(code))
+                        rejection -> assertThat(rejection.code()).isEqualTo(code))
                 .hasMessageContainingAll(path.toString(), text);
     }
 }

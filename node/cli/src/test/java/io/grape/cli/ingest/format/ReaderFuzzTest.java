@@ -19,20 +19,20 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("fuzz")
 class ReaderFuzzTest {
-    private static final Set<ErrorCode> ALLOWED =
+    private static final Set<ErrorCode> ALLOWED_ERRORS =
             Set.of(ErrorCode.DATA_CORRUPT, ErrorCode.DATA_FORMAT_UNSUPPORTED, ErrorCode.INVALID_CONFIGURATION);
 
     /** Iteration multiplier, set with {@code -Dgrape.fuzz.factor}. */
     private static final int FACTOR = Integer.getInteger("grape.fuzz.factor", 1);
 
     @Test
-    void randomBytesAreRowsOrARefusal() throws IOException {
+    void randomBytesAreParsedOrRejected() throws IOException {
         for (long seed = 1; seed <= 300L * FACTOR; seed++) {
-            randomBytesAreRowsOrARefusal(seed);
+            randomBytesAreParsedOrRejected(seed);
         }
     }
 
-    private static void randomBytesAreRowsOrARefusal(long seed) throws IOException {
+    private static void randomBytesAreParsedOrRejected(long seed) throws IOException {
         Random random = new Random(seed);
         byte[] bytes = new byte[random.nextInt(400)];
         random.nextBytes(bytes);
@@ -42,18 +42,18 @@ class ReaderFuzzTest {
     }
 
     @Test
-    void damagedFilesAreRowsOrARefusal() throws IOException {
+    void corruptFilesAreParsedOrRejected() throws IOException {
         for (long seed = 1; seed <= 400L * FACTOR; seed++) {
-            damagedFilesAreRowsOrARefusal(seed);
+            corruptFilesAreParsedOrRejected(seed);
         }
     }
 
-    private static void damagedFilesAreRowsOrARefusal(long seed) throws IOException {
+    private static void corruptFilesAreParsedOrRejected(long seed) throws IOException {
         Random random = new Random(seed);
         InputFormat format = InputFormat.values()[random.nextInt(InputFormat.values().length)];
-        byte[] bytes = whole(format);
-        int damages = 1 + random.nextInt(4);
-        for (int i = 0; i < damages; i++) {
+        byte[] bytes = validFile(format);
+        int corruptions = 1 + random.nextInt(4);
+        for (int i = 0; i < corruptions; i++) {
             bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
         }
         if (random.nextBoolean()) {
@@ -62,7 +62,7 @@ class ReaderFuzzTest {
         read(bytes, format, seed);
     }
 
-    private static byte[] whole(InputFormat format) throws IOException {
+    private static byte[] validFile(InputFormat format) throws IOException {
         return switch (format) {
             case FVECS -> InputFiles.fvecs(new float[][] {{1, 2, 3}, {4, 5, 6}});
             case BVECS -> InputFiles.bvecs(1, 2, 3, 4, 5);
@@ -83,9 +83,9 @@ class ReaderFuzzTest {
         try {
             Files.write(file, bytes);
             Rows.read(file, new ReadOptions(format, null, null, null, null, 0));
-        } catch (GrapeException refused) {
-            assertThat(ALLOWED).as("%s, seed %d", format, seed).contains(refused.code());
-            assertThat(refused).as("%s, seed %d", format, seed).hasMessageContaining(file.toString());
+        } catch (GrapeException rejection) {
+            assertThat(ALLOWED_ERRORS).as("%s, seed %d", format, seed).contains(rejection.code());
+            assertThat(rejection).as("%s, seed %d", format, seed).hasMessageContaining(file.toString());
         } finally {
             Files.delete(file);
         }

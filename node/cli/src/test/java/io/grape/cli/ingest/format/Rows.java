@@ -10,17 +10,17 @@ import java.util.List;
 /** Reads whole files for tests. */
 final class Rows {
     /** Copy of a parsed row. */
-    record Seen(long number, long idMost, long id, List<Float> vector, String payload, String reason) {}
+    record Row(long number, long idMost, long id, List<Float> vector, String payload, String reason) {}
 
     private Rows() {}
 
-    static List<Seen> read(Path file, ReadOptions options) throws IOException {
+    static List<Row> read(Path file, ReadOptions options) throws IOException {
         return read(file, options, 0);
     }
 
-    static List<Seen> read(Path file, ReadOptions options, long skip) throws IOException {
+    static List<Row> read(Path file, ReadOptions options, long skip) throws IOException {
         InputFormat format = options.format() != null ? options.format() : InputFormat.detect(file);
-        List<Seen> seen = new ArrayList<>();
+        List<Row> rows = new ArrayList<>();
         try (RowSource source = format.open(file, options)) {
             source.skip(skip);
             InputRow row = new InputRow();
@@ -30,16 +30,16 @@ final class Rows {
                     vector.add(component);
                 }
                 byte[] payload = row.payload();
-                seen.add(new Seen(
+                rows.add(new Row(
                         row.number(),
                         row.idMost(),
                         row.idLeast(),
-                        row.isUsable() ? vector : List.of(),
+                        row.isValid() ? vector : List.of(),
                         payload == null ? "" : new String(payload, StandardCharsets.UTF_8),
                         row.reason()));
             }
         }
-        return seen;
+        return rows;
     }
 
     static List<Float> floats(float... values) {

@@ -27,17 +27,17 @@ class TextFormatsTest {
     }
 
     @Test
-    void everyColumnOfACsvIsAComponentUnlessItIsNamed() throws IOException {
+    void csvTreatsRemainingColumnsAsVector() throws IOException {
         Path plain = file("plain.csv", "1,2.5\n3,-4e1\n");
         assertThat(Rows.read(plain, ReadOptions.DEFAULTS))
-                .extracting(Rows.Seen::id, Rows.Seen::vector)
+                .extracting(Rows.Row::id, Rows.Row::vector)
                 .containsExactly(tuple(0L, floats(1, 2.5f)), tuple(1L, floats(3, -40)));
         Path named = file("named.csv", "\uFEFFid,x,y,title\r\n7,1,2,\"a, \"\"b\"\"\"\r\n8,3,4,\r\n");
         assertThat(Rows.read(named, columns(null, null, "title")))
-                .extracting(Rows.Seen::id, Rows.Seen::vector, Rows.Seen::payload)
+                .extracting(Rows.Row::id, Rows.Row::vector, Rows.Row::payload)
                 .containsExactly(tuple(7L, floats(1, 2), "a, \"b\""), tuple(8L, floats(3, 4), ""));
         assertThat(Rows.read(named, columns(null, null, "title"), 1))
-                .extracting(Rows.Seen::id)
+                .extracting(Rows.Row::id)
                 .containsExactly(8L);
         Path numbered = file("numbered.tsv", "18446744073709551615\t1\t2\n");
         assertThat(Rows.read(numbered, columns("1", null, null)).getFirst().id())
@@ -45,25 +45,25 @@ class TextFormatsTest {
     }
 
     @Test
-    void oneColumnMayHoldTheWholeVector() throws IOException {
+    void csvReadsVectorFromSingleColumn() throws IOException {
         Path file = file("v.csv", "id,embedding\n1,\"[1, 2,3]\"\n2,\"4;5;6\"\n3,7 8 9\n4,[]\n");
         assertThat(Rows.read(file, columns("id", "embedding", null)))
-                .extracting(Rows.Seen::vector)
+                .extracting(Rows.Row::vector)
                 .containsExactly(floats(1, 2, 3), floats(4, 5, 6), floats(7, 8, 9), floats());
     }
 
     @Test
-    void aFileWithoutAUsableRowSaysWhatIsWrongWithTheFirst() throws IOException {
+    void reportsFirstErrorWhenNoRowIsValid() throws IOException {
         Path file = file("whole.csv", "id,vector\n1,\"[1,2,3]\"\n");
         assertThatThrownBy(() -> InputFormat.CSV.dimension(file, ReadOptions.DEFAULTS))
                 .hasMessageContaining("row 0: '[1,2,3]' in column 2 is not a number; use --vector-column");
     }
 
     @Test
-    void csvRowsThatAreWrongSayWhyAndTheNextIsRead() throws IOException {
+    void csvRejectsInvalidRowsAndContinues() throws IOException {
         Path file = file("bad.csv", "id,x,y\n1,1,2\nnine,1,2\n3,one,2\n4\n5,5,5\n");
         assertThat(Rows.read(file, ReadOptions.DEFAULTS))
-                .extracting(Rows.Seen::reason)
+                .extracting(Rows.Row::reason)
                 .containsExactly(
                         "",
                         "invalid id 'nine': expected an unsigned 64-bit integer or a UUID",
@@ -77,14 +77,14 @@ class TextFormatsTest {
         assertThatThrownBy(() -> Rows.read(file, columns("absent", null, null)))
                 .isInstanceOf(GrapeException.class)
                 .hasMessageContaining("no column 'absent'");
-        Path open = file("open.csv", "1,\"" + "x".repeat(3 << 20));
-        assertThatThrownBy(() -> Rows.read(open, ReadOptions.DEFAULTS))
+        Path unterminatedQuote = file("open.csv", "1,\"" + "x".repeat(3 << 20));
+        assertThatThrownBy(() -> Rows.read(unterminatedQuote, ReadOptions.DEFAULTS))
                 .isInstanceOf(GrapeException.class)
                 .hasMessageContaining("open.csv");
     }
 
     @Test
-    void jsonLinesHoldObjectsOrArrays() throws IOException {
+    void jsonLinesAcceptsObjectsAndArrays() throws IOException {
         UUID uuid = new UUID(0x1234, 0x5678);
         Path file = file(
                 "a.jsonl",
@@ -95,7 +95,7 @@ class TextFormatsTest {
                         + "[5, 6]\n"
                         + "{\"vector\":[7,8],\"payload\": 12.50 }");
         assertThat(Rows.read(file, ReadOptions.DEFAULTS))
-                .extracting(Rows.Seen::number, Rows.Seen::idMost, Rows.Seen::id, Rows.Seen::vector, Rows.Seen::payload)
+                .extracting(Rows.Row::number, Rows.Row::idMost, Rows.Row::id, Rows.Row::vector, Rows.Row::payload)
                 .containsExactly(
                         tuple(0L, 0L, 5L, floats(1, 2.5f), "text ä"),
                         tuple(1L, 0x1234L, 0x5678L, floats(3, 4), "{\"a\": [1, {\"b\": 2}]}"),
@@ -105,7 +105,7 @@ class TextFormatsTest {
     }
 
     @Test
-    void jsonLinesThatAreWrongSayWhyAndTheNextIsRead() throws IOException {
+    void jsonLinesRejectsInvalidRowsAndContinues() throws IOException {
         Path file = file(
                 "bad.jsonl",
                 "{\"id\": 1, \"vector\": [1, \"2\"]}\n"
@@ -118,7 +118,7 @@ class TextFormatsTest {
                         + "{\"id\": 2, \"vector\": 3}\n"
                         + "[1]\n");
         assertThat(Rows.read(file, ReadOptions.DEFAULTS))
-                .extracting(Rows.Seen::reason)
+                .extracting(Rows.Row::reason)
                 .satisfiesExactly(
                         reason -> assertThat(reason).contains("element 1"),
                         reason -> assertThat(reason).contains("'id' must be an integer or a string"),
@@ -137,25 +137,25 @@ class TextFormatsTest {
     }
 
     @Test
-    void aLineLongerThanTheBoundIsGivenBackAndNotKept() throws IOException {
+    void rejectsOversizedLineAndContinues() throws IOException {
         Path file = directory.resolve("long.jsonl");
         Files.write(file, new byte[LineReader.MAX_LENGTH + 10]);
         Files.writeString(file, "\n[1]", java.nio.file.StandardOpenOption.APPEND);
         assertThat(Rows.read(file, ReadOptions.DEFAULTS))
-                .extracting(Rows.Seen::reason)
+                .extracting(Rows.Row::reason)
                 .satisfiesExactly(
                         reason -> assertThat(reason).contains("longer than"),
                         reason -> assertThat(reason).isEmpty());
     }
 
     @Test
-    void moreComponentsThanThereCanBeAreCountedAndNotKept() throws IOException {
+    void countsButDoesNotStoreExcessDimensions() throws IOException {
         Path file = file("wide.jsonl", "[" + "1,".repeat(5000) + "1]\n[1]\n");
         try (RowSource source = InputFormat.JSONL.open(file, ReadOptions.DEFAULTS)) {
             InputRow row = new InputRow();
             source.next(row);
             assertThat(row.dimension()).isEqualTo(5001);
-            assertThat(row.vector()).hasSize(InputRow.MAX_COMPONENTS);
+            assertThat(row.vector()).hasSize(InputRow.MAX_DIMENSION);
         }
         assertThat(InputFormat.JSONL.dimension(file, ReadOptions.DEFAULTS)).isEqualTo(1);
         Path none = file("none.jsonl", "{}\n");

@@ -1,0 +1,54 @@
+package io.grape.benchmarks.chaos;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Scans node logs for crashes and corruption. Clients observe neither, because healing restarts nodes and peers
+ * repair corrupt replicas. No scheduled fault may corrupt data, and only a full disk may cause a node to exit. Not
+ * thread-safe.
+ */
+final class NodeLogChecker {
+    private static final List<String> DISK_FULL_CODES = List.of("code=STORAGE_FULL", "code=DISK_SPACE");
+    private static final List<String> FORBIDDEN_MESSAGES = List.of(
+            "Fatal error, stopping node",
+            "Node exited",
+            "Exception in thread",
+            "A fatal error has been detected",
+            "conflict with committed entries",
+            "Journal corruption detected",
+            "Checkpoint corrupt",
+            "Checkpoint discarded",
+            "this replica does not hold",
+            "Migration halted");
+
+    private final List<String> violations = new ArrayList<>();
+    private int checkpointsLoaded;
+    private int snapshotsInstalled;
+    private int diskFullExits;
+
+    /** Scans a node's log, which covers all of its restarts. */
+    void scan(int node, Stream<String> lines) {
+        lines.forEach(line -> {
+            if (line.contains("Checkpoint loaded")) {
+                checkpointsLoaded++;
+            } else if (line.contains("Snapshot installed")) {
+                snapshotsInstalled++;
+            } else if (DISK_FULL_CODES.stream().anyMatch(line::contains)) {
+                diskFullExits += line.contains("Node exited") ? 1 : 0;
+            } else if (FORBIDDEN_MESSAGES.stream().anyMatch(line::contains)) {
+                violations.add("node " + node + " logged: " + line);
+            }
+        });
+    }
+
+    List<String> violations() {
+        return List.copyOf(violations);
+    }
+
+    /** Returns a summary of the recovery paths that the run exercised. */
+    String summary() {
+        return checkpointsLoaded + " checkpoints loaded, " + snapshotsInstalled + " snapshots installed, " + diskFullExits + " disk-full exits";
+    }
+}

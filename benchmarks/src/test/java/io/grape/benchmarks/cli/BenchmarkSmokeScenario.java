@@ -1,0 +1,195 @@
+package io.grape.benchmarks.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.benchmarks.chaos.nodes.ChaosCluster;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/**
+ * Runs each benchmark from the command line at the smallest size that still exercises the measured behavior. Timings
+ * are not checked, because two tests run at a time and most disable C2.
+ */
+class BenchmarkSmokeScenario {
+    private static final List<String> C2_JVM_OPTIONS = List.of("-Xmx512m", "-XX:+UseSerialGC");
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path outputDirectory;
+
+    /** Enables concurrency per method. A class-level annotation would also let other classes run alongside this one. */
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface ConcurrentTest {}
+
+    @ConcurrentTest
+    void scaleOutMigratesShardsWithoutDataLoss() throws Exception {
+        CommandResult result = bench("scale-out --points 500 --shards 16 --searches 10 --writes 10 --seconds 0.5 --dir DIR");
+
+        assertThat(result.tableValue("shard rebalance", "shards sealed")).isPositive();
+        assertThat(result.output()).containsPattern("writes lost\\W+0 of [1-9]");
+    }
+
+    @ConcurrentTest
+    void failoverCoversEveryLeaderFaultAndCatchUp() throws Exception {
+        CommandResult result =
+                bench("failover --times 1 --groups 32 --idle-seconds 1.2 --entries 500 --partitions 1 --dir DIR");
+
+        assertThat(result.output()).contains("| leader killed", "| leader isolated", "| leader paused");
+        assertThat(result.tableValue("missed 500 entries", "entries missed")).isPositive();
+        assertThat(result.tableValue("a new node", "entries missed")).isGreaterThan(500);
+    }
+
+    @ConcurrentTest
+    void systemReachesRecallAtEveryConsistencyLevel() throws Exception {
+        CommandResult result = bench("system --set random-8 --rows 256 --seconds 0.05 --dir DIR --work WORK");
+
+        for (String row : List.of("Grape, linearizable", "Grape, at least", "Grape, local", "Lucene, one process")) {
+            assertThat(result.tableValue(row, "recall@10")).as(row).isGreaterThan(0.8);
+        }
+    }
+
+    @ConcurrentTest
+    void replicationCommitsEntriesInEveryLoadMode() throws Exception {
+        CommandResult result = bench("replication --peers aeron-cluster --policies force --sizes 512 --rates 100"
+                + " --windows 4 --load-percent 50 --rounds 1 --seconds 0.3 --warm-up 0.3 --dir DIR");
+
+        for (String row : List.of("Grape, force, 100/s", "Grape, force, window 4", "Aeron Cluster")) {
+            assertThat(result.tableValue(row, "p50 us")).as(row).isPositive();
+            assertThat(result.tableValue(row, "CPU us/entry")).as(row).isPositive();
+        }
+    }
+
+    @ConcurrentTest
+    void pausedFollowerInstallsSnapshot() throws Exception {
+        CommandResult result = bench("snapshot-install --size-mib 4 --payload-bytes 16000 --rate 50 --seconds 0.5 --dir DIR");
+
+        assertThat(result.output()).containsPattern("snapshot\\W+[1-9][0-9.]* MiB in");
+    }
+
+    @ConcurrentTest
+    void balanceReportsLoadPerNode() throws Exception {
+        CommandResult result = bench("balance --nodes 3 --seconds 0.2 --dir DIR");
+
+        assertThat(result.tableValue("500 writes/s: journal", "node 3")).isPositive();
+    }
+
+    @ConcurrentTest
+    void ingestMeasuresOneNodeAndThree() throws Exception {
+        CommandResult result = bench("ingest --points 1000 --dimension 8 --rounds 1 --dir DIR");
+
+        for (String row : List.of("one node", "3 nodes")) {
+            assertThat(result.tableValue(row, "points/s")).as(row).isPositive();
+        }
+    }
+
+    @ConcurrentTest
+    void storesReachesRecall() throws Exception {
+        CommandResult result = bench("stores --no-peers --set random-8 --rows 256 --seconds 0.2 --dir DIR --work WORK");
+
+        assertThat(result.tableValue("Grape", "recall@10")).isGreaterThan(0.8);
+    }
+
+    @ConcurrentTest
+    void memoryReportsAllocationRate() throws Exception {
+        CommandResult result = bench("memory --minutes 0.02 --warm-up 0.005 --points 100 --writes 50 --searches 10"
+                + " --idle-seconds 0.1 --dir DIR");
+
+        assertThat(result.tableValue("node 3", "allocated KiB/s")).isPositive();
+    }
+
+    /** Resource usage may still be growing in such a short run, so either result is accepted. */
+    @ConcurrentTest
+    void soakHasNoUnexpectedErrorsAndExitCodeMatchesResult() throws Exception {
+        CommandResult result = run(ChaosCluster.FAST_START_JVM_OPTIONS, "soak --minutes 0.05 --points 200 --rate 20 --dir DIR")
+                .assertValidReports();
+
+        assertThat(result.output()).contains("No unexpected errors");
+        assertThat(result.exitCode()).isEqualTo(result.output().contains("RESOURCE GROWTH") ? 1 : 0);
+        assertThat(result.tableValue("sessions, node 1", "max")).isPositive();
+    }
+
+    @ConcurrentTest
+    void indexesAreBuiltAndSearched() throws Exception {
+        CommandResult result = bench(
+                C2_JVM_OPTIONS,
+                "vectors --quick --set random-8 --rows 256 --peers lucene,jvector --work WORK");
+
+        assertThat(result.output()).containsIgnoringCase("| lucene").containsIgnoringCase("| jvector");
+    }
+
+    @ConcurrentTest
+    void microReportsBytesPerOperation() throws Exception {
+        CommandResult result = bench("micro --quick RouterBenchmark.groupOf$");
+
+        assertThat(result.tableValue("RouterBenchmark.groupOf", "B/op")).isLessThan(1);
+    }
+
+    @ConcurrentTest
+    void allSkipsExcludedBenchmarks() throws Exception {
+        List<String> excluded = AllCommand.argumentsByBenchmark(true).keySet().stream()
+                .filter(name -> !name.equals("ingest"))
+                .toList();
+
+        CommandResult result = bench("all --quick --dir DIR --without " + String.join(",", excluded));
+
+        assertThat(result.output()).containsOnlyOnce("# bench ");
+        assertThat(result.tableValue("ingest", "failed")).isZero();
+    }
+
+    @ConcurrentTest
+    void chaosRunsFigureEight() throws Exception {
+        assertThat(chaos("figure-8")).contains("figure 8");
+    }
+
+    @ConcurrentTest
+    void chaosChangesMembership() throws Exception {
+        assertThat(chaos("membership")).contains("node 4");
+    }
+
+    /** Injects one fault of a kind that the short chaos scenario may not reach, and returns the output. */
+    private String chaos(String fault) throws Exception {
+        List<String> arguments = List.of(
+                "chaos",
+                "--seed",
+                "1",
+                "--minutes",
+                "0.01",
+                "--faults",
+                fault,
+                "--shared-disk",
+                "--dir",
+                outputDirectory.toString());
+        String output = CommandResult.runGrape(ChaosCluster.FAST_START_JVM_OPTIONS, arguments, outputDirectory)
+                .assertSucceeded()
+                .output();
+        assertThat(output).contains("LINEARIZABLE", "1 runs, 0 with violations");
+        return output;
+    }
+
+    private CommandResult bench(String arguments) throws Exception {
+        return bench(ChaosCluster.FAST_START_JVM_OPTIONS, arguments);
+    }
+
+    private CommandResult bench(List<String> options, String arguments) throws Exception {
+        return run(options, arguments).assertSucceeded().assertValidReports();
+    }
+
+    /** @param arguments space-separated arguments; each upper-case word is replaced with a temporary directory */
+    private CommandResult run(List<String> options, String arguments) throws Exception {
+        Stream<String> words = Stream.of(("bench " + arguments).split(" "))
+                .map(word -> word.matches("[A-Z]+") ? outputDirectory.resolve(word).toString() : word);
+        return CommandResult.runGrape(
+                options,
+                Stream.concat(words, Stream.of("--out", outputDirectory.toString())).toList(),
+                outputDirectory);
+    }
+}

@@ -1,0 +1,90 @@
+package io.grape.codecs;
+
+import io.grape.platform.HotPath;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The layout of an SBE message or repeating group element: fixed-length fields, then repeating groups, then
+ * variable-length data.
+ *
+ * <p>Immutable.
+ */
+final class BlockLayout {
+    /** A fixed-length field: its offset in the block and the schema version that added it. */
+    record Field(int offset, int sinceVersion) {}
+
+    /** Indexed by schema version; the last element also applies to all later versions. */
+    private final int[] blockLengths;
+
+    private final Map<String, Field> fields;
+    private final EnumField[] enums;
+    private final BlockLayout[] groups;
+
+    /** Indexed by schema version, like {@link #blockLengths}. */
+    private final int[] dataCounts;
+
+    BlockLayout(int[] blockLengths, Map<String, Field> fields, EnumField[] enums, BlockLayout[] groups, int[] dataCounts) {
+        this.blockLengths = blockLengths;
+        this.fields = fields;
+        this.enums = enums;
+        this.groups = groups;
+        this.dataCounts = dataCounts;
+    }
+
+    /** Returns the fixed-length field with the given schema name, or null if there is none. */
+    @Nullable
+    Field field(String name) {
+        return fields.get(name);
+    }
+
+    /** Returns the minimum length of the fixed part, in bytes, in the given schema version. */
+    @HotPath
+    int blockLength(int version) {
+        return blockLengths[Math.min(version, blockLengths.length - 1)];
+    }
+
+    EnumField[] enums() {
+        return enums;
+    }
+
+    BlockLayout[] groups() {
+        return groups;
+    }
+
+    /** Returns the number of variable-length fields in the given schema version. */
+    @HotPath
+    int dataCount(int version) {
+        return dataCounts[Math.min(version, dataCounts.length - 1)];
+    }
+
+    /**
+     * Returns whether every enum field in a run of consecutive blocks holds a defined value. The blocks must be
+     * within the buffer. Fields beyond the end of an older sender's shorter block are skipped.
+     *
+     * @param offset offset of the first block
+     * @param count number of blocks
+     * @param stride length of each block in bytes
+     */
+    @HotPath
+    boolean enumsAreValid(DirectBuffer buffer, int offset, int count, int stride) {
+        for (int field = 0; field < enums.length; field++) {
+            if (enums[field].end() > stride) {
+                continue;
+            }
+            for (int i = 0; i < count; i++) {
+                if (!enums[field].isValid(buffer, offset + i * stride)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether the block has only fixed-length fields, so that a group's length follows from its header. */
+    @HotPath
+    boolean isFixedLength() {
+        return groups.length == 0 && dataCounts[dataCounts.length - 1] == 0;
+    }
+}

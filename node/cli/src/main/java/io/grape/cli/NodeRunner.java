@@ -1,0 +1,57 @@
+package io.grape.cli;
+
+import io.grape.node.GrapeNode;
+import io.grape.node.config.NodeConfig;
+import io.grape.raft.core.BootstrapPolicy;
+import java.io.PrintWriter;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/** Runs a node in the foreground of the current process. */
+final class NodeRunner {
+    private static final long STARTUP_GC_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private NodeRunner() {}
+
+    /**
+     * Runs a node until SIGTERM, SIGINT or a failure.
+     *
+     * @param out receives the startup banner
+     */
+    static int run(NodeConfig config, BootstrapPolicy bootstrapPolicy, PrintWriter out) throws InterruptedException {
+        try (GrapeNode node = GrapeNode.launch(config, bootstrapPolicy)) {
+            // On SIGTERM or SIGINT, the JVM waits for this hook to close the node before exiting.
+            Runtime.getRuntime().addShutdownHook(new Thread(node::close, "stop-node"));
+            printBanner(node, out);
+            runStartupGc();
+            node.awaitShutdown();
+        }
+        return ExitCode.OK;
+    }
+
+    /**
+     * Promotes long-lived startup objects to the old generation. Otherwise the first two young collections would copy
+     * them and pause a node that is by then leading groups. The short delay lets a single node serve its first
+     * requests, and ends before a cluster relies on the node.
+     */
+    private static void runStartupGc() {
+        LockSupport.parkNanos(STARTUP_GC_DELAY_NS);
+        System.gc();
+    }
+
+    private static void printBanner(GrapeNode node, PrintWriter out) {
+        NodeConfig config = node.config();
+        String http = node.httpUrl();
+        String members = config.members().stream()
+                .map(member -> member.nodeId() + "=" + member.endpoint())
+                .collect(Collectors.joining(", "));
+        out.println("node      " + config.nodeId() + " (pid " + ProcessHandle.current().pid() + ")");
+        out.println("endpoint  " + config.endpoint() + " (UDP)");
+        out.println("http      " + (http == null ? "none" : http));
+        out.println("members   " + members);
+        out.println("data      " + config.dataDirectory().toAbsolutePath().normalize());
+        out.println("sync      " + config.syncPolicy().configName());
+        out.flush();
+    }
+}

@@ -1,0 +1,72 @@
+package io.grape.cli;
+
+import io.grape.client.GrapeClient;
+import io.grape.client.ReplicaPlacement;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** Base class for commands that change replica placement and optionally wait for the change to complete. */
+abstract class ReplicaPlacementCommand implements Callable<Integer> {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec spec;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    @Mixin
+    private final WaitOptions waitOptions = new WaitOptions();
+
+    /**
+     * Submits the request and, unless waiting is disabled, waits for it to complete.
+     *
+     * @return the exit code
+     */
+    abstract int execute(GrapeClient client);
+
+    @Override
+    public final Integer call() {
+        try (GrapeClient client = options.connect()) {
+            return execute(client);
+        }
+    }
+
+    /** Returns the wait timeout in seconds, or 0 if waiting is disabled. */
+    final int waitSeconds() {
+        return waitOptions.seconds();
+    }
+
+    /**
+     * Prints a progress bar until the operation completes.
+     *
+     * @return false on timeout, or if waiting is disabled
+     */
+    final boolean awaitWithProgress(GrapeClient client, Predicate<ReplicaPlacement> done, ToIntFunction<ReplicaPlacement> remainingWork) {
+        return waitSeconds() > 0 && ReplicaProgress.awaitWithProgress(out(), client, waitSeconds(), done, remainingWork);
+    }
+
+    /** Prints a message and returns {@code code}. */
+    final int report(int code, String text) {
+        PrintWriter out = out();
+        out.println(text);
+        out.flush();
+        return code;
+    }
+
+    /**
+     * Returns the exit code for an operation that is still in progress, which is an error only if the command waited
+     * for it.
+     */
+    final int incompleteExitCode() {
+        return waitSeconds() > 0 ? ExitCode.UNAVAILABLE : ExitCode.OK;
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+}

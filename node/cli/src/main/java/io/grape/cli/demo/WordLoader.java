@@ -1,0 +1,90 @@
+package io.grape.cli.demo;
+
+import io.grape.client.BatchIngestor;
+import io.grape.client.CollectionInfo;
+import io.grape.client.GrapeClient;
+import io.grape.client.WriteResult;
+import io.grape.codecs.GrapeException;
+import java.util.BitSet;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads word vectors into a collection, using the row number as the id and the word as the payload. Not thread-safe.
+ */
+public final class WordLoader {
+    private static final int BATCH_POINTS = 256;
+    private static final int BATCHES_IN_FLIGHT = 16;
+
+    private final GrapeClient client;
+    private final WordVectors words;
+
+    /**
+     * Result of a load.
+     *
+     * @param acknowledged ids that the cluster acknowledged
+     * @param elapsedNs time from the first write to the last response
+     */
+    public record Result(BitSet acknowledged, long elapsedNs) {
+        /** Returns the throughput in acknowledged points per second. */
+        public double pointsPerSecond() {
+            return acknowledged.cardinality() * 1e9 / elapsedNs;
+        }
+    }
+
+    /**
+     * @param client client used for writes; not closed by this class
+     * @param words vectors to load
+     */
+    public WordLoader(GrapeClient client, WordVectors words) {
+        this.client = client;
+        this.words = words;
+    }
+
+    /**
+     * Writes every word and waits for all responses.
+     *
+     * @throws GrapeException the first failure, if any batch failed
+     */
+    Result load(CollectionInfo collection, ProgressBar progress) {
+        AckTracker tracker = new AckTracker();
+        long startNs = System.nanoTime();
+        try (BatchIngestor ingestor =
+                new BatchIngestor(client, collection, BATCH_POINTS, BATCHES_IN_FLIGHT, tracker)) {
+            for (int id = 0; id < words.count(); id++) {
+                ingestor.add(id, words.vector(id), words.payload(id));
+                progress.update(ingestor.acknowledged());
+            }
+            ingestor.flush();
+            progress.update(ingestor.acknowledged());
+        }
+        long elapsedNs = System.nanoTime() - startNs;
+        GrapeException failure = tracker.failure.get();
+        if (failure != null) {
+            throw failure;
+        }
+        return new Result(tracker.ids(), elapsedNs);
+    }
+
+    /** Records acknowledgements. Updated by the client's polling thread and read by the loading thread. */
+    private static final class AckTracker implements BatchIngestor.Listener {
+        private final BitSet ids = new BitSet();
+        private final AtomicReference<@Nullable GrapeException> failure = new AtomicReference<>();
+
+        @Override
+        public synchronized void onAcknowledged(long[] batch, int count, WriteResult result) {
+            for (int i = 0; i < count; i++) {
+                ids.set((int) batch[i]);
+            }
+        }
+
+        @Override
+        public void onFailed(long[] batch, int count, GrapeException error) {
+            failure.compareAndSet(null, error);
+        }
+
+        synchronized BitSet ids() {
+            return (BitSet) ids.clone();
+        }
+    }
+}

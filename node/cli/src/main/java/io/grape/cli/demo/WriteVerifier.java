@@ -1,0 +1,67 @@
+package io.grape.cli.demo;
+
+import io.grape.client.CollectionInfo;
+import io.grape.client.NodeClient;
+import io.grape.client.StoredPoint;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * Verifies acknowledged writes by reading them from one node's local replicas and comparing vectors and payloads.
+ *
+ * <p>Point {@code i} must contain word {@code i % count}, as written by {@link WordLoader} and {@link WriteStream}. Not
+ * thread-safe.
+ */
+public final class WriteVerifier {
+    private static final int BATCH_SIZE = 200;
+
+    private final WordVectors words;
+
+    /**
+     * Verification result for one node.
+     *
+     * @param checked number of ids read
+     * @param missing ids that were not found
+     * @param mismatched ids whose vector or payload differs from what was written
+     */
+    public record Result(int checked, List<Long> missing, List<Long> mismatched) {
+        /** Returns whether every point was found with the expected content. */
+        public boolean isComplete() {
+            return missing.isEmpty() && mismatched.isEmpty();
+        }
+    }
+
+    /** @param words vectors that were written */
+    public WriteVerifier(WordVectors words) {
+        this.words = words;
+    }
+
+    /** Reads every id of {@code acknowledged} from {@code node}. */
+    public Result check(NodeClient node, CollectionInfo collection, BitSet acknowledged) {
+        List<Long> missing = new ArrayList<>();
+        List<Long> mismatched = new ArrayList<>();
+        long[] ids = acknowledged.stream().asLongStream().toArray();
+        for (int from = 0; from < ids.length; from += BATCH_SIZE) {
+            long[] batch = Arrays.copyOfRange(ids, from, Math.min(ids.length, from + BATCH_SIZE));
+            List<StoredPoint> points = node.get(collection, batch, true).points();
+            for (int i = 0; i < batch.length; i++) {
+                StoredPoint point = points.get(i);
+                if (!point.isPresent()) {
+                    missing.add(batch[i]);
+                } else if (!matchesExpected(batch[i], point)) {
+                    mismatched.add(batch[i]);
+                }
+            }
+        }
+        return new Result(ids.length, missing, mismatched);
+    }
+
+    private boolean matchesExpected(long id, StoredPoint point) {
+        int word = (int) (id % words.count());
+        return point.id() == id
+                && Arrays.equals(point.vector(), words.vector(word))
+                && Arrays.equals(point.payload(), words.payload(word));
+    }
+}

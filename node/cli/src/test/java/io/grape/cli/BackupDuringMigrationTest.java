@@ -1,0 +1,88 @@
+package io.grape.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.ShardTable;
+import io.grape.shards.table.InitialShardTable;
+import io.grape.store.checkpoint.LocalBackup;
+import io.grape.store.checkpoint.TestCheckpoints;
+import io.grape.store.group.OwnedShards;
+import io.grape.store.state.GroupCommands;
+import io.grape.store.state.PlaceholderStore;
+import io.grape.store.state.StateMachine;
+import io.grape.store.testing.IgnoredReplies;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests backups in which a shard migrated between the checkpoints of different groups. */
+class BackupDuringMigrationTest {
+    private static final ShardTable BEFORE = InitialShardTable.of(64, 2, List.of(1));
+    /** Shard table after shard 0 migrated from group 1 to group 2. */
+    private static final ShardTable AFTER = BEFORE.withOwner(0, 2);
+
+    @TempDir
+    Path directory;
+
+    private Path data;
+
+    @BeforeEach
+    void checkpointMetadataAfterMigration() {
+        data = directory.resolve("data");
+        checkpoint(0, 100, new ClusterState(new ShardRouter(AFTER)));
+    }
+
+    private void checkpoint(int groupId, long index, GroupCommands commands) {
+        byte[] state = new StateMachine(PlaceholderStore::create, new IgnoredReplies(), 10, 10, commands).save();
+        TestCheckpoints.write(data, groupId, index, state);
+    }
+
+    @Test
+    void rejectsBackupUntilNewShardOwnerHasCheckpointed() {
+        checkpoint(1, 100, new OwnedShards(1, AFTER));
+        checkpoint(2, 100, new OwnedShards(2, BEFORE));
+        assertThatThrownBy(() -> LocalBackup.copy(data, directory.resolve("early"), null, ClusterState::decodeShardTable))
+                .isInstanceOfSatisfying(
+                        GrapeException.class,
+                        rejection -> assertThat(rejection.code()).isEqualTo(ErrorCode.BACK_PRESSURE))
+                .hasMessageContaining("the shard table assigns shard 0 to group 2, but group 2 does not have it");
+
+        checkpoint(2, 200, new OwnedShards(2, AFTER));
+        assertThat(LocalBackup.copy(data, directory.resolve("later"), null, ClusterState::decodeShardTable)).hasSize(3);
+    }
+
+    @Test
+    void rejectsBackupWithShardInTwoGroups() {
+        checkpoint(1, 100, new OwnedShards(1, BEFORE));
+        checkpoint(2, 100, new OwnedShards(2, AFTER));
+        assertThatThrownBy(() -> LocalBackup.copy(data, directory.resolve("copy"), null, ClusterState::decodeShardTable))
+                .isInstanceOf(GrapeException.class)
+                .hasMessageContaining("the shard table assigns shard 0 to group 2, but group 1 has it");
+    }
+
+    @Test
+    void partialBackupListsMissingGroups() {
+        checkpoint(1, 100, new OwnedShards(1, AFTER));
+        assertThat(backup("part")).contains("does not host groups [2]");
+        checkpoint(2, 100, new OwnedShards(2, AFTER));
+        assertThat(backup("whole")).contains("Backed up").doesNotContain("does not host");
+    }
+
+    private String backup(String target) {
+        StringWriter out = new StringWriter();
+        PrintWriter printer = new PrintWriter(out, true);
+        String to = directory.resolve(target).toString();
+        assertThat(GrapeCli.run(printer, printer, "backup", "--data", data.toString(), to))
+                .isEqualTo(ExitCode.OK);
+        return out.toString();
+    }
+}

@@ -1,0 +1,141 @@
+package io.grape.cluster.metadata;
+
+import io.grape.cluster.PeriodicTask;
+import io.grape.cluster.Proposer;
+import io.grape.codecs.sbe.BootstrapClusterEncoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.platform.HotPath;
+import io.grape.shards.ShardHash;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.state.CatalogEntry;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.agrona.ExpandableArrayBuffer;
+
+/**
+ * Copies the catalog from the metadata group into the data groups that this node leads. When the locally applied
+ * catalog is newer than a data group's, the whole catalog is proposed to that group. On the metadata leader, this
+ * task also proposes the cluster's bootstrap entry.
+ *
+ * <p>If a leader fails before its proposal commits, the next leader detects the same difference and proposes again.
+ * Each entry carries the catalog revision, and stale revisions are ignored.
+ *
+ * <p>Confined to the inbound agent's thread. Allocates only when it proposes.
+ */
+public final class CatalogPropagator implements PeriodicTask {
+    /**
+     * Delay before an unapplied proposal is retried in the same term. The delay is long because an accepted proposal
+     * will commit anyway, and creating the first store in a process can take seconds.
+     */
+    private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Interval between checks once all groups are up to date, to detect newly created groups. */
+    private static final long RECHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** The recheck interval is multiplied by the group count divided by this value, rounded up. */
+    private static final int GROUPS_PER_INTERVAL = 256;
+
+    private final HostedGroup metadata;
+    private final ClusterState cluster;
+    private final HostedGroup[] dataGroups;
+    private final long[] proposedRevision;
+    private final long[] proposedTerm;
+    private final long[] proposedNs;
+    private final int shardCount;
+    private final int groupCount;
+    private final Proposer proposer;
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(512);
+    private long bootstrapProposedNs;
+    private boolean bootstrapProposed;
+    private long propagatedRevision = -1;
+    private long lastCheckNs;
+
+    /**
+     * @param groups the groups hosted on this node
+     * @param cluster state of the metadata group
+     * @param proposer proposes the entries
+     */
+    public CatalogPropagator(HostedGroups groups, ClusterState cluster, Proposer proposer) {
+        List<HostedGroup> hosted = groups.dataGroups();
+        this.metadata = groups.metadata();
+        this.cluster = cluster;
+        this.dataGroups = hosted.toArray(HostedGroup[]::new);
+        this.proposedRevision = new long[dataGroups.length];
+        this.proposedTerm = new long[dataGroups.length];
+        this.proposedNs = new long[dataGroups.length];
+        this.shardCount = groups.router().table().shardCount();
+        // Until bootstrap the router holds the initial table, which excludes this node's spare group slots.
+        this.groupCount = groups.router().table().groupCount() - 1;
+        this.proposer = proposer;
+    }
+
+    @Override
+    @HotPath
+    public int doWork(long nowNs) {
+        int work = 0;
+        if (!cluster.isBootstrapped() && isReadyLeader(metadata) && (!bootstrapProposed || nowNs - bootstrapProposedNs >= RETRY_INTERVAL_NS)) {
+            work += proposeBootstrap(nowNs);
+        }
+        long revision = metadata.state().catalogRevision();
+        long intervalNs = RECHECK_INTERVAL_NS * Math.ceilDiv(dataGroups.length, GROUPS_PER_INTERVAL);
+        return revision == propagatedRevision && nowNs - lastCheckNs < intervalNs ? work : work + propagate(revision, nowNs);
+    }
+
+    @HotPath
+    private int propagate(long revision, long nowNs) {
+        int work = 0;
+        boolean allUpToDate = true;
+        for (int i = 0; i < dataGroups.length; i++) {
+            boolean isBehind = dataGroups[i].state().catalogRevision() < revision;
+            allUpToDate &= !isBehind;
+            boolean isDue = isBehind
+                    && dataGroups[i].status().isLeader()
+                    && (proposedRevision[i] < revision
+                            || proposedTerm[i] != dataGroups[i].status().term()
+                            || nowNs - proposedNs[i] >= RETRY_INTERVAL_NS);
+            if (isDue) {
+                work += proposeCatalog(i, nowNs);
+            }
+        }
+        if (allUpToDate) {
+            propagatedRevision = revision;
+            lastCheckNs = nowNs;
+        }
+        return work;
+    }
+
+    /** A new leader must first apply the entries of earlier terms, which may include the bootstrap entry. */
+    @HotPath
+    private static boolean isReadyLeader(HostedGroup group) {
+        return group.status().isLeader()
+                && group.appliedIndex().getAsLong() >= group.status().readyIndex();
+    }
+
+    private int proposeBootstrap(long nowNs) {
+        BootstrapClusterEncoder encoder = new BootstrapClusterEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .shardCount(shardCount)
+                .groupCount(groupCount)
+                .hashVersion(ShardHash.VERSION);
+        int length = MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
+        if (!proposer.offer(metadata.groupId(), buffer, length)) {
+            return 0;
+        }
+        bootstrapProposed = true;
+        bootstrapProposedNs = nowNs;
+        return 1;
+    }
+
+    private int proposeCatalog(int i, long nowNs) {
+        CatalogEntry entry = metadata.state().catalogEntry();
+        int length = entry.encode(buffer);
+        if (!proposer.offer(dataGroups[i].groupId(), buffer, length)) {
+            return 0;
+        }
+        proposedRevision[i] = entry.revision();
+        proposedTerm[i] = dataGroups[i].status().term();
+        proposedNs[i] = nowNs;
+        return 1;
+    }
+}

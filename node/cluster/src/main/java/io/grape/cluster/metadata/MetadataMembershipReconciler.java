@@ -1,0 +1,176 @@
+package io.grape.cluster.metadata;
+
+import io.grape.codecs.sbe.ReplicaRole;
+import io.grape.platform.HotPath;
+import io.grape.raft.core.RaftGroup;
+import io.grape.raft.core.Role;
+import io.grape.raft.core.membership.Membership;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Drives the metadata group's Raft membership towards the node registry while this node is its leader. An added node
+ * joins as a learner and is promoted once it has caught up. A removed node leaves once it hosts no data replicas,
+ * transferring leadership first if necessary.
+ *
+ * <p>Changes use joint consensus, one at a time, and are retried until they take effect, so a new leader resumes
+ * where the previous one stopped. Members that are not in the registry are left unchanged.
+ *
+ * <p>Confined to the pipeline thread.
+ */
+public final class MetadataMembershipReconciler implements Agent {
+    private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int MAX_VOTERS = 9;
+
+    private final RaftGroup[] groups;
+    private final ClusterState cluster;
+    private final IntConsumer onGroupChanged;
+    private final NanoClock clock;
+    private long nextPollNs;
+
+    /**
+     * @param groups the local groups to reconcile
+     * @param cluster locally applied state of the metadata group
+     * @param onGroupChanged receives the id of each modified group, so that the pipeline schedules it
+     * @param clock monotonic clock
+     */
+    public MetadataMembershipReconciler(List<RaftGroup> groups, ClusterState cluster, IntConsumer onGroupChanged, NanoClock clock) {
+        this.onGroupChanged = onGroupChanged;
+        this.groups = groups.toArray(RaftGroup[]::new);
+        this.cluster = cluster;
+        this.clock = clock;
+        this.nextPollNs = clock.nanoTime();
+    }
+
+    /**
+     * Returns each node's role in the metadata group relative to the target membership. A node counts as a voter only
+     * once its promotion has committed and joint consensus has ended; until then the old voters still need their own
+     * majority. Learners that cannot be promoted because of the voter limit are omitted.
+     *
+     * @param metadata the leader's replica of the metadata group
+     * @param nodes the nodes that remain in the cluster
+     * @return the roles, ordered by node id
+     */
+    public static Map<Integer, ReplicaRole> roles(RaftGroup metadata, List<Integer> nodes) {
+        Membership members = metadata.committedMembership();
+        Map<Integer, ReplicaRole> roles = new TreeMap<>();
+        for (int i = 0; i < members.memberCount(); i++) {
+            if (!nodes.contains(members.member(i))) {
+                roles.put(members.member(i), ReplicaRole.LEAVING);
+            }
+        }
+        for (int nodeId : nodes) {
+            if (members.votesInEverySet(nodeId)) {
+                roles.put(nodeId, ReplicaRole.VOTER);
+            } else if (!members.isMember(nodeId)) {
+                roles.put(nodeId, ReplicaRole.WANTED);
+            } else if (members.isIncoming(nodeId) || members.incomingCount() < MAX_VOTERS) {
+                roles.put(nodeId, ReplicaRole.LEARNER);
+            }
+        }
+        return roles;
+    }
+
+    @Override
+    @HotPath
+    public int doWork() {
+        long nowNs = clock.nanoTime();
+        NodeRegistry registry = cluster.registry();
+        if (nowNs - nextPollNs < 0 || registry.nodes().isEmpty()) {
+            return 0;
+        }
+        nextPollNs = nowNs + INTERVAL_NS;
+        int work = 0;
+        for (RaftGroup group : groups) {
+            if (group.role() == Role.LEADER && !group.isTransferring()) {
+                int changed = reconcile(group, registry, nowNs);
+                if (changed > 0) {
+                    onGroupChanged.accept(group.config().groupId());
+                }
+                work += changed;
+            }
+        }
+        return work;
+    }
+
+    private int reconcile(RaftGroup group, NodeRegistry registry, long nowNs) {
+        Membership members = group.membership();
+        if (members.isJoint()) {
+            return 0;
+        }
+        for (int nodeId : registry.nodes().keySet()) {
+            boolean isRemoved = registry.isRemoved(nodeId);
+            if (isRemoved && cluster.replicas().usesNode(nodeId)) {
+                // The node still hosts replicas and must keep receiving placement updates for them.
+                continue;
+            }
+            Membership target = isRemoved ? remove(members, nodeId) : addOrPromote(members, nodeId);
+            if (!target.equals(members) && proposeChange(group, nodeId, registry, target, nowNs)) {
+                return 1;
+            }
+        }
+        return 0;
+    }
+
+    private static boolean proposeChange(RaftGroup group, int nodeId, NodeRegistry registry, Membership target, long nowNs) {
+        boolean isRemovingSelf = registry.isRemoved(nodeId) && nodeId == group.config().nodeId();
+        if (isRemovingSelf) {
+            return group.transferLeadership(RaftGroup.NO_NODE, nowNs);
+        }
+        return group.changeMembership(target, group.configurationIndex(), nowNs) > 0;
+    }
+
+    /** Adds the node as a learner, or promotes it if it already is one. */
+    private static Membership addOrPromote(Membership members, int nodeId) {
+        List<Integer> voters = voters(members);
+        List<Integer> learners = learners(members);
+        if (voters.contains(nodeId)) {
+            return members;
+        }
+        if (learners.remove(Integer.valueOf(nodeId))) {
+            if (voters.size() >= MAX_VOTERS) {
+                return members;
+            }
+            voters.add(nodeId);
+        } else {
+            learners.add(nodeId);
+        }
+        return Membership.of(voters, learners);
+    }
+
+    /** Removes the node, unless it is the last voter. */
+    private static Membership remove(Membership members, int nodeId) {
+        List<Integer> voters = voters(members);
+        List<Integer> learners = learners(members);
+        boolean isMember = learners.remove(Integer.valueOf(nodeId))
+                || (voters.size() > 1 && voters.remove(Integer.valueOf(nodeId)));
+        return isMember ? Membership.of(voters, learners) : members;
+    }
+
+    private static List<Integer> voters(Membership members) {
+        List<Integer> voters = new ArrayList<>();
+        for (int i = 0; i < members.incomingCount(); i++) {
+            voters.add(members.incoming(i));
+        }
+        return voters;
+    }
+
+    private static List<Integer> learners(Membership members) {
+        List<Integer> learners = new ArrayList<>();
+        for (int i = 0; i < members.learnerCount(); i++) {
+            learners.add(members.learner(i));
+        }
+        return learners;
+    }
+
+    @Override
+    public String roleName() {
+        return "members";
+    }
+}

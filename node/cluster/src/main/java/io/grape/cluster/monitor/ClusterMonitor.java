@@ -1,0 +1,133 @@
+package io.grape.cluster.monitor;
+
+import io.grape.cluster.migration.MigrationMeter;
+import io.grape.cluster.rebalance.ClusterStats;
+import io.grape.cluster.rebalance.RebalanceSettings;
+import io.grape.shards.ShardGroup;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.load.ShardLoad;
+import io.grape.shards.planner.UnitStats;
+import io.grape.store.digest.GroupDigests;
+import io.grape.store.group.HostedGroups;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * This node's view of peer health, shard load and replica consistency, for metrics, status pages and the planner.
+ * Thread-safe.
+ *
+ * @param router supplies the current shard table
+ * @param peers detects unreachable peers
+ * @param digests consistency check state of the local data groups
+ * @param loads local and reported shard loads
+ * @param migrations migration rate limit and statistics
+ * @param rebalance planner settings
+ * @param consistencyCheckIntervalNs interval between consistency checks, or 0 if they are disabled
+ */
+public record ClusterMonitor(
+        ShardRouter router,
+        PeerHealthMonitor peers,
+        List<GroupDigests> digests,
+        ClusterLoads loads,
+        MigrationMeter migrations,
+        RebalanceSettings rebalance,
+        long consistencyCheckIntervalNs)
+        implements ClusterStats {
+    /** Total load below 1% of a core is treated as noise, since migrating shards would cost more than that. */
+    private static final double MIN_CPU_NS_PER_S = 10_000_000;
+
+    /** Returns an instance that monitors nothing. */
+    public static ClusterMonitor none(ShardRouter router) {
+        int shards = router.table().shardCount();
+        return new ClusterMonitor(
+                router,
+                PeerHealthMonitor.none(),
+                List.of(),
+                ClusterLoads.none(shards),
+                MigrationMeter.unlimited(),
+                RebalanceSettings.MANUAL,
+                0);
+    }
+
+    @Override
+    public UnitStats stats() {
+        int shards = router.table().shardCount();
+        long[] bytes = new long[shards];
+        double[] cpuNsPerS = new double[shards];
+        loads.copyPlannerInputs(cpuNsPerS, bytes);
+        if (Arrays.stream(cpuNsPerS).sum() < MIN_CPU_NS_PER_S) {
+            Arrays.fill(cpuNsPerS, 0);
+        }
+        for (GroupDigests group : digests) {
+            for (int shard = 0; shard < shards; shard++) {
+                boolean isOwner = router.table().groupOf(shard) == group.groupId();
+                bytes[shard] = isOwner ? Math.max(bytes[shard], group.contents().bytes(shard)) : bytes[shard];
+            }
+        }
+        return new UnitStats(cpuNsPerS, bytes);
+    }
+
+    /** Returns the recently active shards in descending order of CPU time. */
+    public List<ShardLoad> busiestShards() {
+        List<ShardLoad> busy = new ArrayList<>(List.of(loads.all()));
+        busy.removeIf(load -> load.shortTerm().reads() + load.shortTerm().writes() <= 0);
+        busy.sort(Comparator.comparingDouble((ShardLoad load) -> load.shortTerm().cpuNs())
+                .reversed());
+        return busy;
+    }
+
+    /**
+     * Excludes the metadata group: it contains every node, including drained or not yet started nodes whose absence
+     * affects no shard.
+     */
+    @Override
+    public int underReplicated() {
+        return (int) degradedGroups()
+                .filter(group -> group.groupId() != HostedGroups.METADATA)
+                .count();
+    }
+
+    /** Returns the number of groups with an unreachable member, including the metadata group. */
+    public int degraded() {
+        return (int) degradedGroups().count();
+    }
+
+    private Stream<ShardGroup> degradedGroups() {
+        Set<Integer> unreachable = peers.suspected();
+        return unreachable.isEmpty()
+                ? Stream.empty()
+                : router.table().groups().stream()
+                        .filter(group -> group.members().stream().anyMatch(unreachable::contains));
+    }
+
+    /** Returns whether a majority of the group's members appear reachable from this node. */
+    public boolean hasQuorum(ShardGroup group) {
+        long unreachable =
+                group.members().stream().filter(peers.suspected()::contains).count();
+        return unreachable * 2 < group.members().size() || group.members().isEmpty();
+    }
+
+    /** Returns whether the local rows of a shard differ from the group leader's. */
+    public boolean isCorrupt(int groupId, int shard) {
+        for (GroupDigests group : digests) {
+            if (group.groupId() == groupId && group.hasDiverged(shard)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the number of shard digests that differed from the leader's. */
+    public long digestMismatches() {
+        return digests.stream().mapToLong(GroupDigests::mismatches).sum();
+    }
+
+    /** Returns the number of shard digests compared with the leader's. */
+    public long digestsCompared() {
+        return digests.stream().mapToLong(GroupDigests::comparisons).sum();
+    }
+}

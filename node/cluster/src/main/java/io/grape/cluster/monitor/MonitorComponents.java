@@ -1,0 +1,134 @@
+package io.grape.cluster.monitor;
+
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.migration.MigrationMeter;
+import io.grape.cluster.migration.SealStats;
+import io.grape.cluster.rebalance.RebalanceSettings;
+import io.grape.shards.ShardTable;
+import io.grape.shards.health.FailureDetectorConfig;
+import io.grape.shards.migration.MigrationThrottle;
+import io.grape.shards.planner.PlannerLimits;
+import io.grape.store.digest.GroupDigests;
+import io.grape.store.digest.ShardRowCounter;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.group.OwnedShards;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's cluster monitor and the agent that updates it.
+ *
+ * @param monitor exposes the monitoring results
+ * @param agent must run on a thread that sleeps between duty cycles
+ */
+public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
+    private static final int MIB_SHIFT = 20;
+
+    /**
+     * The monitor's inputs.
+     *
+     * @param groups the groups hosted on this node
+     * @param leaderChanges a counter that increases whenever a group's leader changes
+     * @param digests consistency check state of the local data groups
+     * @param latency latency of client requests
+     * @param threads looks up a thread by role name, returning null if it has not started
+     */
+    public record Sources(
+            HostedGroups groups,
+            LongSupplier leaderChanges,
+            List<GroupDigests> digests,
+            RequestLatency latency,
+            Function<String, @Nullable Thread> threads) {}
+
+    /**
+     * Creates the monitor and its agent.
+     *
+     * @param clock monotonic clock
+     */
+    public static MonitorComponents of(int nodeId, int heartbeatMs, BalanceSettings settings, Sources sources, NanoClock clock) {
+        long nowNs = clock.nanoTime();
+        HostedGroups groups = sources.groups();
+        int shards = groups.router().table().shardCount();
+        List<ShardRowCounter> rowCounters = new ArrayList<>();
+        LoadSampler sampler = new LoadSampler(
+                createGroupLoads(groups, sources.digests(), rowCounters, shards, nowNs),
+                rowCounters,
+                shards,
+                () -> new LoadSampler.Workers(
+                        sources.threads().apply("query"), sources.threads().apply("apply")));
+        MigrationThrottle throttle = new MigrationThrottle((long) settings.mibPerSecond() << MIB_SHIFT, nowNs);
+        FailureDetectorConfig defaults = FailureDetectorConfig.DEFAULT;
+        FailureDetectorConfig detector = new FailureDetectorConfig(
+                defaults.threshold(),
+                defaults.windowSize(),
+                TimeUnit.MILLISECONDS.toNanos(heartbeatMs),
+                defaults.minDeviationNs(),
+                defaults.acceptablePauseNs(),
+                defaults.maxStepNs());
+        ClusterMonitor monitor = new ClusterMonitor(
+                groups.router(),
+                new PeerHealthMonitor(new MonitoredPeers(groups, sources.leaderChanges(), nodeId)::current, detector, nowNs),
+                sources.digests(),
+                new ClusterLoads(
+                        nodeId,
+                        shards,
+                        () -> groups.metadata().status().leaderNodeId(),
+                        sampler::loads),
+                new MigrationMeter(throttle, new SealStats(), new LongAdder()),
+                new RebalanceSettings(PlannerLimits.DEFAULT, settings.automatic()),
+                TimeUnit.SECONDS.toNanos(settings.consistencyCheckSeconds()));
+        MonitorAgent agent = new MonitorAgent(
+                sources.digests(),
+                sampler,
+                throttle,
+                sources.latency(),
+                () -> isMigrating(groups.metadata()),
+                clock);
+        return new MonitorComponents(monitor, agent);
+    }
+
+    private static boolean isMigrating(HostedGroup metadata) {
+        return metadata.state().commands() instanceof ClusterState cluster
+                && !cluster.activeMigrations().isEmpty();
+    }
+
+    /** Creates a group's initial shard ownership state and appends its consistency checker to {@code digests}. */
+    public static OwnedShards createOwnedShards(int groupId, ShardTable initialTable, List<GroupDigests> digests) {
+        OwnedShards owned = new OwnedShards(groupId, initialTable);
+        GroupDigests groupDigests = new GroupDigests(groupId, initialTable.shardCount());
+        owned.setCheckListener(groupDigests);
+        digests.add(groupDigests);
+        return owned;
+    }
+
+    private static List<GroupLoads> createGroupLoads(
+            HostedGroups groups, List<GroupDigests> digests, List<ShardRowCounter> rowCounters, int shards, long nowNs) {
+        Map<Integer, GroupDigests> digestsByGroup =
+                digests.stream().collect(Collectors.toMap(GroupDigests::groupId, Function.identity()));
+        List<GroupLoads> loads = new ArrayList<>();
+        for (HostedGroup group : groups.dataGroups()) {
+            if (group.state().commands() instanceof OwnedShards owned) {
+                ShardRowCounter rowCounter = new ShardRowCounter(shards, group.state()::catalog);
+                rowCounters.add(rowCounter);
+                loads.add(new GroupLoads(
+                        group.groupId(),
+                        shards,
+                        owned.counters(),
+                        Objects.requireNonNull(digestsByGroup.get(group.groupId()))::contents,
+                        rowCounter::counts,
+                        nowNs));
+            }
+        }
+        return loads;
+    }
+}

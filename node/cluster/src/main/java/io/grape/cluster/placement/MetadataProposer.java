@@ -1,0 +1,41 @@
+package io.grape.cluster.placement;
+
+import io.grape.cluster.Proposer;
+import io.grape.platform.HotPath;
+import io.grape.raft.core.RaftGroup;
+import io.grape.raft.core.Role;
+import io.grape.raft.pipeline.PeerSender;
+import io.grape.store.group.HostedGroups;
+import org.agrona.DirectBuffer;
+
+/**
+ * Proposes commands to the metadata group, locally if this node is its leader and otherwise by forwarding them to the
+ * leader. Commands can be lost, so callers must retry. Confined to the pipeline thread.
+ */
+public final class MetadataProposer implements Proposer {
+    private final RaftGroup metadata;
+    private final Proposer local;
+    private final PeerSender peers;
+
+    /**
+     * @param metadata the local replica of the metadata group
+     * @param local proposes to groups that this node leads
+     * @param peers sends messages to other nodes
+     */
+    public MetadataProposer(RaftGroup metadata, Proposer local, PeerSender peers) {
+        this.metadata = metadata;
+        this.local = local;
+        this.peers = peers;
+    }
+
+    @Override
+    @HotPath
+    public boolean offer(int groupId, DirectBuffer command, int length) {
+        assert groupId == HostedGroups.METADATA;
+        if (metadata.role() == Role.LEADER) {
+            return local.offer(groupId, command, length);
+        }
+        int leader = metadata.leaderNodeId();
+        return leader != RaftGroup.NO_NODE && peers.send(leader, command, 0, length);
+    }
+}

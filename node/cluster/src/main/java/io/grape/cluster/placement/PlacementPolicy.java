@@ -1,0 +1,77 @@
+package io.grape.cluster.placement;
+
+import io.grape.cluster.metadata.ReplicaView;
+import io.grape.raft.core.RaftGroup;
+import io.grape.shards.replicas.GroupPhase;
+import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.replicas.ReplicaPlanner;
+import io.grape.shards.table.NodeSpec;
+import io.grape.store.group.HostedGroups;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The placement settings that a node applies while it leads the metadata group.
+ *
+ * @param replicas replication factor, or {@link ReplicaPlanner#ALL_NODES}
+ * @param createsGroups whether a data group is created for each joining node
+ * @param maxGroups maximum number of data groups
+ * @param replaceAfterNs time after which an unreachable node is drained, or 0 to disable automatic drains
+ * @param electionTimeoutNs time within which a healthy node is expected to respond
+ * @param nodeSpecs the nodes that have a zone or a weight, by id
+ */
+public record PlacementPolicy(
+        int replicas,
+        boolean createsGroups,
+        int maxGroups,
+        long replaceAfterNs,
+        long electionTimeoutNs,
+        Map<Integer, NodeSpec> nodeSpecs) {
+    private static final int UNREACHABLE_AFTER_TIMEOUTS = 100;
+
+    /** Creates a policy without zones or weights. */
+    public PlacementPolicy(int replicas, boolean createsGroups, int maxGroups, long replaceAfterNs, long electionTimeoutNs) {
+        this(replicas, createsGroups, maxGroups, replaceAfterNs, electionTimeoutNs, Map.of());
+    }
+
+    /** Creates a replica planner for the given cluster state. */
+    ReplicaPlanner plan(ReplicaView view, List<Integer> nodes, List<Integer> unreachable) {
+        return new ReplicaPlanner(view.groups(), nodes, view.drains(), replicas, unreachable, nodeSpecs);
+    }
+
+    /**
+     * Returns the id for a new group, reusing a parked group if possible, or 0 if the limit is reached. The id of a
+     * lost group is never reused, because one of its replicas may reappear.
+     */
+    int nextGroupId(ReplicaView view) {
+        int highest = HostedGroups.METADATA;
+        for (GroupReplicas group : view.groups()) {
+            if (group.phase() == GroupPhase.PARKED) {
+                return group.groupId();
+            }
+            highest = Math.max(highest, group.groupId());
+        }
+        return highest < maxGroups ? highest + 1 : HostedGroups.METADATA;
+    }
+
+    /**
+     * Returns the nodes that have been unreachable from the metadata leader for so long that planning proceeds
+     * without them.
+     */
+    List<Integer> unreachableNodes(RaftGroup metadata, List<Integer> nodes, long nowNs) {
+        return nodes.stream()
+                .filter(node -> node != metadata.config().nodeId()
+                        && !metadata.isRecentlyActive(node, UNREACHABLE_AFTER_TIMEOUTS * electionTimeoutNs, nowNs))
+                .toList();
+    }
+
+    /**
+     * Returns whether a node can be drained without reducing any group's replica count. Always false under full
+     * replication.
+     */
+    boolean canDrain(ReplicaPlanner plan, int nodeId) {
+        return replicas != ReplicaPlanner.ALL_NODES
+                && plan.eligibleNodes().size() > replicas
+                && plan.unplaceableGroups(nodeId).isEmpty();
+    }
+}

@@ -1,0 +1,289 @@
+package io.grape.cluster.placement;
+
+import io.grape.cluster.AdminRequests;
+import io.grape.cluster.PendingAdminRequests.Requester;
+import io.grape.cluster.PendingAdminRequests;
+import io.grape.cluster.Proposer;
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.MetadataMembershipReconciler;
+import io.grape.cluster.metadata.ReplicaView;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.ChangePlacementDecoder;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.PlacementReplyEncoder;
+import io.grape.codecs.sbe.ReplicaRole;
+import io.grape.platform.HotPath;
+import io.grape.raft.core.RaftGroup;
+import io.grape.shards.ShardTable;
+import io.grape.shards.replicas.Drain;
+import io.grape.shards.replicas.GroupPhase;
+import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.replicas.ReplicaPlanner;
+import io.grape.shards.replicas.ReplicaMove;
+import io.grape.shards.replicas.ReplicaTable;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.state.ResponseSender;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles placement queries and changes on the metadata leader. A change is validated against the applied state,
+ * proposed, and acknowledged only after it is applied, so a leader change cannot lose an acknowledged request.
+ *
+ * <p>Confined to the pipeline thread, which also runs the inbound agent.
+ */
+public final class PlacementRequestHandler implements AdminRequests {
+    private static final int NO_LEADER = -1;
+
+    private final HostedGroup metadata;
+    private final RaftGroup metadataRaft;
+    private final ClusterState cluster;
+    private final PlacementCommands commands;
+    private final PlacementPolicy policy;
+    private final NanoClock clock;
+    private final ResponseSender replies;
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
+    private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
+    private final ChangePlacementDecoder change = new ChangePlacementDecoder();
+    private final PlacementReplyEncoder reply = new PlacementReplyEncoder();
+    private final PendingAdminRequests<ReplicaView> pending = new PendingAdminRequests<>();
+
+    /**
+     * @param metadata status and applied index of the metadata group
+     * @param metadataRaft Raft state of the metadata group, used to read its membership
+     * @param cluster applied state of the metadata group
+     * @param local proposes to groups that this node leads
+     * @param policy this node's placement policy
+     * @param clock monotonic clock
+     * @param replies the inbound agent's response sender
+     */
+    public PlacementRequestHandler(
+            HostedGroup metadata,
+            RaftGroup metadataRaft,
+            ClusterState cluster,
+            Proposer local,
+            PlacementPolicy policy,
+            NanoClock clock,
+            ResponseSender replies) {
+        this.metadata = metadata;
+        this.metadataRaft = metadataRaft;
+        this.cluster = cluster;
+        this.commands = new PlacementCommands(local);
+        this.policy = policy;
+        this.clock = clock;
+        this.replies = replies;
+    }
+
+    @Override
+    public ErrorCode queryPlacement(RequestView request) {
+        if (!metadata.status().isLeader()) {
+            return ErrorCode.NOT_LEADER;
+        }
+        sendPlacement(request.sessionId(), request.correlationId());
+        return ErrorCode.OK;
+    }
+
+    @Override
+    public ErrorCode changePlacement(RequestView request) {
+        long sessionId = request.sessionId();
+        long correlationId = request.correlationId();
+        request.decode(change);
+        if (!metadata.status().isLeader()) {
+            return ErrorCode.NOT_LEADER;
+        }
+        if (metadata.appliedIndex().getAsLong() < metadata.status().readyIndex()) {
+            return ErrorCode.BACK_PRESSURE;
+        }
+        ReplicaView view = cluster.replicas();
+        int from = change.fromNodeId();
+        int to = change.toNodeId();
+        String rejection;
+        boolean offered;
+        Predicate<ReplicaView> isApplied;
+        switch (change.operation()) {
+            case MOVE_REPLICA -> {
+                GroupReplicas group = view.group(change.groupId());
+                rejection = validateMove(view, group, from, to);
+                if (rejection == null && group != null && !group.isConverged()) {
+                    // The client retries until the previous change has finished.
+                    return ErrorCode.BACK_PRESSURE;
+                }
+                ReplicaPlanner.Assignment assignment = group == null ? null : assignmentAfterMove(group, from, to);
+                offered = rejection == null && assignment != null && commands.assign(assignment, true);
+                isApplied = applied -> assignment != null && isAssigned(applied, assignment);
+            }
+            case DRAIN_NODE, REPLACE_NODE -> {
+                rejection = validateDrain(view, from, to);
+                Drain drain = new Drain(from, to, false);
+                offered = rejection == null && commands.drain(drain);
+                isApplied = applied -> applied.drains().contains(drain);
+            }
+            case CANCEL_DRAIN -> {
+                rejection = view.isDraining(from) ? null : "node " + from + " is not being drained";
+                offered = rejection == null && commands.cancelDrain(from);
+                isApplied = applied -> !applied.isDraining(from);
+            }
+            default -> {
+                return ErrorCode.MALFORMED_MESSAGE;
+            }
+        }
+        if (rejection != null) {
+            replies.rejected(sessionId, correlationId, ErrorCode.INVALID_CONFIGURATION, NO_LEADER, rejection);
+            return ErrorCode.OK;
+        }
+        if (!offered) {
+            return ErrorCode.BACK_PRESSURE;
+        }
+        pending.add(
+                new Requester(sessionId, correlationId, replies),
+                isApplied,
+                () -> replies.written(sessionId, correlationId, 0, 1, false),
+                clock.nanoTime());
+        return ErrorCode.OK;
+    }
+
+    @Override
+    @HotPath
+    public int doWork(long nowNs) {
+        return pending.isEmpty()
+                ? 0
+                : pending.complete(cluster.replicas(), metadata.status().isLeader(), nowNs);
+    }
+
+    private static boolean isAssigned(ReplicaView view, ReplicaPlanner.Assignment assignment) {
+        GroupReplicas group = view.group(assignment.groupId());
+        return group != null && new TreeSet<>(group.desiredVoters()).equals(new TreeSet<>(assignment.nodes()));
+    }
+
+    private @Nullable String validateMove(ReplicaView view, @Nullable GroupReplicas group, int from, int to) {
+        if (group == null || group.phase() == GroupPhase.LOST) {
+            return "data group " + change.groupId() + " does not exist";
+        }
+        boolean hasSource = from != ReplicaMove.NO_NODE;
+        boolean hasDestination = to != ReplicaMove.NO_NODE;
+        if (!hasSource && !hasDestination) {
+            return "specify a source node, a destination node or both";
+        }
+        if (hasSource && !group.desiredVoters().contains(from)) {
+            return "group " + group.groupId() + " is assigned to nodes " + group.desiredVoters() + ", not to node " + from;
+        }
+        if (hasDestination && group.desiredVoters().contains(to)) {
+            return "group " + group.groupId() + " is already assigned to node " + to;
+        }
+        if (hasDestination && !canHostReplicas(view, to)) {
+            return "node " + to + " is being drained or is not a cluster member; cancel the drain or run ./grape node add " + to;
+        }
+        if (!hasDestination && group.desiredVoters().size() == 1) {
+            return "cannot remove the last replica of group " + group.groupId();
+        }
+        boolean isFull = !hasSource && group.desiredVoters().size() >= ReplicaTable.MAX_VOTERS;
+        return isFull ? "a group can have at most " + ReplicaTable.MAX_VOTERS + " replicas" : null;
+    }
+
+    private static ReplicaPlanner.Assignment assignmentAfterMove(GroupReplicas group, int from, int to) {
+        List<Integer> nodes = new ArrayList<>(group.desiredVoters());
+        nodes.removeIf(node -> node == from);
+        if (to != ReplicaMove.NO_NODE) {
+            nodes.add(to);
+        }
+        return new ReplicaPlanner.Assignment(group.groupId(), group.configurationIndex(), nodes);
+    }
+
+    private boolean canHostReplicas(ReplicaView view, int nodeId) {
+        return cluster.nodes().contains(nodeId) && !view.isDraining(nodeId);
+    }
+
+    private @Nullable String validateDrain(ReplicaView view, int from, int to) {
+        List<Integer> nodes = cluster.nodes();
+        if (!nodes.contains(from)) {
+            return "node " + from + " is not a cluster member; the members are " + nodes;
+        }
+        if (to == from || (to != ReplicaMove.NO_NODE && !canHostReplicas(view, to))) {
+            return "node " + to + " cannot replace node " + from + ": the replacement must be another cluster member that is not being drained";
+        }
+        if (to != ReplicaMove.NO_NODE) {
+            return null;
+        }
+        List<Integer> unreachable = policy.unreachableNodes(metadataRaft, nodes, clock.nanoTime());
+        ReplicaPlanner plan = policy.plan(view, nodes, unreachable);
+        List<Integer> unplaceable = plan.unplaceableGroups(from);
+        return unplaceable.isEmpty()
+                ? null
+                : "no other node can host a replica of groups " + unplaceable + ": add a node first, or lower cluster.replicas" + (unreachable.isEmpty() ? "" : "; unreachable nodes: " + unreachable);
+    }
+
+    private void sendPlacement(long sessionId, long correlationId) {
+        ReplicaView view = cluster.replicas();
+        List<Integer> clusterNodes = cluster.nodes();
+        Map<Integer, ReplicaRole> metadataRoles = MetadataMembershipReconciler.roles(metadataRaft, clusterNodes);
+        TreeSet<Integer> nodes = new TreeSet<>(clusterNodes);
+        // List a removed node until it has left the metadata group, because it must keep running until then.
+        nodes.addAll(metadataRoles.keySet());
+        reply.wrapAndApplyHeader(buffer, 0, replyHeader).sessionId(sessionId).correlationId(correlationId);
+        PlacementReplyEncoder.NodesEncoder nodesEncoder = reply.nodesCount(nodes.size());
+        for (int nodeId : nodes) {
+            nodesEncoder.next().nodeId(nodeId).isDraining(view.isDraining(nodeId) ? BooleanType.TRUE : BooleanType.FALSE);
+        }
+        int[] shardCounts = shardCounts(view);
+        PlacementReplyEncoder.GroupsEncoder groupsEncoder =
+                reply.groupsCount(view.groups().size());
+        int replicas = metadataRoles.size();
+        for (int i = 0; i < shardCounts.length; i++) {
+            GroupReplicas group = view.groups().get(i);
+            replicas += roles(group).size();
+            groupsEncoder
+                    .next()
+                    .groupId(group.groupId())
+                    .home(group.homeNodeId())
+                    .phase((short) group.phase().code())
+                    .isPinned(group.isPinned() ? BooleanType.TRUE : BooleanType.FALSE)
+                    .shards(shardCounts[i])
+                    .configurationIndex(group.configurationIndex());
+        }
+        PlacementReplyEncoder.ReplicasEncoder replicasEncoder = reply.replicasCount(replicas);
+        encode(replicasEncoder, HostedGroups.METADATA, metadataRoles);
+        view.groups().forEach(group -> encode(replicasEncoder, group.groupId(), roles(group)));
+        replies.send(sessionId, buffer, MessageHeaderEncoder.ENCODED_LENGTH + reply.encodedLength());
+    }
+
+    private static void encode(
+            PlacementReplyEncoder.ReplicasEncoder encoder, int groupId, Map<Integer, ReplicaRole> roles) {
+        roles.forEach(
+                (nodeId, role) -> encoder.next().groupId(groupId).nodeId(nodeId).role(role));
+    }
+
+    private int[] shardCounts(ReplicaView view) {
+        ShardTable table = cluster.table();
+        int[] shardCounts = new int[view.groups().size()];
+        for (int shard = 0; shard < table.shardCount(); shard++) {
+            for (int i = 0; i < shardCounts.length; i++) {
+                shardCounts[i] += view.groups().get(i).groupId() == table.groupOf(shard) ? 1 : 0;
+            }
+        }
+        return shardCounts;
+    }
+
+    private static Map<Integer, ReplicaRole> roles(GroupReplicas group) {
+        TreeSet<Integer> nodeIds = new TreeSet<>(group.desiredVoters());
+        nodeIds.addAll(group.voters());
+        nodeIds.addAll(group.learners());
+        Map<Integer, ReplicaRole> roles = new TreeMap<>();
+        for (int nodeId : nodeIds) {
+            boolean isVoter = group.voters().contains(nodeId);
+            ReplicaRole nonVoterRole = group.learners().contains(nodeId) ? ReplicaRole.LEARNER : ReplicaRole.WANTED;
+            ReplicaRole voterRole = group.desiredVoters().contains(nodeId) ? ReplicaRole.VOTER : ReplicaRole.LEAVING;
+            roles.put(nodeId, isVoter ? voterRole : nonVoterRole);
+        }
+        return roles;
+    }
+}

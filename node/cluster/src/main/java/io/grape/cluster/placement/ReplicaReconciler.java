@@ -1,0 +1,268 @@
+package io.grape.cluster.placement;
+
+import io.grape.cluster.Proposer;
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.ReplicaView;
+import io.grape.platform.HotPath;
+import io.grape.raft.core.RaftGroup;
+import io.grape.raft.core.Role;
+import io.grape.raft.core.membership.Membership;
+import io.grape.raft.pipeline.LeaderPlacement;
+import io.grape.shards.replicas.GroupMembers;
+import io.grape.shards.replicas.GroupPhase;
+import io.grape.shards.replicas.GroupReplicas;
+import io.grape.shards.replicas.PreferredLeaders;
+import io.grape.shards.replicas.ReplicaMoveSelector;
+import io.grape.shards.replicas.ReplicaMove;
+import io.grape.shards.replicas.ReplicaMover;
+import io.grape.shards.replicas.ReplicaStep;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drives the membership of the data groups that this node leads towards their target placement, one replica at a
+ * time, and reports each new membership to the metadata group. Also bootstraps new groups whose home is this node,
+ * and sets the preferred leader of each group.
+ *
+ * <p>The reconciler has no persistent state. {@link ReplicaMoveSelector} and {@link ReplicaMover} derive the next step from
+ * the current membership, and Raft rejects a change based on a stale configuration index, so a new leader can always
+ * resume. A node with stale metadata may pursue an outdated target. That is safe, because every step is a regular
+ * Raft membership change, and the group converges on the latest target after the next report.
+ *
+ * <p>Confined to the pipeline thread.
+ */
+public final class ReplicaReconciler implements Agent {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaReconciler.class);
+    private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** Poll interval while every group matches its target and the placement is unchanged. */
+    private static final long IDLE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+    /** The idle interval is multiplied by the group count divided by this value, rounded up. */
+    private static final int GROUPS_PER_INTERVAL = 256;
+
+    /** Delay before an unapplied report is sent again. */
+    private static final long RETRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final RaftGroup[] groups;
+    private final long[] reportedIndex;
+    private final long[] reportedNs;
+    private final ClusterState cluster;
+    private final BooleanSupplier canBootstrap;
+    private final PlacementCommands commands;
+    private final LeaderPlacement leaders;
+    private final IntConsumer onGroupChanged;
+    private final NanoClock clock;
+    private ReplicaView lastView;
+    private boolean areAllSettled;
+    private long nextPollNs;
+    private long lastReconcileNs;
+
+    /**
+     * @param groups the local data groups
+     * @param cluster locally applied state of the metadata group
+     * @param canBootstrap whether that state refers to this node's current storage; see {@link StorageIdentityCheck}
+     * @param metadata proposes to the metadata group, forwarding to its leader if necessary
+     * @param leaders receives the preferred leader of each group
+     * @param onGroupChanged receives the id of each modified group, so that the pipeline schedules it
+     * @param clock monotonic clock
+     */
+    public ReplicaReconciler(
+            List<RaftGroup> groups,
+            ClusterState cluster,
+            BooleanSupplier canBootstrap,
+            Proposer metadata,
+            LeaderPlacement leaders,
+            IntConsumer onGroupChanged,
+            NanoClock clock) {
+        this.groups = groups.toArray(RaftGroup[]::new);
+        this.reportedIndex = new long[groups.size()];
+        this.reportedNs = new long[groups.size()];
+        this.cluster = cluster;
+        this.canBootstrap = canBootstrap;
+        this.commands = new PlacementCommands(metadata);
+        this.leaders = leaders;
+        this.onGroupChanged = onGroupChanged;
+        this.clock = clock;
+        this.nextPollNs = clock.nanoTime();
+        this.lastView = cluster.replicas();
+        updatePreferredLeaders(lastView);
+    }
+
+    @Override
+    @HotPath
+    public int doWork() {
+        long nowNs = clock.nanoTime();
+        if (nowNs - nextPollNs < 0) {
+            return 0;
+        }
+        nextPollNs = nowNs + INTERVAL_NS;
+        ReplicaView view = cluster.replicas();
+        long idleIntervalNs = IDLE_INTERVAL_NS * Math.ceilDiv(groups.length, GROUPS_PER_INTERVAL);
+        boolean isIdle = areAllSettled && nowNs - lastReconcileNs < idleIntervalNs && view.equals(lastView);
+        return isIdle ? 0 : reconcileAll(view, nowNs);
+    }
+
+    private int reconcileAll(ReplicaView view, long nowNs) {
+        int work = 0;
+        if (!view.equals(lastView)) {
+            updatePreferredLeaders(view);
+            lastView = view;
+            work++;
+        }
+        areAllSettled = true;
+        lastReconcileNs = nowNs;
+        for (int i = 0; i < groups.length; i++) {
+            GroupReplicas placement = view.group(groups[i].config().groupId());
+            if (placement != null && placement.phase() != GroupPhase.LOST && reconcile(i, placement, nowNs)) {
+                onGroupChanged.accept(placement.groupId());
+                work++;
+            }
+        }
+        return work;
+    }
+
+    private void updatePreferredLeaders(ReplicaView view) {
+        Map<Integer, Integer> preferred = PreferredLeaders.of(view.groups(), view.drains());
+        for (RaftGroup group : groups) {
+            leaders.prefer(
+                    group.config().groupId(), preferred.getOrDefault(group.config().groupId(), RaftGroup.NO_NODE));
+        }
+    }
+
+    private boolean reconcile(int i, GroupReplicas placement, long nowNs) {
+        RaftGroup group = groups[i];
+        if (isSettled(group, placement)) {
+            return false;
+        }
+        areAllSettled = false;
+        boolean shouldBootstrap = placement.phase() == GroupPhase.FORMING
+                && !placement.isReported()
+                && placement.homeNodeId() == group.config().nodeId();
+        if (shouldBootstrap && canBootstrap.getAsBoolean() && group.bootstrap(nowNs)) {
+            LOG.info("Bootstrapped group on this node: group={}", placement.groupId());
+            return true;
+        }
+        boolean isStableLeader = group.role() == Role.LEADER
+                && group.commitIndex() >= group.termStartIndex()
+                && !group.isMembershipChanging();
+        if (!isStableLeader) {
+            return false;
+        }
+        if (group.configurationIndex() > placement.configurationIndex()) {
+            report(i, nowNs);
+        }
+        // Add no members until the metadata group has recorded the initial one, or the group could be bootstrapped
+        // twice.
+        return placement.isReported() && !group.isTransferring() && step(group, placement, nowNs);
+    }
+
+    /** Returns whether the membership matches the target and has been reported, which is the common case. */
+    private static boolean isSettled(RaftGroup group, GroupReplicas placement) {
+        return group.configurationIndex() == placement.configurationIndex()
+                && placement.isConverged()
+                && placement.formerTargets().isEmpty();
+    }
+
+    private void report(int i, long nowNs) {
+        RaftGroup group = groups[i];
+        long index = group.configurationIndex();
+        if (reportedIndex[i] == index && nowNs - reportedNs[i] < RETRY_INTERVAL_NS) {
+            return;
+        }
+        Membership members = group.membership();
+        if (commands.report(group.config().groupId(), index, voters(members), learners(members))) {
+            reportedIndex[i] = index;
+            reportedNs[i] = nowNs;
+        }
+    }
+
+    private static boolean step(RaftGroup group, GroupReplicas placement, long nowNs) {
+        GroupMembers members = members(group, nowNs);
+        ReplicaMove move = ReplicaMoveSelector.next(placement.groupId(), placement.desiredVoters(), members);
+        if (move == null) {
+            return confirmMembership(group, placement, nowNs);
+        }
+        return switch (ReplicaMover.next(move, members, false)) {
+            case ReplicaStep.ChangeMembership change -> proposeChange(group, move, change, nowNs);
+            case ReplicaStep.TransferLeadership transfer -> {
+                // If the chosen successor is unavailable, let Raft pick the most up-to-date voter.
+                int to = group.isReadyForTransfer(transfer.to(), nowNs) ? transfer.to() : RaftGroup.NO_NODE;
+                yield group.configurationIndex() == transfer.expectedConfigurationIndex()
+                        && group.transferLeadership(to, nowNs);
+            }
+            case ReplicaStep.Wait wait -> false;
+            case ReplicaStep.DeleteReplica release -> false;
+            case ReplicaStep.Done done -> false;
+        };
+    }
+
+    /**
+     * The metadata group cannot tell whether a superseded assignment was acted on, so it reserves those nodes until
+     * it receives a newer configuration index. If no change was started, committing the same membership again
+     * releases them.
+     */
+    private static boolean confirmMembership(RaftGroup group, GroupReplicas placement, long nowNs) {
+        boolean needsConfirmation = !placement.formerTargets().isEmpty() && group.configurationIndex() == placement.configurationIndex();
+        return needsConfirmation && group.changeMembership(group.membership(), placement.configurationIndex(), nowNs) > 0;
+    }
+
+    private static boolean proposeChange(RaftGroup group, ReplicaMove move, ReplicaStep.ChangeMembership change, long nowNs) {
+        Membership target = Membership.of(change.voters(), change.learners());
+        boolean started = group.changeMembership(target, change.expectedConfigurationIndex(), nowNs) > 0;
+        if (started) {
+            LOG.info("Membership change started: group={} from={} to={} membership={}", move.groupId(), move.from(), move.to(), target);
+        }
+        return started;
+    }
+
+    private static GroupMembers members(RaftGroup group, long nowNs) {
+        Membership members = group.membership();
+        List<Integer> learners = learners(members);
+        List<Integer> voters = voters(members);
+        // Surplus voters are removed in list order. Put unreachable ones first, because the others may be needed for a
+        // quorum.
+        voters.sort(Comparator.comparing(node -> isReachable(group, node, nowNs)));
+        return new GroupMembers(
+                group.configurationIndex(),
+                group.isMembershipChanging(),
+                voters,
+                learners,
+                group.config().nodeId(),
+                learners.stream().filter(group::isPromotable).toList(),
+                List.of());
+    }
+
+    private static boolean isReachable(RaftGroup group, int nodeId, long nowNs) {
+        return nodeId == group.config().nodeId()
+                || group.isRecentlyActive(nodeId, group.config().timing().electionTimeoutNs(), nowNs);
+    }
+
+    private static List<Integer> voters(Membership members) {
+        List<Integer> voters = new ArrayList<>();
+        for (int i = 0; i < members.incomingCount(); i++) {
+            voters.add(members.incoming(i));
+        }
+        return voters;
+    }
+
+    private static List<Integer> learners(Membership members) {
+        List<Integer> learners = new ArrayList<>();
+        for (int i = 0; i < members.learnerCount(); i++) {
+            learners.add(members.learner(i));
+        }
+        return learners;
+    }
+
+    @Override
+    public String roleName() {
+        return "replicas";
+    }
+}

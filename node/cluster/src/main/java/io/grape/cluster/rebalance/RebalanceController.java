@@ -1,0 +1,303 @@
+package io.grape.cluster.rebalance;
+
+import io.grape.cluster.PendingAdminRequests;
+import io.grape.cluster.PendingAdminRequests.Requester;
+import io.grape.cluster.PeriodicTask;
+import io.grape.cluster.Proposer;
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.migration.MigrationRequester;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.RebalanceAction;
+import io.grape.codecs.sbe.RebalanceRequestDecoder;
+import io.grape.codecs.sbe.RebalanceOperation;
+import io.grape.platform.HotPath;
+import io.grape.shards.ShardTable;
+import io.grape.shards.planner.RebalanceTrigger;
+import io.grape.shards.planner.RebalanceTrigger.Decision;
+import io.grape.shards.rebalance.ShardRebalancePlan;
+import io.grape.shards.rebalance.MoveState;
+import io.grape.shards.rebalance.RebalanceRun;
+import io.grape.shards.rebalance.RebalanceMove;
+import io.grape.shards.rebalance.RebalanceProgress;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.group.OwnedShards;
+import io.grape.store.state.ResponseSender;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Plans and executes shard rebalancing. Runs on every node, but is active only on the metadata leader.
+ *
+ * <p>The plan and its paused flag are stored in the metadata group, and progress is derived from the migration table,
+ * so a new leader resumes the run. Only retry timers, rate estimates and the cooldown timer are local. A new leader
+ * starts with a full cooldown.
+ *
+ * <p>Shards are moved out of a retiring group even if automatic rebalancing is off, because that is part of a drain.
+ * Only a pause prevents it.
+ *
+ * <p>Confined to the inbound agent's thread.
+ */
+public final class RebalanceController implements PeriodicTask, RebalanceRequestHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(RebalanceController.class);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long PLAN_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Delay before an unapplied proposal is retried. */
+    private static final long RETRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** A run must fit in one log entry, so larger plans take several runs. */
+    private static final int MAX_MOVES_PER_RUN = 1024;
+
+    /** Shards moved out of retiring groups per run, unless the concurrency limit is higher. */
+    private static final int MIN_DRAIN_BATCH = 16;
+
+    private final HostedGroups groups;
+    private final ClusterState cluster;
+    private final MigrationRequester migrations;
+    private final RebalanceProposer proposer;
+    private final ClusterStats stats;
+    private final RebalanceSettings settings;
+    private final RebalanceReplyPublisher replies = new RebalanceReplyPublisher();
+    private final Map<Integer, Long> requestedNsByShard = new HashMap<>();
+    private final EtaEstimator etaEstimator = new EtaEstimator();
+    private final MigrationWindow window = new MigrationWindow();
+    private final PendingAdminRequests<RebalanceRun> pending = new PendingAdminRequests<>();
+    private long nowNs;
+    private long lastPollNs;
+    private long lastPlanNs;
+    private long cooldownStartNs;
+    private long endProposedNs;
+    private boolean wasLeader;
+    private boolean wasRunning;
+    private volatile RebalanceTrigger.Decision decision = Decision.IDLE;
+
+    /**
+     * Creates the controller.
+     *
+     * @param groups the groups hosted on this node
+     * @param cluster state of the metadata group
+     * @param migrations starts shard migrations
+     * @param proposer proposes the commands
+     * @param stats planner input
+     * @param settings planner settings
+     */
+    public RebalanceController(
+            HostedGroups groups,
+            ClusterState cluster,
+            MigrationRequester migrations,
+            Proposer proposer,
+            ClusterStats stats,
+            RebalanceSettings settings) {
+        this.groups = groups;
+        this.cluster = cluster;
+        this.migrations = migrations;
+        this.proposer = new RebalanceProposer(proposer);
+        this.stats = stats;
+        this.settings = settings;
+    }
+
+    /**
+     * Returns the trigger's latest decision, or {@link Decision#IDLE} if this node is not the metadata leader.
+     * Thread-safe.
+     */
+    public RebalanceTrigger.Decision decision() {
+        return decision;
+    }
+
+    @Override
+    @HotPath
+    public int doWork(long now) {
+        nowNs = now;
+        return now - lastPollNs < POLL_INTERVAL_NS ? 0 : poll() + completePending();
+    }
+
+    private int completePending() {
+        return pending.isEmpty()
+                ? 0
+                : pending.complete(cluster.rebalance(), groups.metadata().status().isLeader(), nowNs);
+    }
+
+    private int poll() {
+        lastPollNs = nowNs;
+        boolean isLeader = isReadyLeader();
+        if (isLeader != wasLeader) {
+            wasLeader = isLeader;
+            cooldownStartNs = nowNs;
+            decision = Decision.IDLE;
+            requestedNsByShard.clear();
+        }
+        if (!isLeader) {
+            return 0;
+        }
+        RebalanceRun run = cluster.rebalance();
+        if (wasRunning && !run.isRunning()) {
+            cooldownStartNs = nowNs;
+            requestedNsByShard.clear();
+        }
+        wasRunning = run.isRunning();
+        return run.isRunning() ? execute(run) : maybeStartRun();
+    }
+
+    /** A new leader may have a stale plan until it has applied the entries of earlier terms. */
+    private boolean isReadyLeader() {
+        HostedGroup metadata = groups.metadata();
+        return metadata.status().isLeader()
+                && metadata.appliedIndex().getAsLong() >= metadata.status().readyIndex();
+    }
+
+    private int execute(RebalanceRun run) {
+        RebalanceProgress progress = progress(run);
+        window.update(run.runId(), progress.count(MoveState.DONE), nowNs);
+        etaEstimator.update(run, progress, this::stagedBytes, nowNs);
+        if (progress.isFinished() && nowNs - endProposedNs >= RETRY_INTERVAL_NS) {
+            LOG.info(
+                    "Rebalance finished: run={} completed={} aborted={}",
+                    run.runId(),
+                    progress.count(MoveState.DONE),
+                    progress.count(MoveState.ABORTED));
+            endProposedNs = nowNs;
+            return proposer.offer(RebalanceAction.END, run.runId(), List.of()) ? 1 : 0;
+        }
+        int started = 0;
+        for (RebalanceMove move : progress.nextMoves()) {
+            Long requestedNs = requestedNsByShard.get(move.shard());
+            if (requestedNs == null || nowNs - requestedNs >= RETRY_INTERVAL_NS) {
+                requestedNsByShard.put(move.shard(), nowNs);
+                started += migrations.request(move.shard(), move.to(), MigrationRequester.Callback.NO_OP) == ErrorCode.OK ? 1 : 0;
+            }
+        }
+        return started;
+    }
+
+    private RebalanceProgress progress(RebalanceRun run) {
+        ShardTable table = groups.router().table();
+        int maxConcurrent = Math.min(window.limit(), settings.limits().maxConcurrentMoves(table.shardCount()));
+        RebalanceProgress.ConcurrencyLimits limits = new RebalanceProgress.ConcurrencyLimits(maxConcurrent, settings.maxInFlightBytes());
+        List<Integer> owners = cluster.replicas().eligibleOwners(table);
+        return RebalanceProgress.of(run, table, owners, cluster.migrations(), limits, stats.underReplicated() == 0);
+    }
+
+    private int maybeStartRun() {
+        if (nowNs - lastPlanNs < PLAN_INTERVAL_NS) {
+            return 0;
+        }
+        lastPlanNs = nowNs;
+        boolean hasRetiringGroup = cluster.replicas().isAnyRetiring();
+        if (!settings.isAutomatic() && !hasRetiringGroup) {
+            return 0;
+        }
+        ShardRebalancePlan plan = plan();
+        if (hasRetiringGroup && !cluster.rebalance().isPaused()) {
+            List<RebalanceMove> drainMoves = plan.moves().stream()
+                    .filter(move -> cluster.replicas().isRetiring(move.from()))
+                    .limit(Math.max(
+                            MIN_DRAIN_BATCH,
+                            settings.limits().maxConcurrentMoves(groups.router().table().shardCount())))
+                    .toList();
+            if (!drainMoves.isEmpty()) {
+                return startRun(drainMoves, plan) ? 1 : 0;
+            }
+        }
+        return settings.isAutomatic() ? balance(plan) : 0;
+    }
+
+    private int balance(ShardRebalancePlan plan) {
+        decision = RebalanceTrigger.decide(
+                plan.deviation(), false, stats.underReplicated(), nowNs - cooldownStartNs, settings.limits());
+        boolean shouldStart = decision == Decision.RUN
+                && !plan.moves().isEmpty()
+                && !cluster.rebalance().isPaused();
+        return shouldStart && startRun(plan.moves(), plan) ? 1 : 0;
+    }
+
+    private ShardRebalancePlan plan() {
+        ShardTable table = groups.router().table();
+        return ShardRebalancePlan.of(
+                table, cluster.replicas().eligibleOwners(table), cluster.migrations(), stats.stats(), settings.limits());
+    }
+
+    private boolean startRun(List<RebalanceMove> plannedMoves, ShardRebalancePlan plan) {
+        List<RebalanceMove> moves = plannedMoves.subList(0, Math.min(MAX_MOVES_PER_RUN, plannedMoves.size()));
+        long runId = cluster.rebalance().runId() + 1;
+        LOG.info("Rebalance started: run={} moves={} deviation={}", runId, moves.size(), plan.deviation());
+        return proposer.offer(RebalanceAction.RUN, runId, moves);
+    }
+
+    @Override
+    public ErrorCode handle(RebalanceRequestDecoder request, ResponseSender sender) {
+        if (!groups.metadata().status().isLeader()) {
+            return ErrorCode.NOT_LEADER;
+        }
+        if (!isReadyLeader()) {
+            return ErrorCode.BACK_PRESSURE;
+        }
+        Requester requester = new Requester(request.sessionId(), request.correlationId(), sender);
+        RebalanceOperation operation = request.operation();
+        return switch (operation) {
+            case STATUS -> respond(requester, "");
+            case PLAN, RUN -> onPlan(requester, operation == RebalanceOperation.RUN);
+            case PAUSE, RESUME -> {
+                boolean isPause = operation == RebalanceOperation.PAUSE;
+                RebalanceAction action = isPause ? RebalanceAction.PAUSE : RebalanceAction.RESUME;
+                long runId = cluster.rebalance().runId();
+                yield proposer.offer(action, runId, List.of())
+                        ? respondWhenApplied(run -> run.isPaused() == isPause, requester, "")
+                        : ErrorCode.BACK_PRESSURE;
+            }
+            default -> ErrorCode.MALFORMED_MESSAGE;
+        };
+    }
+
+    private ErrorCode onPlan(Requester requester, boolean shouldStart) {
+        RebalanceRun run = cluster.rebalance();
+        if (shouldStart && run.isRunning()) {
+            return respond(requester, "A rebalance is already running.\n");
+        }
+        ShardRebalancePlan plan = plan();
+        String explanation = plan.plan().explain();
+        if (shouldStart && !plan.moves().isEmpty()) {
+            return startRun(plan.moves(), plan)
+                    ? respondWhenApplied(applied -> applied.runId() > run.runId(), requester, explanation)
+                    : ErrorCode.BACK_PRESSURE;
+        }
+        List<MoveState> waiting =
+                plan.moves().stream().map(move -> MoveState.PENDING).toList();
+        return respond(requester, new RebalanceRun(run.runId(), false, run.isPaused(), plan.moves()), waiting, explanation);
+    }
+
+    /** Responds with the rebalance status once the request has been applied. */
+    private ErrorCode respondWhenApplied(Predicate<RebalanceRun> isApplied, Requester requester, String text) {
+        pending.add(requester, isApplied, () -> respond(requester, text), nowNs);
+        return ErrorCode.OK;
+    }
+
+    private ErrorCode respond(Requester requester, String text) {
+        RebalanceRun run = cluster.rebalance();
+        return respond(requester, run, progress(run).states(), text);
+    }
+
+    private ErrorCode respond(Requester requester, RebalanceRun run, List<MoveState> states, String text) {
+        int maxConcurrent = settings.limits().maxConcurrentMoves(groups.router().table().shardCount());
+        replies.send(
+                requester,
+                new RebalanceReplyPublisher.Status(
+                        run, states, settings.isAutomatic(), stats.underReplicated(), maxConcurrent, etaEstimator.etaMs(run), text),
+                this::stagedBytes);
+        return ErrorCode.OK;
+    }
+
+    /** Returns the bytes of a migrating shard that are staged in the local replica of its destination. */
+    private long stagedBytes(int shard) {
+        long bytes = 0;
+        for (HostedGroup group : groups.dataGroups()) {
+            if (group.state().commands() instanceof OwnedShards owned && !owned.owns(shard)) {
+                bytes = Math.max(bytes, owned.stagedBytes(shard));
+            }
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,19 @@
+package io.grape.cluster.rebalance;
+
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.RebalanceRequestDecoder;
+import io.grape.store.state.ResponseSender;
+
+/** Handles admin requests for rebalancing. Called only on the inbound agent's thread. */
+@FunctionalInterface
+public interface RebalanceRequestHandler {
+    /** Rejects every request as unsupported. */
+    RebalanceRequestHandler NONE = (request, replies) -> ErrorCode.UNSUPPORTED_VERSION;
+
+    /**
+     * Handles a request.
+     *
+     * @return OK if a response was or will be sent, otherwise the error
+     */
+    ErrorCode handle(RebalanceRequestDecoder request, ResponseSender replies);
+}

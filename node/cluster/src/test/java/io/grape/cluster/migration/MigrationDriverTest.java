@@ -1,0 +1,319 @@
+package io.grape.cluster.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.codecs.sbe.EntryType;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.GroupMigrationAction;
+import io.grape.raft.pipeline.GroupStatus;
+import io.grape.raft.pipeline.Statuses;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.migration.MigrationLimits;
+import io.grape.shards.migration.MigrationTable;
+import io.grape.shards.table.InitialShardTable;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.group.OwnedShards;
+import io.grape.store.state.CatalogEntry;
+import io.grape.store.state.CollectionSchema;
+import io.grape.store.state.CollectionStore;
+import io.grape.store.state.GroupCommands;
+import io.grape.store.state.MappedStore;
+import io.grape.store.state.PlaceholderStore;
+import io.grape.store.state.Replies;
+import io.grape.store.state.StateMachine;
+import io.grape.store.state.StoreFactory;
+import io.grape.vectors.PointStore;
+import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.model.Metric;
+import io.grape.vectors.model.VectorParams;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the metadata group and two data groups on one node without Raft logs. Tests apply proposals explicitly. */
+class MigrationDriverTest {
+    private static final int COMMITS = 1_000;
+    /** Initially owned by group 1. */
+    private static final int SHARD = 0;
+
+    private static final int DIMENSION = 64;
+    /** About 7,000 points. */
+    private static final long MAX_COPY_BYTES = 2 << 20;
+
+    private record Proposal(int groupId, UnsafeBuffer command) {}
+
+    private final ShardRouter router = new ShardRouter(InitialShardTable.of(16, 2, List.of(0)));
+    private final ClusterState cluster = new ClusterState(router);
+    private final List<GroupStatus> statuses = List.of(new GroupStatus(), new GroupStatus(), new GroupStatus());
+    private final List<StateMachine> machines = List.of(machine(0), machine(1), machine(2));
+    private final long[] appliedIndexes = new long[3];
+    private final List<Proposal> proposals = new ArrayList<>();
+    private final HostedGroups groups = new HostedGroups(List.of(hosted(0), hosted(1), hosted(2)), router);
+    private final MigrationDriver driver = new MigrationDriver(
+            groups,
+            cluster,
+            this::propose,
+            MigrationLimits.DEFAULT.withMaxCopyBytes(MAX_COPY_BYTES),
+            MigrationMeter.unlimited(),
+            (nodeId, message, offset, length) -> false);
+    private Runnable onAppliedIndexRead = () -> {};
+    private IntFunction<StoreFactory> stores = groupId -> PlaceholderStore::create;
+    private long nowNs = 1;
+    private int pollsPerCommit = 1;
+
+    private StateMachine machine(int groupId) {
+        GroupCommands commands = groupId == 0 ? cluster : new OwnedShards(groupId, router.table());
+        StoreFactory factory = (id, dimension, metric) -> stores.apply(groupId).create(id, dimension, metric);
+        return new StateMachine(factory, new NoOpReplies(), 10, 10, commands);
+    }
+
+    private static final class NoOpReplies implements Replies {
+        @Override
+        public void written(long sessionId, long correlationId, long index, int changed, boolean duplicate) {}
+
+        @Override
+        public void rejected(long sessionId, long correlationId, ErrorCode code) {}
+    }
+
+    private HostedGroup hosted(int groupId) {
+        return new HostedGroup(groupId, machines.get(groupId), () -> appliedIndex(groupId), statuses.get(groupId));
+    }
+
+    private long appliedIndex(int groupId) {
+        long index = appliedIndexes[groupId];
+        onAppliedIndexRead.run();
+        return index;
+    }
+
+    private boolean propose(int groupId, DirectBuffer command, int length) {
+        UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
+        copy.putBytes(0, command, 0, length);
+        return proposals.add(new Proposal(groupId, copy));
+    }
+
+    private void commit() {
+        List<Proposal> committed = List.copyOf(proposals);
+        proposals.clear();
+        for (Proposal proposal : committed) {
+            machines.get(proposal.groupId())
+                    .apply(
+                            ++appliedIndexes[proposal.groupId()],
+                            EntryType.COMMAND.value(),
+                            proposal.command(),
+                            0,
+                            proposal.command().capacity());
+        }
+    }
+
+    /** Polls the driver and commits its proposals for long enough to finish any migration. */
+    private void run() {
+        for (int i = 0; i < COMMITS; i++) {
+            for (int poll = 0; poll < pollsPerCommit; poll++) {
+                driver.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
+            }
+            commit();
+        }
+    }
+
+    private MigrationTable.Entry migration() {
+        return Objects.requireNonNull(cluster.migrations().getFirst());
+    }
+
+    @BeforeEach
+    void leadAll() {
+        statuses.forEach(status -> Statuses.lead(status, true, 1));
+    }
+
+    @Test
+    void earlierAbortDoesNotBlockMigrationStartedByAnotherLeader() {
+        assertThat(driver.request(SHARD, 2, MigrationRequester.Callback.NO_OP)).isEqualTo(ErrorCode.OK);
+        driver.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
+        commit();
+        assertThat(driver.request(SHARD, PendingMigrationRequest.ABORT, MigrationRequester.Callback.NO_OP))
+                .isEqualTo(ErrorCode.OK);
+        run();
+        assertThat(migration().isFinished()).isTrue();
+        assertThat(router.table().groupOf(SHARD)).isEqualTo(1);
+
+        Statuses.lead(statuses.get(0), false, 2);
+        MigrationProposer otherLeader = new MigrationProposer(this::propose, MigrationPeers.NO_PEERS);
+        otherLeader.proposeStart(SHARD, 2, 1, 2);
+        otherLeader.flush();
+        run();
+        assertThat(groups.get(2).state().commands())
+                .isInstanceOfSatisfying(
+                        OwnedShards.class,
+                        owned -> assertThat(owned.views(SHARD).destination().rounds())
+                                .as("rounds copied while another node led the metadata group")
+                                .isPositive());
+
+        Statuses.lead(statuses.get(0), true, 3);
+        run();
+        assertThat(migration().isFinished()).isTrue();
+        assertThat(router.table().groupOf(SHARD)).isEqualTo(2);
+    }
+
+    /** The destination must have every collection that existed when the shard was sealed. */
+    @Test
+    void observedGroupStateIsAtLeastAsRecentAsShardView() {
+        beginExport();
+        proposeToSource(GroupMigrationAction.SEAL);
+        // Simulate the apply thread advancing between two reads.
+        onAppliedIndexRead = this::commit;
+        ShardObservation observation = new MigrationPeers(groups, cluster, MigrationPeers.NO_PEERS).observe(migration(), 1);
+        assertThat(appliedIndexes[1]).isEqualTo(2);
+        assertThat(observation.appliedIndex())
+                .isGreaterThanOrEqualTo(observation.views().source().ownership().sealedIndex());
+    }
+
+    /**
+     * Capacity must be checked before the commit, after which every replica has to apply the rows, including on
+     * replay.
+     */
+    @Test
+    void abortsWhenDestinationLacksCapacity(@TempDir Path directory) {
+        assertThat(ownerAfterMigration(directory, 5_000, 2L << 20)).isEqualTo(1);
+    }
+
+    @Test
+    void abortsWhenStagedCopyExceedsHeapLimit(@TempDir Path directory) {
+        long[] maxStagedBytes = new long[1];
+        onAppliedIndexRead = () -> maxStagedBytes[0] =
+                Math.max(maxStagedBytes[0], machines.get(2).commands().incomingBytes());
+
+        assertThat(ownerAfterMigration(directory, 15_000, 64L << 20)).isEqualTo(1);
+        assertThat(maxStagedBytes[0]).isBetween(MAX_COPY_BYTES, MAX_COPY_BYTES * 11 / 10);
+    }
+
+    @Test
+    void migratesShardJustBelowHeapLimit(@TempDir Path directory) {
+        assertThat(ownerAfterMigration(directory, 6_500, 64L << 20)).isEqualTo(2);
+    }
+
+    @Test
+    void migratesShardWhenEachCommitTakesThreeSeconds(@TempDir Path directory) {
+        pollsPerCommit = 300;
+
+        assertThat(ownerAfterMigration(directory, 2_000, 64L << 20)).isEqualTo(2);
+    }
+
+    @Test
+    void retriesUnappliedStepWithBackoff() {
+        driver.request(SHARD, 2, MigrationRequester.Callback.NO_OP);
+        driver.doWork(nowNs);
+        commit();
+
+        for (int poll = 0; poll < 1_000; poll++) {
+            driver.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
+        }
+
+        assertThat(proposals.size()).as("proposals in ten seconds").isEqualTo(27);
+    }
+
+    @Test
+    void duplicateSealReadsNoRows(@TempDir Path directory) {
+        fill(directory, List.of(SHARD), 10, 64L << 20);
+        beginExport();
+        proposeToSource(GroupMigrationAction.SEAL);
+        commit();
+        // Any read from a closed store throws.
+        machines.get(1).catalog().all().getFirst().store().close();
+
+        proposeToSource(GroupMigrationAction.SEAL);
+
+        assertThatCode(this::commit).doesNotThrowAnyException();
+        machines.forEach(StateMachine::close);
+    }
+
+    private void beginExport() {
+        MigrationProposer proposer = new MigrationProposer(this::propose, MigrationPeers.NO_PEERS);
+        proposer.proposeStart(SHARD, 1, 1, 2);
+        proposer.flush();
+        commit();
+        proposeToSource(GroupMigrationAction.EXPORT_BEGIN);
+        commit();
+    }
+
+    private void proposeToSource(GroupMigrationAction action) {
+        MigrationProposer proposer = new MigrationProposer(this::propose, MigrationPeers.NO_PEERS);
+        proposer.proposeToGroup(1, action, migration(), 1);
+        proposer.flush();
+    }
+
+    @Test
+    void migrationsOverStagingBudgetAbortAndSucceedOnRetry(@TempDir Path directory) {
+        List<Integer> shards = IntStream.range(0, router.table().shardCount())
+                .filter(shard -> router.table().groupOf(shard) == 1)
+                .limit(4)
+                .boxed()
+                .toList();
+        fill(directory, shards, 24_000, 64L << 20);
+        long[] maxStagedBytes = new long[1];
+        onAppliedIndexRead = () -> maxStagedBytes[0] =
+                Math.max(maxStagedBytes[0], machines.get(2).commands().incomingBytes());
+
+        for (int expectedRemaining : new int[] {4, 2}) {
+            List<Integer> remaining = shards.stream()
+                    .filter(shard -> router.table().groupOf(shard) == 1)
+                    .toList();
+            assertThat(remaining).hasSize(expectedRemaining);
+            remaining.forEach(shard -> driver.request(shard, 2, MigrationRequester.Callback.NO_OP));
+            run();
+        }
+
+        assertThat(maxStagedBytes[0]).isLessThan(StagingBudget.MAX_FULL_COPIES * MAX_COPY_BYTES * 12 / 10);
+        assertThat(machines.get(2).catalog().all().getFirst().store().size()).isEqualTo(24_000);
+        machines.forEach(StateMachine::close);
+    }
+
+    /** Inserts points into the given shards of group 1 and sets the store budget of group 2. */
+    private void fill(Path directory, List<Integer> shards, int points, long budgetBytes) {
+        long[] budgets = {0, 64L << 20, budgetBytes};
+        stores = groupId -> (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
+                directory.resolve(groupId + "-" + id), new VectorParams(dimension, Metric.DOT), budgets[groupId])));
+        CatalogEntry catalog = new CatalogEntry(
+                7, 2, List.of(new CollectionSchema(1, "points", DIMENSION, io.grape.codecs.sbe.Metric.DOT)));
+        for (int groupId = 1; groupId <= 2; groupId++) {
+            ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+            int length = catalog.encode(buffer);
+            machines.get(groupId).apply(++appliedIndexes[groupId], EntryType.COMMAND.value(), buffer, 0, length);
+        }
+        CollectionStore sourceStore = machines.get(1).catalog().all().getFirst().store();
+        UnsafeBuffer vector = new UnsafeBuffer(new byte[DIMENSION * Float.BYTES]);
+        for (long id = 0; sourceStore.size() < points; id++) {
+            if (shards.contains(router.table().shardOf(1, 0, id))) {
+                sourceStore.upsert(0, id, 1, vector, 0, vector, 0, 0);
+            }
+        }
+    }
+
+    /**
+     * Requests the migration of a populated shard to group 2, checks that no point is lost and returns the final
+     * owner.
+     */
+    private int ownerAfterMigration(Path directory, int points, long budgetBytes) {
+        fill(directory, List.of(SHARD), points, budgetBytes);
+        assertThat(driver.request(SHARD, 2, MigrationRequester.Callback.NO_OP)).isEqualTo(ErrorCode.OK);
+        run();
+        assertThat(migration().isFinished()).isTrue();
+        int owner = router.table().groupOf(SHARD);
+        assertThat(machines.get(owner).catalog().all().getFirst().store().size())
+                .isEqualTo(points);
+        assertThat(machines.get(2).commands().incomingBytes()).isZero();
+        machines.forEach(StateMachine::close);
+        return owner;
+    }
+}

@@ -1,0 +1,36 @@
+package io.grape.cluster.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.raft.pipeline.GroupStatus;
+import io.grape.raft.pipeline.Statuses;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.table.InitialShardTable;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.state.PlaceholderStore;
+import io.grape.store.state.StateMachine;
+import io.grape.store.testing.IgnoredReplies;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class MonitoredPeersTest {
+    private long leaderChanges;
+
+    @Test
+    void cachesPeersUntilLeaderChanges() {
+        GroupStatus status = new GroupStatus();
+        StateMachine state =
+                new StateMachine(PlaceholderStore::create, new IgnoredReplies(), 10, 10);
+        HostedGroups groups = new HostedGroups(
+                List.of(new HostedGroup(0, state, () -> 0, status)),
+                new ShardRouter(InitialShardTable.of(16, 1, List.of(0, 1, 2))));
+        MonitoredPeers peers = new MonitoredPeers(groups, () -> leaderChanges, 0);
+        assertThat(peers.current()).isEmpty();
+
+        Statuses.lead(status, true, 1);
+        leaderChanges++;
+
+        assertThat(peers.current()).containsExactlyInAnyOrder(1, 2).isSameAs(peers.current());
+    }
+}

@@ -1,0 +1,20 @@
+package io.grape.node;
+
+import io.grape.platform.file.FileOps;
+import io.grape.platform.file.PlatformFiles;
+import io.grape.transport.fault.LinkFaults;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
+
+/**
+ * The external dependencies that tests replace to inject faults. They can be set only in code, never through
+ * configuration.
+ *
+ * @param linkFaults network faults between this node and its peers
+ * @param files the journal's file operations; used only if the node has peers
+ * @param clock monotonic clock for consensus, sessions and checkpoints
+ */
+public record NodeEnvironment(LinkFaults linkFaults, FileOps files, NanoClock clock) {
+    /** The real file system and clock, with no injected faults. */
+    public static final NodeEnvironment DEFAULT = new NodeEnvironment(LinkFaults.NONE, new PlatformFiles(), SystemNanoClock.INSTANCE);
+}

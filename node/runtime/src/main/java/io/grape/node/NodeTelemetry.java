@@ -1,0 +1,188 @@
+package io.grape.node;
+
+import io.grape.codecs.FaultException;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.SecuritySettings;
+import io.grape.raft.journal.JournalSyncAgent;
+import io.grape.raft.journal.Journal;
+import io.grape.raft.pipeline.ReadySlots;
+import io.grape.server.events.Events;
+import io.grape.server.http.HttpEndpoint;
+import io.grape.server.http.HttpSettings;
+import io.grape.server.http.NodeHealth;
+import io.grape.server.metrics.AeronCounters;
+import io.grape.server.metrics.CheckpointMetrics;
+import io.grape.server.metrics.GroupMetrics;
+import io.grape.server.metrics.GroupView;
+import io.grape.server.metrics.IngressMetrics;
+import io.grape.server.metrics.JournalMetrics;
+import io.grape.server.metrics.JournalView;
+import io.grape.server.metrics.LatencyRecorder;
+import io.grape.server.metrics.NodeMetrics;
+import io.grape.server.metrics.ProgressTimer;
+import io.grape.server.metrics.MetricRegistrar;
+import io.grape.server.metrics.RequestMetrics;
+import io.grape.server.metrics.ShardMetrics;
+import io.grape.server.metrics.ShardView;
+import io.grape.server.metrics.StoreMetrics;
+import io.grape.server.security.KeyAuthenticator;
+import io.grape.server.session.SessionRegistry;
+import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.state.DiskSpaceMonitor;
+import io.grape.store.state.NodeBudget;
+import io.grape.transport.NodeTransport;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.IntPredicate;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's metrics, health probes and HTTP endpoint. Created first so that probes work during startup; other
+ * components are registered as they are created.
+ *
+ * <p>Set up by the thread that starts the node. The objects that it returns document their own thread safety.
+ */
+final class NodeTelemetry implements AutoCloseable {
+    private final PrometheusRegistry registry = new PrometheusRegistry();
+    private final MetricRegistrar registrar = new MetricRegistrar(registry);
+    private final RequestMetrics requests = new RequestMetrics(SystemNanoClock.INSTANCE);
+    private final int nodeId;
+    private final NodeHealth health;
+    private final NodeBudget budget;
+    private final LatencyRecorder syncLatency = new LatencyRecorder();
+    private final String syncPolicy;
+    private final @Nullable KeyAuthenticator authenticator;
+    private final @Nullable HttpEndpoint endpoint;
+    private volatile @Nullable ShardView shards;
+    private volatile List<GroupView> groups = List.of();
+    private volatile IntPredicate isServed = groupId -> true;
+
+    NodeTelemetry(NodeConfig config, FatalHandler fatalHandler, String version) {
+        nodeId = config.nodeId();
+        health = new NodeHealth(fatalHandler::failure);
+        DiskSpaceMonitor disk = new DiskSpaceMonitor(
+                config.dataDirectory().toFile()::getUsableSpace,
+                (long) config.journal().minFreeMib() << 20,
+                System::nanoTime);
+        budget = new NodeBudget(config.limits().nodeBudgetBytes(), disk);
+        syncPolicy = config.syncPolicy().configName();
+        new NodeMetrics(config.nodeId(), version, health::isReady).register(registrar);
+        requests.register(registrar);
+        HttpSettings settings = config.operation().http();
+        SecuritySettings security = config.operation().security();
+        Path keysFile = security.httpRequiresAuth() && settings.enabled() ? security.keysFile() : null;
+        authenticator = keysFile == null ? null : KeyAuthenticator.open(keysFile);
+        HttpEndpoint.Context context = new HttpEndpoint.Context(config.nodeId(), health, registry, () -> shards, authenticator);
+        try {
+            endpoint = settings.enabled() ? HttpEndpoint.open(settings, config.port(), context) : null;
+        } catch (RuntimeException ex) {
+            CloseHelper.quietClose(authenticator);
+            throw ex;
+        }
+    }
+
+    /** Returns the request metrics. */
+    RequestMetrics requests() {
+        return requests;
+    }
+
+    /** Returns the capacity budget shared by all stores. */
+    NodeBudget budget() {
+        return budget;
+    }
+
+    /** Returns the recorder of journal fsync latency. */
+    LatencyRecorder syncLatency() {
+        return syncLatency;
+    }
+
+    /**
+     * Creates a pipeline agent that measures the commit and apply latency of the groups.
+     *
+     * @param hosted all group slots on this node
+     * @param visited the slots that may have changed
+     * @param serves tests whether this node is currently a member of a group
+     */
+    ProgressTimer createProgressTimer(List<GroupView> hosted, ReadySlots visited, IntPredicate serves) {
+        groups = List.copyOf(hosted);
+        isServed = serves;
+        ProgressTimer timer = new ProgressTimer(groups, visited, SystemNanoClock.INSTANCE, Events::leadership);
+        timer.register(registrar);
+        return timer;
+    }
+
+    /** Creates a pipeline agent that publishes group progress as Aeron counters. Call after {@link #createProgressTimer}. */
+    AeronCounters createCounters(Journal journal, SessionRegistry sessions, NodeTransport transport, NanoClock clock) {
+        return AeronCounters.of(
+                nodeId, groups, () -> journal.counters().batches(), sessions::size, transport::newCounter, clock);
+    }
+
+    /** Registers the metrics of the fully built node and marks it as started. */
+    void onStarted(List<JournalView> journals, IngressMetrics ingress, ShardView shards) {
+        new GroupMetrics(this::groups).register(registrar);
+        new CheckpointMetrics(this::groups).register(registrar);
+        new StoreMetrics(this::groups, budget).register(registrar);
+        new JournalMetrics(journals, syncPolicy).register(registrar);
+        new ShardMetrics(shards).register(registrar);
+        ingress.register(registrar);
+        this.shards = shards;
+        health.markStarted(this::groups);
+    }
+
+    private List<GroupView> groups() {
+        return groups.stream().filter(group -> isServed.test(group.groupId())).toList();
+    }
+
+    /** Returns a listener that records fsync latency. It rethrows sync failures, which stops the node. */
+    JournalSyncAgent.Listener syncListener() {
+        return new SyncListener(syncLatency);
+    }
+
+    private record SyncListener(LatencyRecorder syncLatency) implements JournalSyncAgent.Listener {
+        @Override
+        public void onSynced(long durationNs) {
+            syncLatency.record(durationNs);
+            Events.journalSync(durationNs);
+        }
+
+        @Override
+        public void onDurable(long position) {}
+
+        @Override
+        public void onSyncFailed(FaultException fault) {
+            throw fault;
+        }
+    }
+
+    /** Emits a JFR event for a checkpoint step. Incoming snapshot blocks are skipped because they are too numerous. */
+    static void recordCheckpointStep(int groupId, CheckpointStep step) {
+        if (step != CheckpointStep.INCOMING_BLOCK) {
+            Events.checkpointStep(groupId, step.name());
+        }
+    }
+
+    /** Makes the health probes report that the node is stopping. */
+    void onStopping() {
+        health.markStopping();
+    }
+
+    /** Returns the URL of the HTTP server, or null if it is disabled. */
+    @Nullable
+    String url() {
+        return endpoint == null ? null : endpoint.url();
+    }
+
+    @Override
+    public void close() {
+        if (endpoint != null) {
+            endpoint.close();
+        }
+        if (authenticator != null) {
+            authenticator.close();
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.client.ClientConfig;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GetResult;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.OperationSettings;
+import io.grape.server.TestPorts;
+import io.grape.server.http.HttpSettings;
+import io.grape.store.testing.Wait;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that compaction reclaims the space of overwritten points while they remain readable. */
+class CompactionSystemTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int POINTS = 500;
+    private static final int ROUNDS = 50;
+    /** Rounds written during compaction, whose deleted rows may remain. */
+    private static final int CONCURRENT_ROUNDS = 20;
+
+    private static final long[] IDS = LongStream.range(0, POINTS).toArray();
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final int port = TestPorts.free();
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void reclaimsSpaceDuringConcurrentReadsAndWrites() throws Exception {
+        NodeConfig config = NodeConfig.single(directory, port)
+                .withOperation(new OperationSettings(new HttpSettings(true, HttpSettings.LOOPBACK, 0, null, null)));
+        int round = 0;
+        try (GrapeNode node = GrapeNode.launch(config);
+                GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
+            CollectionInfo points = client.createCollection("points", 2, Metric.EUCLIDEAN);
+            for (; round < ROUNDS; round++) {
+                write(client, points, round);
+            }
+            int[] nextRound = {round};
+            Wait.until("deleted rows to be reclaimed", TIMEOUT, () -> {
+                if (nextRound[0] < ROUNDS + CONCURRENT_ROUNDS) {
+                    write(client, points, nextRound[0]++);
+                }
+                assertPoints(client, points, nextRound[0] - 1);
+                return deletedRows(node) < ROUNDS * POINTS / 2;
+            });
+            round = nextRound[0] - 1;
+            Wait.until("the old store to be deleted", TIMEOUT, () -> stores().size() == 1);
+            assertThat(stores().getFirst()).contains("~");
+            assertPoints(client, points, round);
+        }
+        try (GrapeNode restarted = GrapeNode.launch(config);
+                GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
+            assertThat(restarted.config().nodeId()).isZero();
+            CollectionInfo points = client.collection("points");
+            assertPoints(client, points, round);
+            write(client, points, round + 1);
+            assertPoints(client, points, round + 1);
+        }
+    }
+
+    private static void write(GrapeClient client, CollectionInfo points, int round) {
+        PointBatch batch = new PointBatch(2);
+        for (long id : IDS) {
+            batch.add(id, new float[] {id, round});
+        }
+        assertThat(client.upsert(points, batch).changed()).isEqualTo(POINTS);
+    }
+
+    private static void assertPoints(GrapeClient client, CollectionInfo points, int round) {
+        GetResult result = client.get(points, IDS, true, Consistency.LINEARIZABLE);
+        assertThat(result.presentCount()).isEqualTo(POINTS);
+        for (int i = 0; i < POINTS; i++) {
+            assertThat(result.points().get(i).vector()).containsExactly(i, round);
+        }
+        assertThat(client.search(points, new float[] {7, round}, 1, Consistency.LINEARIZABLE)
+                        .hits()
+                        .getFirst()
+                        .id())
+                .isEqualTo(7);
+    }
+
+    private double deletedRows(GrapeNode node) {
+        try {
+            HttpRequest request = HttpRequest.newBuilder(URI.create(node.httpUrl() + "/metrics"))
+                    .build();
+            return http.send(request, HttpResponse.BodyHandlers.ofString())
+                    .body()
+                    .lines()
+                    .filter(line -> line.startsWith("grape_store_deleted_rows "))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
+                    .sum();
+        } catch (IOException | InterruptedException ex) {
+            throw new AssertionError("cannot fetch metrics", ex);
+        }
+    }
+
+    /** Returns the names of group 1's store directories. */
+    private List<String> stores() {
+        try (Stream<Path> paths = Files.list(directory.resolve("collections").resolve("1"))) {
+            return paths.map(store -> store.getFileName().toString()).toList();
+        } catch (IOException ex) {
+            throw new AssertionError("cannot list stores", ex);
+        }
+    }
+}

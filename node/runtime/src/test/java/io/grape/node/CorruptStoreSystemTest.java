@@ -1,0 +1,107 @@
+package io.grape.node;
+
+import io.grape.client.CollectionInfo;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.config.CheckpointSettings;
+import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.store.testing.Wait;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs three in-process nodes and corrupts the files of one while it is stopped. */
+class CorruptStoreSystemTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int POINTS = 1_500;
+    private static final int DIMENSION = 16;
+
+    @TempDir
+    private Path directory;
+
+    private TestNodes nodes;
+
+    @BeforeEach
+    void setUp() {
+        nodes = new TestNodes(directory, new CheckpointSettings(200, 1024, 300, 50, 256));
+    }
+
+    @AfterEach
+    void stopAll() {
+        nodes.close();
+    }
+
+    @Test
+    @DisplayName(
+            "nodeWithCorruptFilesRecoversFromPeers (N=3; segment, data group manifest, metadata manifest)")
+    void nodeWithCorruptFilesRecoversFromPeers() throws IOException {
+        nodes.startAll();
+        try (GrapeClient client = nodes.connect(TIMEOUT)) {
+            CollectionInfo points = client.createCollection("points", DIMENSION, Metric.EUCLIDEAN);
+            write(client, points, 0, POINTS);
+            int victim = 2;
+            // Wait for a checkpoint: with a complete log, the node would recover by replay instead of from its peers.
+            CheckpointCounters before = nodes.node(victim).checkpointCounters(1);
+            Wait.until("a checkpoint", TIMEOUT, () -> before.completed() > 0);
+            write(client, points, 0, 500);
+            for (String kind : List.of("segment-0", "checkpoints/1", "checkpoints/0")) {
+                nodes.stop(victim);
+                write(client, points, 0, 20);
+                corrupt(victim, kind);
+                nodes.start(victim);
+                if (kind.equals("checkpoints/0")) {
+                    // The metadata log is short and complete, so no snapshot is needed.
+                    continue;
+                }
+                CheckpointCounters counters = nodes.node(victim).checkpointCounters(1);
+                Wait.until("a snapshot after corruption of " + kind, TIMEOUT, () -> counters.installed() > 0);
+                Wait.until("the repair to finish", TIMEOUT, () -> !counters.isUnderRepair());
+            }
+            // With another node stopped, the quorum depends on the repaired node.
+            nodes.stop(3);
+            write(client, points, POINTS, POINTS + 20);
+            for (int id = 0; id < POINTS + 20; id += 7) {
+                int pointId = id;
+                Wait.until("point " + id + " at the repaired node", TIMEOUT, () -> hasPoint(client, points, pointId));
+            }
+        }
+    }
+
+    private void corrupt(int nodeId, String kind) throws IOException {
+        Path nodeDirectory = nodes.directoryOf(nodeId);
+        try (Stream<Path> files = Files.walk(nodeDirectory)) {
+            Path file = files.filter(Files::isRegularFile)
+                    .filter(path -> path.toString().contains(kind))
+                    .max(java.util.Comparator.naturalOrder())
+                    .orElseThrow();
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[3] ^= 4;
+            Files.write(file, bytes);
+        }
+    }
+
+    private static boolean hasPoint(GrapeClient client, CollectionInfo points, int id) {
+        return client.node(2).get(points, new long[] {id}, true).points().size() == 1;
+    }
+
+    private static void write(GrapeClient client, CollectionInfo points, int from, int to) {
+        for (int id = from; id < to; id += 5) {
+            PointBatch batch = new PointBatch(DIMENSION);
+            for (int i = id; i < Math.min(to, id + 5); i++) {
+                float[] vector = new float[DIMENSION];
+                vector[0] = i;
+                batch.add(i, vector);
+            }
+            client.upsert(points, batch);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.NodeConfigFile;
+import io.grape.store.testing.Wait;
+import io.grape.transport.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a node whose file system fills up while the journal still has enough space. */
+@Timeout(300)
+class DiskFullSystemTest {
+    private static final int DIMENSION = 1024;
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @TempDir
+    private Path directory;
+
+    private SmallDisk disk;
+    private NodeConfig config;
+
+    @BeforeEach
+    void mount() throws IOException {
+        disk = SmallDisk.mount(directory, 200);
+        config = NodeConfigFile.single(
+                disk.data(),
+                FreePorts.find(1).getFirst(),
+                Map.of(
+                        "GRAPE_JOURNAL_MIN_FREE_MIB", "48",
+                        "GRAPE_LIMITS_IN_FLIGHT_MIB", "2",
+                        "GRAPE_LIMITS_BUDGET_MIB", "128",
+                        "GRAPE_INDEX_ENABLED", "false"));
+    }
+
+    @AfterEach
+    void unmount() {
+        CloseHelper.close(disk);
+    }
+
+    @Test
+    void rejectsUpsertsWhileSpaceRemainsToRestartAndDropCollection() {
+        long written = 0;
+        try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
+            CollectionInfo points = grape.client().createCollection("points", DIMENSION, Metric.DOT);
+            while (tryUpsert(grape.client(), points, written)) {
+                written++;
+            }
+        }
+        assertThat(written).isPositive();
+
+        try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
+            GrapeClient client = grape.client();
+            CollectionInfo points = client.collection("points");
+            long[] ids = {0, written - 1, written};
+            assertThat(client.get(points, ids, false, Consistency.LINEARIZABLE).presentCount())
+                    .isEqualTo(2);
+            assertThat(client.delete(points, 0).changed()).isOne();
+            CollectionInfo next = client.createCollection("next", DIMENSION, Metric.DOT);
+            assertThat(tryUpsert(client, next, 0)).isFalse();
+
+            client.dropCollection("points");
+
+            Wait.until("the dropped collection's space to be reclaimed", TIMEOUT, () -> tryUpsert(client, next, 0));
+        }
+    }
+
+    @Test
+    void startupFailsOnFullDiskAndSucceedsOnceSpaceIsFreed() throws IOException {
+        try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
+            CollectionInfo points = grape.client().createCollection("points", DIMENSION, Metric.DOT);
+            assertThat(tryUpsert(grape.client(), points, 7)).isTrue();
+        }
+        disk.fill();
+
+        GrapeException ex = catchThrowableOfType(GrapeException.class, () -> GrapeNode.launch(config));
+        assertThat(ex.code()).isEqualTo(ErrorCode.DISK_SPACE);
+        assertThat(ex).hasMessageContaining("free disk space");
+
+        disk.freeSpace();
+        try (EmbeddedGrape grape = EmbeddedGrape.start(config)) {
+            assertThat(grape.client()
+                            .delete(grape.client().collection("points"), 7)
+                            .changed())
+                    .isOne();
+        }
+    }
+
+    private static boolean tryUpsert(GrapeClient client, CollectionInfo collection, long id) {
+        try {
+            client.upsert(collection, new PointBatch(DIMENSION).add(id, new float[DIMENSION]));
+            return true;
+        } catch (GrapeException ex) {
+            assertThat(ex.code()).isEqualTo(ErrorCode.STORAGE_FULL);
+            return false;
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.client.BatchIngestor;
+import io.grape.client.ClientConfig;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GetResult;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.client.Position;
+import io.grape.client.SearchHit;
+import io.grape.client.SearchResult;
+import io.grape.client.WriteResult;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.config.GroupSettings;
+import io.grape.node.config.NodeConfig;
+import io.grape.server.TestPorts;
+import io.grape.store.config.IndexSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a single node whose points are partitioned across three groups. */
+class MultipleGroupsTest {
+    private static final int POINTS = 300;
+
+    @TempDir
+    private Path directory;
+
+    private final int port = TestPorts.free();
+
+    private GrapeNode launch(int groups) {
+        NodeConfig defaults = NodeConfig.single(directory, port);
+        return GrapeNode.launch(new NodeConfig(
+                defaults.nodeId(),
+                defaults.members(),
+                defaults.dataDirectory(),
+                defaults.syncPolicy(),
+                defaults.timing(),
+                defaults.journal(),
+                defaults.aeron(),
+                defaults.limits(),
+                new GroupSettings(64, groups),
+                IndexSettings.defaults(),
+                io.grape.node.config.OperationSettings.embedded()));
+    }
+
+    private GrapeClient connect() {
+        return GrapeClient.connect(ClientConfig.builder()
+                .endpoint("localhost:" + port)
+                .requestTimeout(Duration.ofSeconds(30))
+                .build());
+    }
+
+    private static PointBatch batch(int from, int to) {
+        PointBatch batch = new PointBatch(1);
+        for (int id = from; id < to; id++) {
+            batch.add(id, new float[] {id}, new byte[] {(byte) id});
+        }
+        return batch;
+    }
+
+    @Test
+    void operationsSpanAllGroupsAndDataSurvivesRestart() {
+        try (GrapeNode node = launch(3);
+                GrapeClient client = connect()) {
+            assertThat(client.groupIds()).containsExactly(1, 2, 3);
+            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            assertThat(node.leaderNodeId()).isZero();
+            WriteResult written = client.upsert(points, batch(0, POINTS));
+            assertThat(written.changed()).isEqualTo(POINTS);
+            assertThat(written.positions()).extracting(Position::groupId).containsExactlyInAnyOrder(1, 2, 3);
+            assertAllPoints(client, Consistency.atLeast(written.positions()));
+            assertConditionFailsInOneGroupOnly(client, points);
+            ingestAndDelete(client, points);
+            assertThatThrownBy(() -> client.upsert(
+                            new CollectionInfo(99, "no", 1, points.metric(), points.elementType(), 0), batch(0, 1)))
+                    .isInstanceOfSatisfying(
+                            GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.UNKNOWN_COLLECTION));
+        }
+        assertThatThrownBy(() -> launch(4).close()).hasMessageContaining("64 shards and 3 groups, but the configuration has 64 and 4");
+        try (GrapeNode node = launch(3);
+                GrapeClient client = connect()) {
+            assertAllPoints(client, Consistency.LINEARIZABLE);
+            client.dropCollection("points");
+            assertThat(client.listCollections()).isEmpty();
+            assertThat(client.createCollection("points", 2, Metric.DOT).points())
+                    .isZero();
+            assertThat(node.checkpointCounters(2).completed()).isNotNegative();
+        }
+    }
+
+    private static void assertAllPoints(GrapeClient client, Consistency consistency) {
+        CollectionInfo points = client.collection("points");
+        assertThat(points.points()).isEqualTo(POINTS);
+        long[] ids = LongStream.rangeClosed(0, POINTS).map(i -> POINTS - i).toArray();
+        GetResult result = client.get(points, ids, true, consistency);
+        assertThat(result.points().getFirst().isPresent()).isFalse();
+        assertThat(result.presentCount()).isEqualTo(POINTS);
+        for (int i = 1; i < ids.length; i++) {
+            assertThat(result.points().get(i).vector()).containsExactly(ids[i]);
+            assertThat(result.points().get(i).payload()).containsExactly((byte) ids[i]);
+        }
+        SearchResult nearest = client.search(points, new float[] {100.25f}, 5, consistency);
+        assertThat(nearest.hits()).extracting(SearchHit::id).containsExactly(100L, 101L, 99L, 102L, 98L);
+        assertThat(nearest.scanned()).as("rows of all groups").isGreaterThanOrEqualTo(POINTS);
+        assertThat(nearest.positions()).hasSize(3);
+    }
+
+    /** A batch is atomic only within each group. The other groups commit their parts, and the error reports that. */
+    private static void assertConditionFailsInOneGroupOnly(GrapeClient client, CollectionInfo points) {
+        PointBatch batch =
+                batch(0, POINTS).add(7, new float[] {7}, new byte[] {7}).ifAbsent();
+        assertThatThrownBy(() -> client.upsert(points, batch))
+                .isInstanceOfSatisfying(
+                        GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.VERSION_MISMATCH))
+                .hasMessageContaining("2 of the 3 groups involved in the write committed their part");
+    }
+
+    private static void ingestAndDelete(GrapeClient client, CollectionInfo points) {
+        try (BatchIngestor ingestor = new BatchIngestor(client, points, 50, 4, new FailFastListener())) {
+            for (int id = POINTS; id < 2 * POINTS; id++) {
+                ingestor.add(id, new float[] {id}, null);
+            }
+            ingestor.flush();
+            assertThat(ingestor.acknowledged()).isEqualTo(POINTS);
+        }
+        assertThat(client.collection("points").points()).isEqualTo(2 * POINTS);
+        long[] ids = LongStream.range(POINTS, 2 * POINTS).toArray();
+        assertThat(client.delete(points, ids).changed()).isEqualTo(POINTS);
+    }
+
+    private static final class FailFastListener implements BatchIngestor.Listener {
+        @Override
+        public void onAcknowledged(long[] ids, int count, WriteResult result) {
+            assertThat(List.of(1)).hasSize(result.positions().size());
+        }
+
+        @Override
+        public void onFailed(long[] ids, int count, GrapeException error) {
+            throw error;
+        }
+    }
+}

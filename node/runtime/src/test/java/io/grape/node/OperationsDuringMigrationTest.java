@@ -1,0 +1,246 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.client.Change;
+import io.grape.client.ChangeFeed;
+import io.grape.client.CollectionClient;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.client.Position;
+import io.grape.client.SearchHit;
+import io.grape.client.SearchResult;
+import io.grape.client.StoredPoint;
+import io.grape.codecs.sbe.Metric;
+import io.grape.shards.ShardTable;
+import io.grape.store.testing.Wait;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs each kind of operation while randomly chosen shards migrate continuously. Every operation must see each point
+ * exactly once, and migrations must be transparent to the caller.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class OperationsDuringMigrationTest {
+    private static final int SHARDS = 8;
+    private static final int POINTS = 240;
+    private static final int MIGRATIONS = 4;
+
+    @TempDir
+    private static Path directory;
+
+    private TestNode testNode;
+    private GrapeNode node;
+    private GrapeClient client;
+    private CollectionInfo points;
+
+    @BeforeAll
+    void start() {
+        testNode = new TestNode(directory, SHARDS, 2);
+        node = testNode.launchAndAwaitLeader();
+        client = testNode.connect();
+        points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+        write(client, 1);
+    }
+
+    @AfterAll
+    void stop() {
+        client.close();
+        node.close();
+    }
+
+    /** Writes every point in batches that span all shards, with the round number as the payload. */
+    private void write(GrapeClient writer, int round) {
+        for (int from = 0; from < POINTS; from += 80) {
+            PointBatch batch = new PointBatch(1);
+            for (int id = from; id < from + 80; id++) {
+                batch.add(
+                        id,
+                        new float[] {id},
+                        ByteBuffer.allocate(4).putInt(round).array());
+            }
+            assertThat(writer.upsert(points, batch).changed()).isEqualTo(80);
+        }
+    }
+
+    /** Repeats the operation until the migrations finish, and at least twice. */
+    private void runDuringMigrations(long seed, Runnable operation) throws InterruptedException {
+        AtomicInteger migrated = new AtomicInteger();
+        AtomicReference<Throwable> failure = new AtomicReference<>();
+        Thread migrator = new Thread(() -> {
+            try (GrapeClient adminClient = testNode.connect()) {
+                Random random = new Random(seed);
+                for (int i = 0; i < MIGRATIONS; i++) {
+                    int shard = random.nextInt(SHARDS);
+                    int groupId = 3 - adminClient.shards().table().groupOf(shard);
+                    adminClient.shards().move(shard, groupId);
+                    Wait.until(
+                            "shard " + shard + " to migrate",
+                            Duration.ofSeconds(60),
+                            () -> adminClient.shards().table().groupOf(shard) == groupId);
+                    migrated.incrementAndGet();
+                }
+            }
+        });
+        migrator.setUncaughtExceptionHandler((thread, thrown) -> failure.set(thrown));
+        migrator.start();
+        int iterations = 0;
+        while (migrator.isAlive() || iterations < 2) {
+            operation.run();
+            iterations++;
+        }
+        migrator.join();
+        assertThat(failure).hasNullValue();
+        assertThat(migrated).hasValue(MIGRATIONS);
+    }
+
+    private static List<Long> allIds() {
+        return LongStream.range(0, POINTS).boxed().toList();
+    }
+
+    @Test
+    void countsAreExact() throws InterruptedException {
+        CollectionClient collection = client.on(points);
+        runDuringMigrations(1, () -> {
+            assertThat(collection.count(Consistency.LINEARIZABLE).points()).isEqualTo(POINTS);
+            assertThat(collection.count(Consistency.LOCAL).points()).isEqualTo(POINTS);
+        });
+    }
+
+    @Test
+    void scrollReturnsEveryPointOnce() throws InterruptedException {
+        CollectionClient collection = client.on(points);
+        runDuringMigrations(
+                2,
+                () -> assertThat(collection.scroll(17, true, Consistency.LINEARIZABLE))
+                        .extracting(StoredPoint::idLow)
+                        .containsExactlyInAnyOrderElementsOf(allIds()));
+    }
+
+    @Test
+    void batchAndSingleSearchesReturnEveryPointOnce() throws InterruptedException {
+        float[][] queries = {{0}, {POINTS}};
+        runDuringMigrations(3, () -> {
+            for (SearchResult result : client.on(points).searchBatch(queries, POINTS, Consistency.LINEARIZABLE)) {
+                assertThat(result.hits()).extracting(SearchHit::id).containsExactlyInAnyOrderElementsOf(allIds());
+            }
+            assertThat(client.search(points, queries[0], POINTS, Consistency.LOCAL)
+                            .hits())
+                    .extracting(SearchHit::id)
+                    .containsExactlyElementsOf(allIds());
+        });
+    }
+
+    @Test
+    void getReturnsEveryPoint() throws InterruptedException {
+        long[] ids = LongStream.range(0, POINTS).toArray();
+        runDuringMigrations(
+                4,
+                () -> assertThat(client.get(points, ids, true, Consistency.LINEARIZABLE)
+                                .points())
+                        .allMatch(StoredPoint::isPresent)
+                        .extracting(StoredPoint::idLow)
+                        .containsExactlyElementsOf(allIds()));
+    }
+
+    /**
+     * Each round overwrites every point. Merged by shard epoch, the two groups' change feeds must list every round in
+     * order.
+     */
+    @Test
+    void changeFeedsContainEachWriteOnceInOrder() throws InterruptedException {
+        AtomicInteger round = new AtomicInteger(1);
+        runDuringMigrations(5, () -> write(client, round.incrementAndGet()));
+        Map<Long, List<ObservedWrite>> writesByPoint = new HashMap<>();
+        for (int groupId = 1; groupId <= 2; groupId++) {
+            collect(readChanges(groupId), writesByPoint);
+        }
+        List<Integer> expected = IntStream.rangeClosed(1, round.get()).boxed().toList();
+        for (long id = 0; id < POINTS; id++) {
+            List<ObservedWrite> writes = writesByPoint.get(id);
+            writes.sort(Comparator.comparingLong(ObservedWrite::shardEpoch).thenComparingLong(ObservedWrite::index));
+            assertThat(writes)
+                    .extracting(ObservedWrite::round)
+                    .as("rounds of point %d", id)
+                    .isEqualTo(expected);
+        }
+    }
+
+    /** A cutover batch is one entry in each log, but must produce one change per shard. */
+    @Test
+    void changeFeedReportsEveryShardOfCutoverBatch() {
+        ShardTable before = client.shards().table();
+        List<Integer> firstGroupShards = IntStream.range(0, SHARDS)
+                .filter(shard -> before.groupOf(shard) == 1)
+                .boxed()
+                .toList();
+        int from = firstGroupShards.size() >= SHARDS / 2 ? 1 : 2;
+        int to = 3 - from;
+        List<Integer> migrating = IntStream.range(0, SHARDS)
+                .filter(shard -> before.groupOf(shard) == from)
+                .boxed()
+                .toList();
+        migrating.forEach(shard -> client.shards().move(shard, to));
+        Wait.until("both feeds to report every migration", Duration.ofSeconds(60), () -> {
+            List<Change> sourceChanges = readChanges(from);
+            List<Change> destinationChanges = readChanges(to);
+            return migrating.stream().allMatch(shard -> {
+                long epoch = before.shardEpoch(shard) + 1;
+                return containsEvent(sourceChanges, Change.Kind.SHARD_LEFT, new Change.ShardMove(shard, epoch, to))
+                        && containsEvent(destinationChanges, Change.Kind.SHARD_CAME, new Change.ShardMove(shard, epoch, from));
+            });
+        });
+    }
+
+    private static boolean containsEvent(List<Change> log, Change.Kind kind, Change.ShardMove move) {
+        return log.stream().anyMatch(change -> change.kind() == kind && move.equals(change.move()));
+    }
+
+    /** Writes are ordered by shard epoch across owners, and by log index within one owner. */
+    private record ObservedWrite(long shardEpoch, long index, int round) {}
+
+    private List<Change> readChanges(int groupId) {
+        List<Change> changes = new ArrayList<>();
+        ChangeFeed feed = client.changes(new Position(groupId, 1));
+        for (List<Change> page = feed.poll(Duration.ZERO); !page.isEmpty(); page = feed.poll(Duration.ZERO)) {
+            changes.addAll(page);
+        }
+        return changes;
+    }
+
+    private void collect(List<Change> log, Map<Long, List<ObservedWrite>> writesByPoint) {
+        Map<Integer, Long> epochs = new HashMap<>();
+        for (Change change : log) {
+            if (change.move() != null) {
+                epochs.put(change.move().shard(), change.move().shardEpoch());
+            }
+            for (StoredPoint point : change.points()) {
+                int shard = client.shards().table().shardOf(points.id(), 0, point.idLow());
+                writesByPoint.computeIfAbsent(point.idLow(), id -> new ArrayList<>())
+                        .add(new ObservedWrite(
+                                epochs.getOrDefault(shard, 1L),
+                                change.position().index(),
+                                ByteBuffer.wrap(point.payload()).getInt()));
+            }
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GetResult;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.codecs.sbe.Metric;
+import io.grape.store.testing.Wait;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Migrates shards between the groups of one node during writes and searches, then verifies the data before and after
+ * a restart.
+ */
+class ShardMigrationTest {
+    private static final int SHARDS = 8;
+    private static final int POINTS = 400;
+
+    private final TestNode testNode;
+
+    ShardMigrationTest(@TempDir Path directory) {
+        testNode = new TestNode(directory, SHARDS, 2);
+    }
+
+    @Test
+    void acknowledgedWritesSurviveConcurrentMigrations() throws InterruptedException {
+        long[] acknowledged = new long[POINTS];
+        try (GrapeNode node = testNode.launchAndAwaitLeader();
+                GrapeClient client = testNode.connect()) {
+            assertThat(node.leaderNodeId()).isZero();
+            CollectionInfo points = client.createCollection("points", 1, Metric.EUCLIDEAN);
+            AtomicBoolean stop = new AtomicBoolean();
+            AtomicLong writes = new AtomicLong();
+            Thread writer = new Thread(() -> write(points, acknowledged, stop, writes));
+            writer.start();
+            Wait.until("ten writes", Duration.ofSeconds(60), () -> writes.get() >= 10);
+            for (int shard = 0; shard < SHARDS; shard++) {
+                migrate(client, shard, 3 - client.shards().table().groupOf(shard));
+                assertNoDuplicateHits(client, points);
+            }
+            migrate(client, 0, 3 - client.shards().table().groupOf(0));
+            stop.set(true);
+            writer.join();
+            assertAcknowledgedWrites(client, points, acknowledged);
+        }
+        try (GrapeNode node = testNode.launchAndAwaitLeader();
+                GrapeClient client = testNode.connect()) {
+            assertThat(node.leaderNodeId()).isZero();
+            assertAcknowledgedWrites(client, client.collection("points"), acknowledged);
+            assertThat(client.shards().table().epoch()).isEqualTo(1 + SHARDS + 1);
+        }
+    }
+
+    private static void migrate(GrapeClient client, int shard, int groupId) {
+        client.shards().move(shard, groupId);
+        Wait.until(
+                "shard " + shard + " to migrate",
+                Duration.ofSeconds(60),
+                () -> client.shards().table().groupOf(shard) == groupId);
+    }
+
+    /** Each round overwrites every point, with the round number as the payload. */
+    private void write(CollectionInfo points, long[] acknowledged, AtomicBoolean stop, AtomicLong writes) {
+        try (GrapeClient client = testNode.connect()) {
+            for (long round = 1; !stop.get() || round == 1; round++) {
+                for (int from = 0; from < POINTS; from += 20) {
+                    PointBatch batch = new PointBatch(1);
+                    for (int id = from; id < from + 20; id++) {
+                        batch.add(id, new float[] {id}, Long.toString(round).getBytes(StandardCharsets.US_ASCII));
+                    }
+                    client.upsert(points, batch);
+                    for (int id = from; id < from + 20; id++) {
+                        acknowledged[id] = round;
+                    }
+                    writes.incrementAndGet();
+                }
+            }
+        }
+    }
+
+    /** A search must return each point at most once. The client retries searches that overlap an ownership change. */
+    private static void assertNoDuplicateHits(GrapeClient client, CollectionInfo points) {
+        assertThat(client.search(points, new float[] {200}, POINTS, Consistency.LOCAL)
+                        .hits())
+                .extracting(hit -> hit.id())
+                .doesNotHaveDuplicates();
+    }
+
+    private static void assertAcknowledgedWrites(GrapeClient client, CollectionInfo points, long[] acknowledged) {
+        long[] ids = LongStream.range(0, POINTS).toArray();
+        GetResult result = client.get(points, ids, true, Consistency.LINEARIZABLE);
+        for (int id = 0; id < POINTS; id++) {
+            assertThat(result.points().get(id).isPresent()).as("point %d", id).isTrue();
+            assertThat(result.points().get(id).payload())
+                    .as("point %d", id)
+                    .isEqualTo(Long.toString(acknowledged[id]).getBytes(StandardCharsets.US_ASCII));
+        }
+        assertThat(client.search(points, new float[] {200}, POINTS, Consistency.LINEARIZABLE)
+                        .hits())
+                .extracting(hit -> hit.id())
+                .hasSize(POINTS)
+                .doesNotHaveDuplicates();
+    }
+}

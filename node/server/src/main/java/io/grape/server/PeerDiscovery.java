@@ -1,0 +1,151 @@
+package io.grape.server;
+
+import io.grape.cluster.MemberConfig;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.NodeAddressesDecoder;
+import io.grape.codecs.sbe.NodeAddressesEncoder;
+import io.grape.platform.HotPath;
+import io.grape.raft.core.RaftGroup;
+import io.grape.raft.pipeline.GroupTable;
+import io.grape.raft.pipeline.PeerSender;
+import io.grape.transport.Peer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Discovers the addresses of peers that are missing from the configuration and the local metadata.
+ *
+ * <p>A node that is joining, or that was down while others joined, may receive entries from a leader whose address it
+ * does not have. It cannot respond, so it would never replicate the metadata that contains the address. To break this
+ * cycle, the known peers are queried while any group has an unknown leader or the metadata group remains leaderless.
+ *
+ * <p>Confined to the pipeline thread.
+ */
+public final class PeerDiscovery {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerDiscovery.class);
+    private static final long QUERY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /**
+     * Longer than an election. Peer authentication drops an unknown leader's messages, so its group appears
+     * leaderless.
+     */
+    private static final long LEADERLESS_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private final int nodeId;
+    private final ClusterNodes nodes;
+    private final IntSupplier[] leaders;
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final NodeAddressesEncoder encoder = new NodeAddressesEncoder();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final NodeAddressesDecoder decoder = new NodeAddressesDecoder();
+    private final LongSupplier leaderChanges;
+
+    /** The leader change count and peer list at the last check that found no unknown leader. */
+    private long checkedLeaderChanges = -1;
+
+    private List<Peer> checkedPeers = List.of();
+    private long leaderLastSeenNs;
+    private long lastCheckNs;
+
+    /**
+     * @param nodeId local node id
+     * @param nodes the known cluster nodes
+     * @param leaders each group's leader or {@link RaftGroup#NO_NODE}, metadata group first
+     * @param leaderChanges counter that increases when any leader changes
+     * @param nowNs current monotonic time
+     */
+    PeerDiscovery(int nodeId, ClusterNodes nodes, List<IntSupplier> leaders, LongSupplier leaderChanges, long nowNs) {
+        this.leaderChanges = leaderChanges;
+        this.nodeId = nodeId;
+        this.nodes = nodes;
+        this.leaders = leaders.toArray(IntSupplier[]::new);
+        this.leaderLastSeenNs = nowNs;
+        this.lastCheckNs = nowNs;
+    }
+
+    /** Creates an instance for the given groups, the first of which must be the metadata group. */
+    public static PeerDiscovery of(int nodeId, ClusterNodes nodes, GroupTable groups, long nowNs) {
+        List<IntSupplier> leaders = IntStream.range(0, groups.count())
+                .<IntSupplier>mapToObj(slot -> groups.at(slot).status()::leaderNodeId)
+                .toList();
+        return new PeerDiscovery(nodeId, nodes, leaders, groups::leaderChanges, nowNs);
+    }
+
+    /** Returns the peers whose addresses are known. */
+    List<Peer> peers() {
+        return nodes.peers();
+    }
+
+    /** Sends address queries if they are needed and due. Returns the number sent. */
+    @HotPath
+    int queryIfDue(PeerSender peers, long nowNs) {
+        if (nowNs - lastCheckNs < QUERY_INTERVAL_NS) {
+            return 0;
+        }
+        lastCheckNs = nowNs;
+        leaderLastSeenNs = leaders[0].getAsInt() == RaftGroup.NO_NODE ? leaderLastSeenNs : nowNs;
+        return nowNs - leaderLastSeenNs >= LEADERLESS_TIMEOUT_NS || hasUnknownLeader() ? sendToAll(peers) : 0;
+    }
+
+    @HotPath
+    private boolean hasUnknownLeader() {
+        List<Peer> peers = nodes.peers();
+        if (leaderChanges.getAsLong() == checkedLeaderChanges && peers.equals(checkedPeers)) {
+            return false;
+        }
+        for (IntSupplier leaderSupplier : leaders) {
+            int leader = leaderSupplier.getAsInt();
+            if (leader != RaftGroup.NO_NODE && leader != nodeId && !nodes.isPeer(leader)) {
+                return true;
+            }
+        }
+        checkedLeaderChanges = leaderChanges.getAsLong();
+        checkedPeers = peers;
+        return false;
+    }
+
+    private int sendToAll(PeerSender peers) {
+        int length = encode(List.of());
+        int sent = 0;
+        for (Peer peer : nodes.peers()) {
+            sent += peers.send(peer.nodeId(), buffer, 0, length) ? 1 : 0;
+        }
+        return sent;
+    }
+
+    private int encode(List<MemberConfig> members) {
+        NodeAddressesEncoder.NodesEncoder nodesEncoder = encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
+                .sourceNodeId(nodeId)
+                .nodesCount(members.size());
+        for (MemberConfig member : members) {
+            nodesEncoder.next().nodeId(member.nodeId()).endpoint(member.endpoint());
+        }
+        return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
+    }
+
+    /** Handles a validated query (an empty node list) or response. Known addresses are never overwritten. */
+    void onMessage(PeerSender peers, DirectBuffer message, int offset) {
+        decoder.wrapAndApplyHeader(message, offset, header);
+        int source = decoder.sourceNodeId();
+        Map<Integer, String> endpoints = new TreeMap<>();
+        for (NodeAddressesDecoder.NodesDecoder node : decoder.nodes()) {
+            endpoints.put(node.nodeId(), node.endpoint());
+        }
+        if (endpoints.isEmpty()) {
+            peers.send(source, buffer, 0, encode(nodes.members()));
+        } else if (nodes.addDiscovered(endpoints)) {
+            LOG.info("Peers discovered: from={} nodes={}", source, endpoints);
+        }
+    }
+}

@@ -1,0 +1,239 @@
+package io.grape.server.http;
+
+import io.grape.server.metrics.GroupView;
+import io.grape.server.metrics.ShardView;
+import io.grape.server.metrics.ShardView.Migration;
+import io.grape.shards.ShardGroup;
+import io.grape.shards.ShardTable;
+import io.grape.shards.health.ClusterHealth;
+import io.grape.shards.health.ShardHealth;
+import io.grape.shards.load.ShardLoad;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+
+/** Renders the JSON probes and status pages from this node's view of the cluster. Thread-safe. */
+final class StatusPages {
+    private static final Pattern TOP_PARAMETER = Pattern.compile("(?:.*&)?top=([0-9]{1,4})(?:&.*)?");
+    private static final int DEFAULT_TOP = 20;
+    private static final int MAX_TOP = 100;
+
+    private final int nodeId;
+    private final NodeHealth health;
+    private final Supplier<@Nullable ShardView> shards;
+
+    StatusPages(int nodeId, NodeHealth health, Supplier<@Nullable ShardView> shards) {
+        this.nodeId = nodeId;
+        this.health = health;
+        this.shards = shards;
+    }
+
+    int liveness(String subPath, String query, JsonGenerator json) {
+        return writeProbe(json, health.livenessFailures());
+    }
+
+    int readiness(String subPath, String query, JsonGenerator json) {
+        return writeProbe(json, health.readinessFailures());
+    }
+
+    int startup(String subPath, String query, JsonGenerator json) {
+        return writeProbe(json, health.hasStarted() ? List.of() : List.of("the node is starting"));
+    }
+
+    private int writeProbe(JsonGenerator json, List<String> reasons) {
+        json.writeStartObject();
+        json.writeNumberProperty("node", nodeId);
+        json.writeStringProperty("status", reasons.isEmpty() ? "ok" : "unavailable");
+        JsonPage.writeStringArray(json, "reasons", reasons);
+        json.writeEndObject();
+        return reasons.isEmpty() ? JsonPage.OK : JsonPage.UNAVAILABLE;
+    }
+
+    int cluster(String subPath, String query, JsonGenerator json) {
+        ShardView view = shards.get();
+        List<String> reasons = health.readinessFailures();
+        json.writeStartObject();
+        json.writeNumberProperty("node", nodeId);
+        json.writeStringProperty("health", clusterHealth(view, reasons).name().toLowerCase(Locale.ROOT));
+        JsonPage.writeStringArray(json, "reasons", reasons);
+        json.writeNumberProperty("tableEpoch", view == null ? 0 : view.table().epoch());
+        json.writeArrayPropertyStart("groups");
+        for (GroupView group : health.groups()) {
+            json.writeStartObject();
+            json.writeNumberProperty("group", group.groupId());
+            json.writeNumberProperty("leader", group.status().leaderNodeId());
+            json.writeNumberProperty("term", group.status().term());
+            json.writeNumberProperty("lastIndex", group.status().lastIndex());
+            json.writeNumberProperty("commitIndex", group.status().commitIndex());
+            json.writeNumberProperty("appliedIndex", group.appliedIndex().getAsLong());
+            json.writeNumberProperty("points", group.state().catalog().points());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+        return JsonPage.OK;
+    }
+
+    /** Returns the worst locally known health. A node that is not ready counts as degraded. */
+    private ClusterHealth clusterHealth(@Nullable ShardView view, List<String> reasons) {
+        List<ShardHealth> states = new ArrayList<>();
+        states.add(reasons.isEmpty() ? ShardHealth.OK : ShardHealth.DEGRADED);
+        if (view == null || health.groups().stream().anyMatch(group -> !group.hasLeader())) {
+            states.add(ShardHealth.UNAVAILABLE);
+        }
+        for (int shard = 0; view != null && shard < view.table().shardCount(); shard++) {
+            states.add(view.health(shard));
+        }
+        return ClusterHealth.of(states);
+    }
+
+    int shards(String subPath, String query, JsonGenerator json) {
+        ShardView view = shards.get();
+        if (view == null) {
+            return writeStartingError(json);
+        }
+        ShardTable table = view.table();
+        json.writeStartObject();
+        json.writeNumberProperty("epoch", table.epoch());
+        json.writeArrayPropertyStart("groups");
+        for (ShardGroup group : table.groups()) {
+            json.writeStartObject();
+            json.writeNumberProperty("group", group.groupId());
+            json.writeNumberProperty("leader", table.leaderOf(group.groupId()));
+            json.writeArrayPropertyStart("members");
+            group.members().forEach(member -> json.writeNumber(member));
+            json.writeEndArray();
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeArrayPropertyStart("shards");
+        for (int shard = 0; shard < table.shardCount(); shard++) {
+            shard(json, view, table, shard);
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+        return JsonPage.OK;
+    }
+
+    int shard(String subPath, String query, JsonGenerator json) {
+        ShardView view = shards.get();
+        if (view == null) {
+            return writeStartingError(json);
+        }
+        ShardTable table = view.table();
+        int shard = subPath.matches("[0-9]{1,6}") ? Integer.parseInt(subPath) : -1;
+        if (shard < 0 || shard >= table.shardCount()) {
+            json.writeStartObject();
+            json.writeStringProperty("error", "shard id must be between 0 and " + (table.shardCount() - 1));
+            json.writeEndObject();
+            return JsonPage.NOT_FOUND;
+        }
+        shard(json, view, table, shard);
+        return JsonPage.OK;
+    }
+
+    private static void shard(JsonGenerator json, ShardView view, ShardTable table, int shard) {
+        json.writeStartObject();
+        json.writeNumberProperty("shard", shard);
+        json.writeNumberProperty("group", table.groupOf(shard));
+        json.writeNumberProperty("epoch", table.shardEpoch(shard));
+        json.writeStringProperty("health", view.health(shard).name().toLowerCase(Locale.ROOT));
+        ShardView.Contents contents = view.contents(shard);
+        ShardLoad load = view.load(shard);
+        if (!load.isEmpty()) {
+            json.writeNumberProperty("rows", load.rows());
+            json.writeNumberProperty("deletedRows", load.deletedRows());
+        }
+        if (contents != null) {
+            if (load.isEmpty()) {
+                json.writeNumberProperty("rows", contents.rows());
+            }
+            json.writeNumberProperty("bytes", contents.bytes());
+            json.writeNumberProperty("bytesAtIndex", contents.index());
+        }
+        if (!load.isEmpty()) {
+            if (contents == null) {
+                json.writeNumberProperty("bytes", load.storedBytes());
+            }
+            writeRates(json, "tenSeconds", load.shortTerm());
+            writeRates(json, "fiveMinutes", load.longTerm());
+        }
+        json.writeEndObject();
+    }
+
+    private static void writeRates(JsonGenerator json, String window, ShardLoad.Rates rates) {
+        json.writeObjectPropertyStart(window);
+        json.writeNumberProperty("readsPerSecond", rates.reads());
+        json.writeNumberProperty("writesPerSecond", rates.writes());
+        json.writeNumberProperty("bytesPerSecond", rates.bytes());
+        json.writeNumberProperty("cpuNsPerSecond", rates.cpuNs());
+        json.writeEndObject();
+    }
+
+    int migrations(String subPath, String query, JsonGenerator json) {
+        ShardView view = shards.get();
+        if (view == null) {
+            return writeStartingError(json);
+        }
+        json.writeStartObject();
+        json.writeArrayPropertyStart("migrations");
+        for (Migration migration : view.migrations()) {
+            json.writeStartObject();
+            json.writeNumberProperty("migration", migration.id());
+            json.writeNumberProperty("shard", migration.shard());
+            json.writeNumberProperty("source", migration.source());
+            json.writeNumberProperty("destination", migration.destination());
+            json.writeStringProperty("phase", migration.phase());
+            json.writeStringProperty("outcome", migration.outcome());
+            json.writeNumberProperty("bytes", migration.bytes());
+            json.writeNumberProperty("sealedNs", migration.sealedNs());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+        return JsonPage.OK;
+    }
+
+    int busiestShards(String subPath, String query, JsonGenerator json) {
+        ShardView view = shards.get();
+        if (view == null) {
+            return writeStartingError(json);
+        }
+        Matcher top = TOP_PARAMETER.matcher(query);
+        int limit = Math.min(MAX_TOP, top.matches() ? Integer.parseInt(top.group(1)) : DEFAULT_TOP);
+        json.writeStartObject();
+        json.writeArrayPropertyStart("shards");
+        for (ShardLoad load : view.busiest(limit)) {
+            json.writeStartObject();
+            json.writeNumberProperty("shard", load.shard());
+            json.writeNumberProperty("group", load.groupId());
+            json.writeNumberProperty("readsPerSecond", load.shortTerm().reads());
+            json.writeNumberProperty("writesPerSecond", load.shortTerm().writes());
+            json.writeNumberProperty("bytesPerSecond", load.shortTerm().bytes());
+            json.writeNumberProperty("cpuNsPerSecond", load.shortTerm().cpuNs());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+        return JsonPage.OK;
+    }
+
+    static int notFound(JsonGenerator json) {
+        json.writeStartObject();
+        json.writeStringProperty("error", "not found; available paths: " + HttpEndpoint.PATHS);
+        json.writeEndObject();
+        return JsonPage.NOT_FOUND;
+    }
+
+    private static int writeStartingError(JsonGenerator json) {
+        json.writeStartObject();
+        json.writeStringProperty("error", "the node is starting");
+        json.writeEndObject();
+        return JsonPage.UNAVAILABLE;
+    }
+}

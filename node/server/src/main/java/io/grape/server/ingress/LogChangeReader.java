@@ -1,0 +1,152 @@
+package io.grape.server.ingress;
+
+import io.grape.codecs.sbe.ChangesReplyEncoder;
+import io.grape.codecs.sbe.EntryType;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.ReadChangesDecoder;
+import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.raft.journal.GroupLog;
+import io.grape.server.session.ReplyPublisher;
+import io.grape.store.group.OwnedShards;
+import io.grape.store.state.AppliedEffects;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.agrona.ExpandableArrayBuffer;
+
+/**
+ * Serves a group's change feed from the journal. The feed consists of the applied entries that modified state.
+ *
+ * <p>Runs on the thread that owns and compacts the log, so an entry cannot be removed while it is being copied. The
+ * work per request is bounded by {@link #MAX_PAGE_BYTES} and {@link #MAX_ENTRIES}. The writer's session id, client id
+ * and sequence number are zeroed in each frame.
+ */
+public final class LogChangeReader implements ChangeReader {
+    static final int MAX_PAGE_BYTES = 64 * 1024;
+    static final int MAX_ENTRIES = 4096;
+
+    private static final int IDENTITY_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
+    /** Covers sessionId, correlationId, clientId, sequence and acknowledgedThrough. */
+    private static final int IDENTITY_LENGTH = UpsertEncoder.acknowledgedThroughEncodingOffset() + Long.BYTES;
+
+    private final GroupLog log;
+    private final AppliedEffects effects;
+    private final LongSupplier appliedIndex;
+    private final Page page;
+
+    /** Scratch buffers for one response. Shared by all groups of a journal, which are read by the same thread. */
+    public static final class Page {
+        private final ExpandableArrayBuffer reply = new ExpandableArrayBuffer(4096);
+        private final ExpandableArrayBuffer frames = new ExpandableArrayBuffer(4096);
+        private final long[] indices = new long[MAX_ENTRIES + OwnedShards.MAX_COMMANDS_PER_ENTRY];
+        private final int[] lengths = new int[MAX_ENTRIES + OwnedShards.MAX_COMMANDS_PER_ENTRY];
+        private final MessageHeaderDecoder frameHeader = new MessageHeaderDecoder();
+        private final GroupMigrationCommandDecoder command = new GroupMigrationCommandDecoder();
+        private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+        private final ChangesReplyEncoder changes = new ChangesReplyEncoder();
+        private int count;
+        private int bytes;
+
+        /** Returns false for migration commands, which do not originate from a client. */
+        private boolean isClientRequest(int offset) {
+            return frameHeader.wrap(frames, offset).templateId() != GroupMigrationCommandDecoder.TEMPLATE_ID;
+        }
+
+        /** Adds one change for a client request, or one per moved shard for a migration entry. */
+        private void add(long index, int length, Set<Integer> movedShards) {
+            if (isClientRequest(bytes)) {
+                addChange(index, bytes, length);
+                return;
+            }
+            Set<Integer> remainingShards = new HashSet<>(movedShards);
+            int end = bytes + length;
+            for (int offset = bytes; offset < end; ) {
+                int shard = command.wrapAndApplyHeader(frames, offset, frameHeader).shard();
+                int commandLength = MessageHeaderDecoder.ENCODED_LENGTH + frameHeader.blockLength();
+                // Skip duplicate commands for shards that had already moved.
+                if (remainingShards.remove(shard)) {
+                    addChange(index, offset, commandLength);
+                }
+                offset += commandLength;
+            }
+        }
+
+        private void addChange(long index, int offset, int length) {
+            if (offset != bytes) {
+                frames.putBytes(bytes, frames, offset, length);
+            }
+            indices[count] = index;
+            lengths[count] = length;
+            bytes += length;
+            count++;
+        }
+    }
+
+    /**
+     * @param log the group's log; {@link #read} must be called on its owning thread
+     * @param effects records which entries modified state
+     * @param appliedIndex supplies the last applied index
+     * @param page scratch buffers shared by the journal's groups
+     */
+    public LogChangeReader(GroupLog log, AppliedEffects effects, LongSupplier appliedIndex, Page page) {
+        this.log = log;
+        this.effects = effects;
+        this.appliedIndex = appliedIndex;
+        this.page = page;
+    }
+
+    @Override
+    public ErrorCode read(ReadChangesDecoder request, ReplyPublisher replies) {
+        long fromIndex = request.fromIndex();
+        long applied = appliedIndex.getAsLong();
+        if (fromIndex < 1 || request.maxBytes() < 0) {
+            return ErrorCode.MALFORMED_MESSAGE;
+        }
+        if (fromIndex > applied + 1) {
+            return ErrorCode.POSITION_NOT_REACHED;
+        }
+        if (fromIndex <= applied && fromIndex < Math.max(log.firstIndex(), effects.firstAvailableIndex(applied))) {
+            return ErrorCode.COMPACTED;
+        }
+        long next = collect(fromIndex, applied, Math.min(request.maxBytes(), MAX_PAGE_BYTES));
+        ChangesReplyEncoder.ChangesEncoder changesEncoder = page.changes
+                .wrapAndApplyHeader(page.reply, 0, page.header)
+                .sessionId(request.sessionId())
+                .correlationId(request.correlationId())
+                .groupId(log.groupId())
+                .index(applied)
+                .nextIndex(next)
+                .changesCount(page.count);
+        for (int i = 0; i < page.count; i++) {
+            changesEncoder.next().index(page.indices[i]).length(page.lengths[i]);
+        }
+        page.changes.putFrames(page.frames, 0, page.bytes);
+        replies.send(
+                request.sessionId(), page.reply, MessageHeaderEncoder.ENCODED_LENGTH + page.changes.encodedLength());
+        return ErrorCode.OK;
+    }
+
+    /** Fills the page and returns the index at which the next read should start. */
+    private long collect(long fromIndex, long applied, int maxBytes) {
+        page.count = 0;
+        page.bytes = 0;
+        long end = Math.min(applied, fromIndex + MAX_ENTRIES - 1);
+        for (long index = fromIndex; index <= end; index++) {
+            if (log.entryTypeAt(index) == EntryType.COMMAND.value() && effects.hadEffect(index)) {
+                int length = log.payloadLengthAt(index);
+                if (page.count > 0 && (page.bytes + length > maxBytes || page.count >= MAX_ENTRIES)) {
+                    return index;
+                }
+                log.copyPayload(index, page.frames, page.bytes);
+                if (page.isClientRequest(page.bytes)) {
+                    page.frames.setMemory(page.bytes + IDENTITY_OFFSET, IDENTITY_LENGTH, (byte) 0);
+                }
+                page.add(index, length, effects.migratedShards(index));
+            }
+        }
+        return end + 1;
+    }
+}

@@ -1,0 +1,250 @@
+package io.grape.server.ingress;
+
+import io.grape.cluster.AdminRequests;
+import io.grape.cluster.migration.MigrationRequester;
+import io.grape.cluster.rebalance.RebalanceRequestHandler;
+import io.grape.codecs.HandlerRegistry;
+import io.grape.codecs.Operation;
+import io.grape.codecs.RequestField;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.SessionCloseDecoder;
+import io.grape.codecs.sbe.SessionConnectDecoder;
+import io.grape.codecs.sbe.SessionKeepAliveDecoder;
+import io.grape.platform.HotPath;
+import io.grape.raft.pipeline.ReadConsistency;
+import io.grape.raft.pipeline.InboundRing;
+import io.grape.server.metrics.RoutingMetrics;
+import io.grape.server.metrics.RequestMetrics;
+import io.grape.server.session.ErrorMessages;
+import io.grape.server.session.ReplyPublisher;
+import io.grape.server.session.SessionManager;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.state.WriteValidator;
+import java.nio.ByteOrder;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authorizes and routes validated client frames, and responds with an error if a request cannot be dispatched.
+ * Confined to the ingress thread.
+ *
+ * <p>Every request starts with its session id and correlation id, so it can be rejected without a type-specific
+ * decoder.
+ */
+final class RequestDispatcher {
+    static final int SESSION_ID_OFFSET = 0;
+    static final int CORRELATION_ID_OFFSET = Long.BYTES;
+
+    private final SessionManager sessions;
+    private final ReplyPublisher replies;
+    private final InboundRing ring;
+    private final HostedGroups groups;
+    private final WriteValidator writeValidator;
+    private final GroupResolver groupResolver;
+    private final RequestMetrics requestMetrics;
+    private final HandlerRegistry<InlineHandler> inlineHandlers;
+    private final RequestView request = new RequestView();
+
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final SessionConnectDecoder connect = new SessionConnectDecoder();
+
+    private final RoutingMetrics routingMetrics = new RoutingMetrics();
+    private volatile long unknownSessions;
+    private long reads;
+
+    /**
+     * The handlers of admin requests.
+     *
+     * @param migrations handles single-shard migrations
+     * @param rebalance handles rebalance requests
+     * @param admin handles replica placement requests
+     */
+    record AdminHandlers(MigrationRequester migrations, RebalanceRequestHandler rebalance, AdminRequests admin) {
+        static final AdminHandlers NONE = new AdminHandlers(MigrationRequester.NONE, RebalanceRequestHandler.NONE, AdminRequests.NONE);
+    }
+
+    RequestDispatcher(
+            SessionManager sessions,
+            ReplyPublisher replies,
+            InboundRing ring,
+            HostedGroups groups,
+            IngressContext context,
+            AdminHandlers adminHandlers) {
+        this.sessions = sessions;
+        this.replies = replies;
+        this.ring = ring;
+        this.groups = groups;
+        this.writeValidator = new WriteValidator(context.limits(), context.maxInFlightBytes());
+        this.groupResolver = new GroupResolver(groups.router());
+        this.requestMetrics = sessions.requestMetrics();
+        this.inlineHandlers = InlineHandlers.create(context.changeReaders(), adminHandlers, replies);
+    }
+
+    /** Handles a frame that has passed structural validation. */
+    @HotPath
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
+    void onFrame(DirectBuffer message, int offset, int length, long nowNs) {
+        header.wrap(message, offset);
+        int bodyOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH;
+        int templateId = header.templateId();
+        if (templateId == SessionConnectDecoder.TEMPLATE_ID) {
+            sessions.onConnect(connect.wrapAndApplyHeader(message, offset, header), nowNs);
+            return;
+        }
+        long sessionId = message.getLong(bodyOffset + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
+        if (!sessions.onActivity(sessionId, nowNs)) {
+            unknownSessions++;
+            return;
+        }
+        switch (templateId) {
+            case SessionKeepAliveDecoder.TEMPLATE_ID -> {
+                return;
+            }
+            case SessionCloseDecoder.TEMPLATE_ID -> {
+                sessions.onClose(sessionId);
+                return;
+            }
+            default -> onRequest(templateId, sessionId, message, offset, length, nowNs);
+        }
+    }
+
+    /** Returns the routing outcome counters for sharded requests. */
+    RoutingMetrics routingMetrics() {
+        return routingMetrics;
+    }
+
+    /**
+     * Rejects an invalid frame if it is long enough to identify the session and request.
+     *
+     * @param code the validation error
+     */
+    void onInvalidFrame(DirectBuffer message, int offset, int length, ErrorCode code) {
+        int bodyOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH;
+        if (length < MessageHeaderDecoder.ENCODED_LENGTH + 2 * Long.BYTES) {
+            return;
+        }
+        long sessionId = message.getLong(bodyOffset + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
+        long correlationId = message.getLong(bodyOffset + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
+        replies.rejected(sessionId, correlationId, code);
+    }
+
+    @HotPath
+    private void onRequest(int templateId, long sessionId, DirectBuffer message, int offset, int length, long nowNs) {
+        long correlationId = message.getLong(
+                offset + MessageHeaderDecoder.ENCODED_LENGTH + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
+        requestMetrics.onRequest(templateId, sessionId, correlationId, length, nowNs);
+        if (!sessions.allows(sessionId, templateId)) {
+            replies.rejected(sessionId, correlationId, ErrorCode.FORBIDDEN);
+            return;
+        }
+        if (!request.tryWrap(message, offset, length)) {
+            reject(sessionId, correlationId, groups.metadata(), ErrorCode.UNSUPPORTED_VERSION);
+            return;
+        }
+        int groupId = groupResolver.groupOf(request);
+        HostedGroup group = groups.get(groupId);
+        ErrorCode code;
+        if (group == null) {
+            code = groupId == GroupResolver.AMBIGUOUS ? ErrorCode.NOT_OWNER : ErrorCode.NOT_LEADER;
+        } else {
+            code = dispatch(group);
+        }
+        if (request.operation().routing().isSharded()) {
+            routingMetrics.record(code);
+        }
+        if (code != ErrorCode.OK) {
+            reject(sessionId, correlationId, group, code);
+        }
+    }
+
+    @HotPath
+    private void reject(long sessionId, long correlationId, @Nullable HostedGroup group, ErrorCode code) {
+        int leader = group == null ? -1 : group.status().leaderNodeId();
+        replies.rejected(sessionId, correlationId, code, leader, ErrorMessages.text(code));
+    }
+
+    @HotPath
+    private ErrorCode dispatch(HostedGroup group) {
+        Operation operation = request.operation();
+        boolean isSharded = operation.routing().isSharded();
+        if (isSharded && group.groupId() == HostedGroups.METADATA) {
+            return ErrorCode.NOT_OWNER;
+        }
+        boolean accessesData = isSharded || operation.routing() == Operation.Routing.DATA_GROUP;
+        if (accessesData && !groups.mayServe(group.groupId()) && !group.status().isLeader()) {
+            // This node is not a member of the group, so its local replica is stale or empty.
+            return ErrorCode.NOT_LEADER;
+        }
+        return switch (operation.kind()) {
+            case WRITE -> proposeWrite(group);
+            case READ -> submitRead(group);
+            case INLINE -> {
+                if (accessesData) {
+                    reads++;
+                }
+                yield inlineHandlers.get(operation).execute(request, group);
+            }
+        };
+    }
+
+    @HotPath
+    private ErrorCode proposeWrite(HostedGroup group) {
+        if (!group.status().isLeader()) {
+            return ErrorCode.NOT_LEADER;
+        }
+        // Validation reads local state, so a new leader must first apply the entries of earlier terms.
+        if (group.appliedIndex().getAsLong() < group.status().readyIndex()) {
+            return ErrorCode.BACK_PRESSURE;
+        }
+        ErrorCode code = writeValidator.validate(request, group.state());
+        if (code == ErrorCode.UNKNOWN_COLLECTION && groups.isCollectionPropagating(group, request.collectionId())) {
+            return ErrorCode.BACK_PRESSURE;
+        }
+        if (code != ErrorCode.OK) {
+            return code;
+        }
+        boolean accepted = ring.offerProposal(group.groupId(), request.sessionId(), request.correlationId(), request.buffer(), request.offset(), request.length());
+        return accepted ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
+    }
+
+    @HotPath
+    private ErrorCode submitRead(HostedGroup group) {
+        if (!request.has(RequestField.CONSISTENCY)) {
+            return offerRead(group, ReadConsistency.LOCAL, 0);
+        }
+        int consistency;
+        switch (request.consistency()) {
+            case LINEARIZABLE -> consistency = ReadConsistency.LINEARIZABLE;
+            case AT_LEAST_POSITION -> consistency = ReadConsistency.AT_LEAST_INDEX;
+            case LOCAL -> consistency = ReadConsistency.LOCAL;
+            default -> {
+                return ErrorCode.MALFORMED_MESSAGE;
+            }
+        }
+        reads++;
+        return offerRead(group, consistency, request.minPosition());
+    }
+
+    @HotPath
+    private ErrorCode offerRead(HostedGroup group, int consistency, long minPosition) {
+        boolean accepted = ring.offerRead(group.groupId(), request.sessionId(), request.correlationId(), consistency, minPosition, request.buffer(), request.offset(), request.length());
+        return accepted ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
+    }
+
+    /**
+     * Returns the number of reads of points, collections and changes. Excludes status and route queries, which all
+     * clients send periodically.
+     */
+    @HotPath
+    long reads() {
+        return reads;
+    }
+
+    /** Returns the number of frames dropped because their session is unknown. The sender times out and reconnects. */
+    long unknownSessions() {
+        return unknownSessions;
+    }
+}

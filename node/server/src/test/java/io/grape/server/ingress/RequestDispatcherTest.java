@@ -1,0 +1,154 @@
+package io.grape.server.ingress;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import io.grape.cluster.MemberConfig;
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.codecs.sbe.Consistency;
+import io.grape.codecs.sbe.ListCollectionsEncoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.SessionConnectEncoder;
+import io.grape.codecs.sbe.StatusEncoder;
+import io.grape.raft.pipeline.GroupStatus;
+import io.grape.raft.pipeline.InboundRing;
+import io.grape.server.session.ReplyPublisher;
+import io.grape.server.session.SessionManager;
+import io.grape.server.session.SessionPolicy;
+import io.grape.server.session.SessionRegistry;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.table.InitialShardTable;
+import io.grape.store.config.NodeLimits;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.query.NodeIdentity;
+import io.grape.store.query.QueryAgent;
+import io.grape.store.query.QueryContext;
+import io.grape.store.state.PlaceholderStore;
+import io.grape.store.state.StateMachine;
+import io.grape.store.state.WriteValidator;
+import io.grape.transport.ClientEgress;
+import io.grape.transport.MessageHandler;
+import io.grape.transport.NodeStreams;
+import io.grape.transport.SendOutcome;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
+import org.junit.jupiter.api.Test;
+
+class RequestDispatcherTest {
+    private static final long SESSION = 7;
+
+    private final UnsafeBuffer frame = new UnsafeBuffer(new byte[256]);
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final SessionRegistry registry = new SessionRegistry();
+    private final ReplyPublisher replies = new ReplyPublisher(registry, HostedGroups.METADATA);
+    private final ShardRouter router = new ShardRouter(InitialShardTable.of(16, 1, List.of(0)));
+    private final StateMachine state = new StateMachine(PlaceholderStore::create, replies, 16, 4, new ClusterState(router));
+    private final HostedGroups groups = new HostedGroups(
+            List.of(new HostedGroup(HostedGroups.METADATA, state, () -> 0, new GroupStatus())), router);
+    private final SessionManager sessions = new SessionManager(
+            new StubStreams(),
+            registry,
+            groups,
+            () -> List.of(new MemberConfig(0, "a:1")),
+            NodeLimits.defaults(),
+            0,
+            SessionPolicy.unauthenticated(() -> SESSION));
+    private final RequestDispatcher dispatcher = new RequestDispatcher(
+            sessions,
+            replies,
+            new InboundRing(8, 4096),
+            groups,
+            new IngressContext(NodeLimits.defaults(), 1 << 20, 600_000),
+            RequestDispatcher.AdminHandlers.NONE);
+
+    /** A transport with one client that accepts every message. */
+    private static final class StubStreams implements NodeStreams, ClientEgress {
+        @Override
+        public int pollRaft(MessageHandler handler, int limit) {
+            return 0;
+        }
+
+        @Override
+        public int pollIngress(MessageHandler handler, int limit) {
+            return 0;
+        }
+
+        @Override
+        public int doSendWork() {
+            return 0;
+        }
+
+        @Override
+        public ClientEgress openEgress(String channel, int streamId) {
+            return this;
+        }
+
+        @Override
+        public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
+            return SendOutcome.SENT;
+        }
+
+        @Override
+        public boolean isConnected() {
+            return true;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    /**
+     * Clients poll every node's status once per second. Counting that would make idle followers appear to be serving
+     * reads.
+     */
+    @Test
+    void statusRequestIsNotCountedAsRead() {
+        dispatch(new SessionConnectEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .correlationId(1)
+                .clientId(1)
+                .protocolVersion(1)
+                .responseStreamId(7)
+                .responseChannel("aeron:udp?endpoint=localhost:1")
+                .putCredentials(new byte[0], 0, 0)
+                .encodedLength());
+        sessions.doWork(0);
+
+        dispatch(new StatusEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .sessionId(SESSION)
+                .groupId(HostedGroups.METADATA)
+                .encodedLength());
+        assertThat(dispatcher.reads()).isZero();
+
+        dispatch(new ListCollectionsEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .sessionId(SESSION)
+                .groupId(HostedGroups.METADATA)
+                .consistency(Consistency.LOCAL)
+                .encodedLength());
+        assertThat(dispatcher.reads()).isOne();
+    }
+
+    /** Each component builds its handler registry on construction, which fails if a handler is missing. */
+    @Test
+    void everyOperationHasAHandler() {
+        QueryContext context = new QueryContext(new NodeIdentity(0, "", "", ""), groups, NodeLimits.defaults(), 4096);
+        OneToOneRingBuffer queries = new OneToOneRingBuffer(
+                new UnsafeBuffer(ByteBuffer.allocateDirect(1024 + RingBufferDescriptor.TRAILER_LENGTH)));
+
+        assertThatNoException().isThrownBy(() -> new WriteValidator(NodeLimits.defaults(), 0));
+        assertThatNoException().isThrownBy(() -> new QueryAgent(queries, context, replies));
+        assertThatNoException()
+                .isThrownBy(() -> InlineHandlers.create(groupId -> ChangeReader.NONE, RequestDispatcher.AdminHandlers.NONE, replies));
+    }
+
+    private void dispatch(int bodyLength) {
+        dispatcher.onFrame(frame, 0, MessageHeaderEncoder.ENCODED_LENGTH + bodyLength, 0);
+    }
+}

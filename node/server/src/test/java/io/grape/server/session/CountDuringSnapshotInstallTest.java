@@ -1,0 +1,129 @@
+package io.grape.server.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.codecs.sbe.Consistency;
+import io.grape.codecs.sbe.CountEncoder;
+import io.grape.codecs.sbe.CountReplyDecoder;
+import io.grape.codecs.sbe.EntryType;
+import io.grape.codecs.sbe.ErrorReplyDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.Metric;
+import io.grape.raft.pipeline.GroupStatus;
+import io.grape.server.security.Principal;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.ShardTable;
+import io.grape.shards.table.InitialShardTable;
+import io.grape.store.config.NodeLimits;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.group.OwnedShards;
+import io.grape.store.query.NodeIdentity;
+import io.grape.store.query.QueryAgent;
+import io.grape.store.query.QueryContext;
+import io.grape.store.request.Requests;
+import io.grape.store.state.EmptyStore;
+import io.grape.store.state.PlaceholderStore;
+import io.grape.store.state.StateMachine;
+import io.grape.transport.SendOutcome;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
+import org.junit.jupiter.api.Test;
+
+/** Tests a count that races with a snapshot installation. Unlike a search, a count does not fail on a closed store. */
+class CountDuringSnapshotInstallTest {
+    private static final long SESSION = 5;
+    private static final ShardTable TABLE = InitialShardTable.of(16, 2, List.of(0));
+
+    private final List<String> responses = new ArrayList<>();
+    private final SessionRegistry registry = new SessionRegistry();
+    private final ReplyPublisher replies = new ReplyPublisher(registry, 1);
+    private final StateMachine data = newStateMachine(1, 7);
+    private boolean isInstalled;
+
+    private StateMachine newStateMachine(int groupId, long points) {
+        StateMachine machine = new StateMachine(
+                (id, dimension, metric) -> new FixedSizeStore(points), replies, 10, 10, new OwnedShards(groupId, TABLE));
+        Requests create = new Requests().create(1, 1, "points", 2, Metric.DOT);
+        machine.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
+        return machine;
+    }
+
+    /** Called while the query runs. The first call installs a snapshot in which the group owns different shards. */
+    private long appliedIndex() {
+        if (!isInstalled) {
+            isInstalled = true;
+            data.load(9, newStateMachine(2, 100).save(), id -> new FixedSizeStore(100));
+        }
+        return 9;
+    }
+
+    private void count(QueryAgent agent, OneToOneRingBuffer ring) {
+        UnsafeBuffer request = new UnsafeBuffer(new byte[512]);
+        CountEncoder count = new CountEncoder()
+                .wrapAndApplyHeader(request, 0, new MessageHeaderEncoder())
+                .sessionId(SESSION)
+                .correlationId(1)
+                .collectionId(1)
+                .consistency(Consistency.LOCAL);
+        ring.write(QueryAgent.messageTypeOf(1), request, 0, MessageHeaderEncoder.ENCODED_LENGTH + count.encodedLength());
+        assertThat(agent.doWork()).isEqualTo(1);
+    }
+
+    @Test
+    void rejectsCountWhenSnapshotReplacesStore() {
+        registry.add(new Session(SESSION, 1, 1, new RecordingEgress(), Principal.ANONYMOUS, 0));
+        ShardRouter router = new ShardRouter(TABLE);
+        StateMachine metadata = new StateMachine(PlaceholderStore::create, replies, 10, 10, new ClusterState(router));
+        HostedGroups groups = new HostedGroups(
+                List.of(
+                        new HostedGroup(HostedGroups.METADATA, metadata, () -> 0, new GroupStatus()),
+                        new HostedGroup(1, data, this::appliedIndex, new GroupStatus())),
+                router);
+        OneToOneRingBuffer ring =
+                new OneToOneRingBuffer(new UnsafeBuffer(new byte[(1 << 16) + RingBufferDescriptor.TRAILER_LENGTH]));
+        NodeIdentity identity = new NodeIdentity(0, "force", "", "");
+        QueryAgent agent =
+                new QueryAgent(ring, new QueryContext(identity, groups, NodeLimits.defaults(), 1 << 17), replies);
+        count(agent, ring);
+        count(agent, ring);
+        assertThat(responses).containsExactly("MIGRATING", "100 points");
+    }
+
+    private static final class FixedSizeStore extends EmptyStore {
+        private final long points;
+
+        FixedSizeStore(long points) {
+            this.points = points;
+        }
+
+        @Override
+        public long size() {
+            return points;
+        }
+    }
+
+    private final class RecordingEgress extends ConnectedEgress {
+        @Override
+        public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
+            MessageHeaderDecoder header = new MessageHeaderDecoder();
+            boolean isCount = header.wrap(buffer, offset).templateId() == CountReplyDecoder.TEMPLATE_ID;
+            responses.add(
+                    isCount
+                            ? new CountReplyDecoder()
+                                            .wrapAndApplyHeader(buffer, offset, header)
+                                            .points() + " points"
+                            : new ErrorReplyDecoder()
+                                    .wrapAndApplyHeader(buffer, offset, header)
+                                    .code()
+                                    .name());
+            return SendOutcome.SENT;
+        }
+    }
+}

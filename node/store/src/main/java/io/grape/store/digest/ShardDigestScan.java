@@ -1,0 +1,94 @@
+package io.grape.store.digest;
+
+import io.grape.shards.ShardHash;
+import io.grape.shards.migration.ContentDigest;
+import io.grape.shards.migration.RowDigest;
+import io.grape.store.state.Catalog;
+import io.grape.store.state.Collection;
+import io.grape.store.state.StoreReader;
+import io.grape.vectors.PointReader.IterationResult;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.IntPredicate;
+
+/**
+ * Incrementally computes a digest per shard over a group's rows as of one log index.
+ *
+ * <p>The apply thread constructs the scan, which pins a read snapshot, and hands it to a single background thread.
+ */
+final class ShardDigestScan implements AutoCloseable {
+    private final long index;
+    private final int shardBits;
+    private final ArrayDeque<Cursor> remaining = new ArrayDeque<>();
+    private final Map<Integer, RowDigest> digests = new HashMap<>();
+    private final Map<Integer, Long> bytes = new HashMap<>();
+
+    private record Cursor(int collectionId, int vectorBytes, StoreReader reader) {}
+
+    ShardDigestScan(long index, int shardBits, Catalog catalog, IntPredicate owns) {
+        this.index = index;
+        this.shardBits = shardBits;
+        for (int shard = 0; shard < 1 << shardBits; shard++) {
+            if (owns.test(shard)) {
+                digests.put(shard, new RowDigest());
+            }
+        }
+        for (Collection collection : catalog.all()) {
+            StoreReader reader = collection.store().newReader();
+            reader.rewindToSnapshot();
+            remaining.add(new Cursor(collection.id(), collection.dimension() * Float.BYTES, reader));
+        }
+    }
+
+    long index() {
+        return index;
+    }
+
+    /**
+     * Digests up to the given number of rows.
+     *
+     * @return whether the scan is complete
+     * @throws io.grape.vectors.model.VectorsException with {@code STORE_CLOSED} if a collection was dropped or a
+     *     snapshot was installed during the scan
+     */
+    boolean step(int maxRows) {
+        for (int i = 0; i < maxRows; i++) {
+            Cursor cursor = remaining.peek();
+            if (cursor == null) {
+                return true;
+            }
+            IterationResult visit = cursor.reader().next(maxRows);
+            if (visit == IterationResult.END) {
+                remaining.remove().reader().close();
+            } else if (visit == IterationResult.POINT) {
+                digestRow(cursor);
+            }
+        }
+        return remaining.isEmpty();
+    }
+
+    private void digestRow(Cursor cursor) {
+        StoreReader row = cursor.reader();
+        long hash = ShardHash.hash(cursor.collectionId(), row.idHigh(), row.idLow());
+        int shard = ShardHash.shardOf(hash, shardBits);
+        digests.computeIfAbsent(shard, key -> new RowDigest())
+                .beginRow(cursor.collectionId(), row.idHigh(), row.idLow(), row.version())
+                .update(row.vector(), 0, cursor.vectorBytes())
+                .update(row.payload(), 0, row.payloadLength())
+                .add();
+        bytes.merge(shard, (long) cursor.vectorBytes() + row.payloadLength(), Long::sum);
+    }
+
+    ShardContents contents() {
+        Map<Integer, ContentDigest> results = new HashMap<>();
+        digests.forEach((shard, digest) -> results.put(shard, digest.digest()));
+        return new ShardContents(index, results, bytes);
+    }
+
+    @Override
+    public void close() {
+        remaining.forEach(cursor -> cursor.reader().close());
+        remaining.clear();
+    }
+}

@@ -1,0 +1,229 @@
+package io.grape.store.migration;
+
+import io.grape.shards.migration.group.ChunkCursor;
+import io.grape.shards.migration.group.ChunkHeader;
+import io.grape.store.state.Collection;
+import io.grape.store.state.StoreReader;
+import io.grape.vectors.model.VectorsException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32C;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one attempt of a migration copy round. Reads a shard's rows and sends them in chunks, with a bounded number in
+ * flight.
+ *
+ * <p>The first round scans every point. Each round then sends the current value, or a tombstone, of every point
+ * changed after the round's start index. The round that ends at the seal also sends the deduplication windows. The
+ * last chunk carries an end flag.
+ *
+ * <p>Confined to the proposing thread. Each step visits a bounded number of rows.
+ */
+public final class CopyRoundSender implements AutoCloseable {
+    private static final int ROWS_PER_STEP = 8192;
+    /** Rows scanned for a match before the step's budget is checked again. */
+    private static final int ROWS_PER_POLL = 256;
+
+    /** Cost of reading a row, relative to checking only its id. */
+    private static final int READ_COST = 32;
+
+    private static final int MAX_CHUNKS_IN_FLIGHT = 4;
+    private static final UnsafeBuffer EMPTY_BUFFER = new UnsafeBuffer(new byte[0]);
+
+    private final ShardSource source;
+    private final ShardRows shardRows;
+    private final Plan plan;
+    private final BitSet shard = new BitSet();
+    private final int chunkBytes;
+    private final ChunkRows chunk = new ChunkRows();
+    private final Map<Integer, StoreReader> readers = new HashMap<>();
+    private final ArrayDeque<Collection> pendingCollections = new ArrayDeque<>();
+    private final ArrayDeque<ChangedPoint> changedPoints = new ArrayDeque<>();
+    private @Nullable Iterator<Map.Entry<Long, byte[]>> clients;
+    private boolean changesRead;
+    private boolean exhausted;
+    private boolean finished;
+    private int chunkNumber;
+
+    /**
+     * Describes a copy round.
+     *
+     * @param migrationId id of the migration
+     * @param shard shard being migrated
+     * @param from source log index up to which the destination is complete, or 0 in the first round
+     * @param to applied index at the start of the round, or the seal index
+     * @param attempt attempt number, higher than all earlier ones
+     * @param isSealed whether {@code to} is the seal index
+     */
+    public record Plan(long migrationId, int shard, long from, long to, long attempt, boolean isSealed) {}
+
+    private record ChangedPoint(int collectionId, long idHigh, long idLow) {}
+
+    /**
+     * @param source replica to read from
+     * @param shardRows selects the shard's rows
+     * @param plan round to send
+     * @param chunkBytes size at which a chunk is sent
+     */
+    public CopyRoundSender(ShardSource source, ShardRows shardRows, Plan plan, int chunkBytes) {
+        this.chunkBytes = chunkBytes;
+        this.source = source;
+        this.shardRows = shardRows;
+        this.plan = plan;
+        this.shard.set(plan.shard());
+        if (plan.from() == 0) {
+            pendingCollections.addAll(source.catalog().all());
+        }
+    }
+
+    /** Returns the plan of this round. */
+    public Plan plan() {
+        return plan;
+    }
+
+    /** Returns whether the last chunk has been sent. */
+    public boolean isFinished() {
+        return finished;
+    }
+
+    /**
+     * Sends at most one chunk.
+     *
+     * @param cursor the destination's progress
+     * @return the work count
+     * @throws VectorsException with {@code STORE_CLOSED} if a collection was dropped; the caller must restart the
+     *     round
+     */
+    public int step(ChunkCursor cursor, ChunkTarget target) {
+        boolean sameAttempt = cursor.attempt() == plan.attempt();
+        int acknowledged = sameAttempt ? cursor.nextSequence() : 0;
+        if (finished || chunkNumber - acknowledged >= MAX_CHUNKS_IN_FLIGHT) {
+            return 0;
+        }
+        if (!exhausted) {
+            fill();
+        }
+        if (!exhausted && chunk.length() < chunkBytes) {
+            return 1;
+        }
+        int length = chunk.length();
+        ChunkHeader header = new ChunkHeader(
+                plan.migrationId(),
+                plan.shard(),
+                plan.from(),
+                plan.to(),
+                plan.attempt(),
+                chunkNumber,
+                chunk.count(),
+                exhausted,
+                crc(length));
+        if (target.offer(header, chunk.buffer(), length)) {
+            chunkNumber++;
+            finished = exhausted;
+            chunk.clear();
+        }
+        return 1;
+    }
+
+    private int crc(int length) {
+        byte[] bytes = new byte[length];
+        chunk.buffer().getBytes(0, bytes);
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, length);
+        return (int) crc.getValue();
+    }
+
+    private void fill() {
+        for (int budget = ROWS_PER_STEP; budget > 0 && chunk.length() < chunkBytes; ) {
+            Collection collection = pendingCollections.peek();
+            if (collection != null) {
+                budget -= visit(collection);
+                continue;
+            }
+            budget--;
+            if (!changesRead) {
+                changesRead = true;
+                source.forEachChangeAfter(
+                        plan.shard(),
+                        plan.from(),
+                        (collectionId, idHigh, idLow) -> changedPoints.add(new ChangedPoint(collectionId, idHigh, idLow)));
+                clients = plan.isSealed()
+                        ? source.sealedClients(plan.shard()).entrySet().iterator()
+                        : null;
+            } else if (!changedPoints.isEmpty()) {
+                putChanged(changedPoints.remove());
+            } else if (clients != null && clients.hasNext()) {
+                Map.Entry<Long, byte[]> client = clients.next();
+                StagedShards.putClient(chunk, client.getKey(), client.getValue());
+            } else {
+                exhausted = true;
+                return;
+            }
+        }
+    }
+
+    /** Scans for the shard's next row in a collection, and returns the cost to charge to the step. */
+    private int visit(Collection collection) {
+        StoreReader reader = readers.get(collection.id());
+        if (reader == null) {
+            reader = collection.store().newReader();
+            reader.rewindTo(shard);
+            readers.put(collection.id(), reader);
+        }
+        switch (reader.next(ROWS_PER_POLL, shardRows.filter(plan.shard(), collection.id()))) {
+            case END -> pendingCollections.remove();
+            case POINT -> {
+                putRow(collection, reader, reader.idHigh(), reader.idLow());
+                return READ_COST;
+            }
+            case PAUSE -> {}
+        }
+        return ROWS_PER_POLL;
+    }
+
+    private void putChanged(ChangedPoint point) {
+        Collection collection = source.catalog().byId(point.collectionId());
+        if (collection == null) {
+            return;
+        }
+        StoreReader reader = readers.computeIfAbsent(
+                collection.id(), id -> collection.store().newReader());
+        if (reader.get(point.idHigh(), point.idLow())) {
+            putRow(collection, reader, point.idHigh(), point.idLow());
+        } else {
+            chunk.put(
+                    new ChunkRows.Entry(
+                            ChunkRows.DELETED, point.collectionId(), point.idHigh(), point.idLow(), 0, 0, 0),
+                    EMPTY_BUFFER,
+                    EMPTY_BUFFER);
+        }
+    }
+
+    private void putRow(Collection collection, StoreReader reader, long idHigh, long idLow) {
+        chunk.put(
+                new ChunkRows.Entry(
+                        ChunkRows.ROW,
+                        collection.id(),
+                        idHigh,
+                        idLow,
+                        reader.version(),
+                        collection.dimension() * Float.BYTES,
+                        reader.payloadLength()),
+                reader.vector(),
+                reader.payload());
+    }
+
+    @Override
+    public void close() {
+        List<StoreReader> openReaders = new ArrayList<>(readers.values());
+        readers.clear();
+        openReaders.forEach(StoreReader::close);
+    }
+}

@@ -1,0 +1,75 @@
+package io.grape.store.query;
+
+import io.grape.platform.HotPath;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.state.Collection;
+import io.grape.store.state.CollectionStore;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches one reader per store, keyed by group and collection. A reader holds memory proportional to its store's size,
+ * so readers of dropped or replaced stores are closed whenever a new one is opened.
+ *
+ * <p>Confined to the query thread. Allocates only on the first access to a store.
+ *
+ * @param <R> the reader, searcher or scanner type
+ */
+final class StoreReaderCache<R> {
+    private final HostedGroups groups;
+    private final Function<CollectionStore, R> opener;
+    private final Consumer<R> closer;
+    private final Long2ObjectHashMap<Entry<R>> entries = new Long2ObjectHashMap<>();
+
+    private record Entry<R>(int groupId, int collectionId, CollectionStore store, R reader) {}
+
+    /**
+     * @param groups groups whose collections are read
+     * @param opener creates a reader
+     * @param closer releases a reader
+     */
+    StoreReaderCache(HostedGroups groups, Function<CollectionStore, R> opener, Consumer<R> closer) {
+        this.groups = groups;
+        this.opener = opener;
+        this.closer = closer;
+    }
+
+    /** Returns the reader for a collection in a group, opening it if necessary. */
+    @HotPath
+    @SuppressWarnings("ReferenceEquality") // detects a replaced store
+    R get(int groupId, Collection collection) {
+        Entry<R> cached = entries.get(key(groupId, collection.id()));
+        return cached != null && cached.store() == collection.store() ? cached.reader() : open(groupId, collection);
+    }
+
+    @HotPath
+    private static long key(int groupId, int collectionId) {
+        return (long) groupId << Integer.SIZE | collectionId;
+    }
+
+    private R open(int groupId, Collection collection) {
+        long key = key(groupId, collection.id());
+        closeIfPresent(entries.remove(key));
+        entries.values().removeIf(entry -> !isCurrent(entry) && closeIfPresent(entry));
+        R reader = opener.apply(collection.store());
+        entries.put(key, new Entry<>(groupId, collection.id(), collection.store(), reader));
+        return reader;
+    }
+
+    private boolean closeIfPresent(@Nullable Entry<R> entry) {
+        if (entry != null) {
+            closer.accept(entry.reader());
+        }
+        return true;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // detects a replaced store
+    private boolean isCurrent(Entry<R> entry) {
+        HostedGroup group = groups.get(entry.groupId());
+        Collection current = group == null ? null : group.state().catalog().byId(entry.collectionId());
+        return current != null && current.store() == entry.store();
+    }
+}

@@ -1,0 +1,170 @@
+package io.grape.store.state;
+
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Filters out duplicate writes, and records and sends the outcome of new ones.
+ *
+ * <p>A write is current from a successful {@link #begin} until a {@code finish} method is called. Confined to the
+ * apply thread, except for {@link #clientCount}.
+ */
+final class WriteDeduplicator {
+    private final DeduplicationTable clients;
+    private final Replies replies;
+    private final AppliedEffects effects = new AppliedEffects();
+
+    private @Nullable DeduplicationWindow current;
+    private long sessionId;
+    private long correlationId;
+    private long sequence;
+    private long index;
+    private volatile int clientCount;
+
+    /** @param replies receives the outcome of each write */
+    WriteDeduplicator(DeduplicationTable clients, Replies replies) {
+        this.clients = clients;
+        this.replies = replies;
+    }
+
+    /** Merges a client's deduplication window from another group. */
+    void merge(long clientId, ByteBuffer window, long entryIndex) {
+        clients.merge(clientId, window, entryIndex);
+        clientCount = clients.size();
+    }
+
+    /** Returns the deduplication table. */
+    DeduplicationTable clients() {
+        return clients;
+    }
+
+    /** Returns the record of which entries changed the state. */
+    AppliedEffects effects() {
+        return effects;
+    }
+
+    /** Returns the number of clients in the deduplication table. Thread-safe. */
+    int clientCount() {
+        return clientCount;
+    }
+
+    /** Replaces the table with the output of {@link DeduplicationTable#encode}. */
+    void load(ByteBuffer state) {
+        clients.decode(state);
+        clientCount = clients.size();
+    }
+
+    /** Advances replicated time and evicts expired clients. */
+    void advanceTime(long elapsedMs, long expiryMs) {
+        clients.advanceTime(elapsedMs, expiryMs);
+        clientCount = clients.size();
+    }
+
+    /**
+     * Checks a write against its client's window.
+     *
+     * @param entryIndex log index of the write
+     * @return true if the write is new and must be applied; false if it is a duplicate or was rejected
+     */
+    @HotPath
+    boolean begin(long entryIndex, RequestView request) {
+        index = entryIndex;
+        sessionId = request.sessionId();
+        correlationId = request.correlationId();
+        sequence = request.sequence();
+        long knownIndex = request.knownIndex();
+        DeduplicationWindow window = clients.beginUpdate(request.clientId(), knownIndex);
+        if (window == null) {
+            replies.rejected(sessionId, correlationId, ErrorCode.SESSION_EXPIRED);
+            return false;
+        }
+        // A late duplicate of an acknowledged write is dropped without a reply.
+        if (!window.isAcknowledged(sequence)) {
+            window.acknowledge(Math.min(request.acknowledgedThrough(), sequence - 1));
+            if (window.contains(sequence)) {
+                replayOutcome(window);
+            } else if (window.isBeyondWindow(sequence)) {
+                replies.rejected(sessionId, correlationId, ErrorCode.SEQUENCE_OUT_OF_WINDOW);
+            } else if (!window.isNew(knownIndex)) {
+                replies.rejected(sessionId, correlationId, ErrorCode.SESSION_EXPIRED);
+            } else {
+                current = window;
+                return true;
+            }
+        }
+        clients.endUpdate(window, index);
+        return false;
+    }
+
+    @HotPath
+    private void replayOutcome(DeduplicationWindow window) {
+        short code = window.code(sequence);
+        if (code == ErrorCode.OK.value()) {
+            replies.written(sessionId, correlationId, window.index(sequence), window.changedCount(sequence), true);
+        } else if (code == ErrorCode.VERSION_MISMATCH.value()) {
+            replies.versionMismatch(sessionId, correlationId, window.changedCount(sequence), window.index(sequence));
+        } else {
+            replies.rejected(sessionId, correlationId, ErrorCode.get(code));
+        }
+    }
+
+    /** Records success and replies with the number of changes, or with the id of a new collection. */
+    @HotPath
+    void finish(int changed) {
+        currentWindow().put(sequence, index, changed, (short) ErrorCode.OK.value());
+        effects.record(index, changed > 0);
+        endWrite();
+        replies.written(sessionId, correlationId, index, changed, false);
+    }
+
+    /** Records a rejection and replies with it. */
+    @HotPath
+    void finishRejected(ErrorCode code) {
+        currentWindow().put(sequence, index, 0, (short) code.value());
+        endWrite();
+        replies.rejected(sessionId, correlationId, code);
+    }
+
+    /**
+     * Rejects a write because of shard ownership. {@code NOT_OWNER} is recorded, so that a late duplicate cannot be
+     * applied if the shard returns. {@code MIGRATING} is not recorded, because the client retries the same write.
+     */
+    @HotPath
+    void finishOwnershipError(ErrorCode code) {
+        if (code == ErrorCode.MIGRATING) {
+            endWrite();
+            replies.rejected(sessionId, correlationId, code);
+        } else {
+            finishRejected(code);
+        }
+    }
+
+    /** Records a failed version condition and replies with the point's position and current version. */
+    @HotPath
+    void finishVersionMismatch(int point, long version) {
+        currentWindow().put(sequence, version, point, (short) ErrorCode.VERSION_MISMATCH.value());
+        endWrite();
+        replies.versionMismatch(sessionId, correlationId, point, version);
+    }
+
+    /** Returns whether the most recent write has an outcome. */
+    boolean isFinished() {
+        return current == null;
+    }
+
+    @HotPath
+    private DeduplicationWindow currentWindow() {
+        return Objects.requireNonNull(current, "no write is being applied");
+    }
+
+    @HotPath
+    private void endWrite() {
+        clients.endUpdate(currentWindow(), index);
+        current = null;
+        clientCount = clients.size();
+    }
+}

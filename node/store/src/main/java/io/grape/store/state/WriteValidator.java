@@ -1,0 +1,42 @@
+package io.grape.store.state;
+
+import io.grape.codecs.HandlerRegistry;
+import io.grape.codecs.Operation;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
+import io.grape.store.config.NodeLimits;
+
+/** Validates writes before they are appended to the log. Used only by the ingress thread. */
+public final class WriteValidator {
+    private final HandlerRegistry<WriteHandler> handlers = WriteHandlers.create();
+    private final WriteLimits limits;
+
+    /**
+     * Creates a validator.
+     *
+     * @param limits limits on the size of a request
+     * @param maxInFlightBytes maximum size of the commands that are in the log but not yet applied
+     */
+    public WriteValidator(NodeLimits limits, long maxInFlightBytes) {
+        this.limits = new WriteLimits(limits, maxInFlightBytes);
+    }
+
+    /** Runs the checks common to all writes, then the handler's. Returns {@code OK} or the error to send to the client. */
+    @HotPath
+    public ErrorCode validate(RequestView request, StateMachine state) {
+        if (request.operation().routing() == Operation.Routing.BY_POINT) {
+            int count = request.pointCount();
+            if (count == 0) {
+                return ErrorCode.EMPTY_BATCH;
+            }
+            if (count > limits.node().maxBatchPoints()) {
+                return ErrorCode.BATCH_TOO_LARGE;
+            }
+        }
+        if (request.sequence() < 1) {
+            return ErrorCode.MALFORMED_MESSAGE;
+        }
+        return handlers.get(request.operation()).validate(request, state, limits);
+    }
+}

@@ -1,0 +1,65 @@
+package io.grape.store.state;
+
+import io.grape.codecs.sbe.EntryType;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.request.Requests;
+import io.grape.vectors.PointStore;
+import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.model.VectorParams;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs a state machine on real stores and records each response as a line of text. */
+final class StateMachineFixture implements AutoCloseable {
+    final List<String> replies = new ArrayList<>();
+    final StateMachine machine;
+    private long index;
+
+    StateMachineFixture(Path directory, int maxClients) {
+        Replies recorder = new Replies() {
+            @Override
+            public void written(long session, long correlation, long entryIndex, int changed, boolean duplicate) {
+                replies.add(correlation + ": " + changed + " at " + entryIndex + (duplicate ? " again" : ""));
+            }
+
+            @Override
+            public void rejected(long session, long correlation, ErrorCode code) {
+                replies.add(correlation + ": " + code);
+            }
+
+            @Override
+            public void versionMismatch(long session, long correlation, int point, long currentVersion) {
+                replies.add(correlation + ": point " + point + " has " + currentVersion);
+            }
+        };
+        StoreFactory stores = (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
+                directory.resolve("collection" + id), new VectorParams(dimension, WireConversions.metric(metric)), 1L << 30)));
+        machine = new StateMachine(stores, recorder, maxClients, 4);
+    }
+
+    /** Applies a command as the next entry and returns its response, or an empty string if there is none. */
+    String apply(Requests request) {
+        index++;
+        int before = replies.size();
+        machine.apply(index, EntryType.COMMAND.value(), request.buffer(), 0, request.length());
+        return replies.size() == before ? "" : replies.getLast();
+    }
+
+    long index() {
+        return index;
+    }
+
+    long hash() {
+        StateSample sample = new StateSample();
+        if (!machine.sample(sample)) {
+            throw new IllegalStateException("cannot sample the state although no entry is being applied");
+        }
+        return sample.hash();
+    }
+
+    @Override
+    public void close() {
+        machine.close();
+    }
+}

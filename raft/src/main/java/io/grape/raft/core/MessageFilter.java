@@ -1,0 +1,79 @@
+package io.grape.raft.core;
+
+import io.grape.codecs.sbe.VoteRequestDecoder;
+import io.grape.platform.HotPath;
+import io.grape.raft.core.progress.Progress;
+
+/**
+ * Filters incoming messages by sender. A message is accepted only if it is addressed to this group, comes from
+ * another node, and carries an identity that {@link IncarnationTracker} accepts.
+ *
+ * <p>Confined to the group's pipeline thread. Does not allocate.
+ */
+final class MessageFilter {
+    private static final long NULL_STORAGE_ID = VoteRequestDecoder.storageIdNullValue();
+
+    private final RaftState state;
+
+    MessageFilter(RaftState state) {
+        this.state = state;
+    }
+
+    /**
+     * Checks a response. Responses count towards quorums, so they must carry the member's storage id and latest
+     * incarnation.
+     */
+    @HotPath
+    boolean accept(int groupId, int sourceNodeId, long rawStorageId, long incarnation) {
+        long storageId = normalizeStorageId(rawStorageId);
+        if (!isValidSource(groupId, sourceNodeId) || !state.incarnations.accept(sourceNodeId, storageId, incarnation)) {
+            return false;
+        }
+        updatePeerIdentity(sourceNodeId, storageId, incarnation);
+        return true;
+    }
+
+    /** Checks a message of a type that only leaders send. */
+    @HotPath
+    boolean acceptFromLeader(int groupId, int sourceNodeId, long rawStorageId, long incarnation) {
+        return isValidSource(groupId, sourceNodeId) && state.incarnations.acceptFromLeader(sourceNodeId, normalizeStorageId(rawStorageId), incarnation);
+    }
+
+    /** Checks a vote request. A candidate with a newer log is accepted even if its storage id is unknown. */
+    boolean acceptFromCandidate(VoteRequestDecoder request, boolean logIsNewer) {
+        int source = request.sourceNodeId();
+        long storageId = normalizeStorageId(request.storageId());
+        if (!isValidSource(request.groupId(), source)
+                || !state.incarnations.acceptFromCandidate(source, storageId, request.incarnation(), logIsNewer)) {
+            return false;
+        }
+        if (state.incarnations.storageIdOf(source) == storageId) {
+            updatePeerIdentity(source, storageId, request.incarnation());
+        }
+        return true;
+    }
+
+    @HotPath
+    private boolean isValidSource(int groupId, int sourceNodeId) {
+        boolean isLocalGroup = state.rules.isLocalGroup(groupId, state.config.groupId());
+        if (!isLocalGroup || sourceNodeId < 0 || sourceNodeId == state.config.nodeId()) {
+            state.counters.foreign++;
+            return false;
+        }
+        return true;
+    }
+
+    @HotPath
+    private void updatePeerIdentity(int sourceNodeId, long storageId, long incarnation) {
+        Progress peer = state.peers.find(sourceNodeId);
+        if (peer != null) {
+            peer.updateIdentity(storageId, incarnation);
+        }
+    }
+
+    /** Maps the absent storage id of schema version 1 to 0. */
+    @HotPath
+    private static long normalizeStorageId(long rawStorageId) {
+        return rawStorageId == NULL_STORAGE_ID ? 0 : rawStorageId;
+    }
+}

@@ -1,0 +1,29 @@
+package io.grape.raft.core;
+
+/**
+ * Identifies one run of a node's process on a data directory.
+ *
+ * @param storageId random id generated when the data directory was created; 0 disables identity tracking (for tests), so
+ *     that the replica trusts its own storage and records peers in memory only
+ * @param incarnation id of this run; see {@link io.grape.raft.core.lives.Incarnation}
+ * @param bootstrapPolicy when the replica may vote if its storage is empty
+ * @param mayLoseWrites whether the sync policy allows a power failure to lose acknowledged entries
+ */
+public record NodeIncarnation(long storageId, long incarnation, BootstrapPolicy bootstrapPolicy, boolean mayLoseWrites) {
+    /** Rejects a negative storage id. */
+    public NodeIncarnation {
+        if (storageId < 0) {
+            throw new IllegalArgumentException("storageId must not be negative: " + storageId);
+        }
+    }
+
+    /** Returns an identity without a storage id, which disables identity tracking. */
+    public static NodeIncarnation ofIncarnation(long incarnation) {
+        return new NodeIncarnation(0, incarnation, BootstrapPolicy.TRUSTED, false);
+    }
+
+    /** Returns whether storage ids and incarnations are validated and recorded durably. */
+    public boolean isTracked() {
+        return storageId != 0;
+    }
+}

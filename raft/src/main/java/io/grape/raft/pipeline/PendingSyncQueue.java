@@ -1,0 +1,89 @@
+package io.grape.raft.pipeline;
+
+import io.grape.platform.HotPath;
+
+/**
+ * FIFO queue of journal writes that await a sync. Each element, called a mark, holds a write's end position and the
+ * (term, index) that the write makes durable for one group.
+ *
+ * <p>Marks are numbered consecutively: {@link #addedCount()} identifies the newest and {@link #removedCount()} the last durable
+ * one. A message can therefore wait for a write whose position is not yet known, by referring to the number of its
+ * first mark. All marks of one write share its position and become durable together.
+ *
+ * <p>Confined to the pipeline thread.
+ */
+final class PendingSyncQueue {
+    /** The slot of a mark for a write that did not extend any group's log. */
+    static final int NO_SLOT = GroupTable.NO_SLOT;
+
+    private final long[] positions;
+    private final int[] slots;
+    private final long[] terms;
+    private final long[] indices;
+    private final int mask;
+    private long head;
+    private long tail;
+
+    /** @param capacity maximum number of marks; a power of two */
+    PendingSyncQueue(int capacity) {
+        positions = new long[capacity];
+        slots = new int[capacity];
+        terms = new long[capacity];
+        indices = new long[capacity];
+        mask = capacity - 1;
+    }
+
+    /** Returns whether {@code count} more marks fit. */
+    @HotPath
+    boolean hasCapacityFor(int count) {
+        return tail - head + count <= positions.length;
+    }
+
+    @HotPath
+    void add(long position, int slot, long term, long index) {
+        int ringIndex = (int) tail & mask;
+        positions[ringIndex] = position;
+        slots[ringIndex] = slot;
+        terms[ringIndex] = term;
+        indices[ringIndex] = index;
+        tail++;
+    }
+
+    /** Returns whether the oldest mark is at or before the durable position. */
+    @HotPath
+    boolean isHeadDurable(long durablePosition) {
+        return head < tail && positions[(int) head & mask] <= durablePosition;
+    }
+
+    /** Returns the group slot of the oldest mark, or {@link #NO_SLOT}. */
+    @HotPath
+    int slot() {
+        return slots[(int) head & mask];
+    }
+
+    @HotPath
+    long term() {
+        return terms[(int) head & mask];
+    }
+
+    @HotPath
+    long index() {
+        return indices[(int) head & mask];
+    }
+
+    /** Returns the number of marks ever added. */
+    long addedCount() {
+        return tail;
+    }
+
+    /** Returns the number of marks that became durable. */
+    long removedCount() {
+        return head;
+    }
+
+    /** Removes the oldest mark. */
+    @HotPath
+    void remove() {
+        head++;
+    }
+}

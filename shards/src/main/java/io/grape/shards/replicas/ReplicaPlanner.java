@@ -1,0 +1,291 @@
+package io.grape.shards.replicas;
+
+import io.grape.shards.planner.Plan;
+import io.grape.shards.planner.PlanRequest;
+import io.grape.shards.planner.Planner;
+import io.grape.shards.planner.PlannerLimits;
+import io.grape.shards.planner.UnitStats;
+import io.grape.shards.table.NodeSpec;
+import io.grape.shards.table.Placement;
+import io.grape.shards.table.Topology;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Computes the desired replica placement of the data groups from the cluster's nodes and active drains.
+ *
+ * <p>Only a few groups move concurrently. A group that is already moving is reassigned only if a target node is no
+ * longer eligible or reachable, and a pinned group moves only if necessary. An unreachable node keeps its replicas
+ * but receives no new ones.
+ *
+ * <p>Immutable and deterministic.
+ *
+ * @param groups groups recorded in the metadata group
+ * @param nodes all cluster nodes in ascending id order, including draining ones
+ * @param drains active drains
+ * @param replicas replication factor, or {@link #ALL_NODES}
+ * @param unreachable nodes that are currently unreachable
+ * @param nodeSpecs specs of the nodes that have a zone or a custom weight, by node id
+ */
+public record ReplicaPlanner(
+        List<GroupReplicas> groups,
+        List<Integer> nodes,
+        List<Drain> drains,
+        int replicas,
+        List<Integer> unreachable,
+        Map<Integer, NodeSpec> nodeSpecs) {
+    /** Replication factor that places every group on every node, up to {@link ReplicaTable#MAX_VOTERS}. */
+    public static final int ALL_NODES = 0;
+
+    /** Concurrency limit for small clusters. Larger clusters allow one move per {@link #GROUPS_PER_CONCURRENT_MOVE} groups. */
+    private static final int BASE_CONCURRENT_MOVES = 4;
+
+    private static final int GROUPS_PER_CONCURRENT_MOVE = 20;
+
+    public ReplicaPlanner {
+        groups = List.copyOf(groups);
+        nodes = nodes.stream().sorted().toList();
+        drains = List.copyOf(drains);
+        unreachable = List.copyOf(unreachable);
+        nodeSpecs = Map.copyOf(nodeSpecs);
+    }
+
+    /**
+     * A proposed change to a group's desired voters.
+     *
+     * @param groupId group id
+     * @param expectedIndex configuration index on which the proposal is based
+     * @param nodes new desired voters
+     */
+    public record Assignment(int groupId, long expectedIndex, List<Integer> nodes) {}
+
+    /**
+     * Returns the nodes that may hold replicas. Excludes draining nodes, and unreachable nodes that vote in no group.
+     */
+    public List<Integer> eligibleNodes() {
+        List<Integer> retained = new ArrayList<>(nodes);
+        drains.forEach(drain -> retained.remove(Integer.valueOf(drain.nodeId())));
+        retained.removeIf(node -> unreachable.contains(node) && groups.stream().noneMatch(group -> isVoter(group, node)));
+        return retained;
+    }
+
+    /** Until a bootstrapped group reports its membership, its initial members are assumed to be its voters. */
+    private static boolean isVoter(GroupReplicas group, int nodeId) {
+        boolean useReportedVoters = group.isReported() || group.phase() == GroupPhase.FORMING;
+        return (useReportedVoters ? group.voters() : group.desiredVoters()).contains(nodeId);
+    }
+
+    /** Returns whether assigning the group to this node would stall until the node recovers. */
+    private boolean isUnreachableNonVoter(GroupReplicas group, int nodeId) {
+        return unreachable.contains(nodeId) && !isVoter(group, nodeId);
+    }
+
+    private boolean isBlocked(GroupReplicas group) {
+        return group.desiredVoters().stream().anyMatch(node -> isUnreachableNonVoter(group, node));
+    }
+
+    /** Returns the assignments to propose now. */
+    public List<Assignment> nextAssignments() {
+        List<Integer> eligible = eligibleNodes();
+        List<Assignment> assignments = new ArrayList<>();
+        if (eligible.isEmpty()) {
+            return assignments;
+        }
+        Map<Integer, List<Integer>> targets = targets(eligible);
+        int maxConcurrent = Math.max(BASE_CONCURRENT_MOVES, groups.size() / GROUPS_PER_CONCURRENT_MOVE);
+        int moving = (int) groups.stream()
+                .filter(group -> group.isReported() && !group.isConverged() && !isBlocked(group))
+                .count();
+        for (GroupReplicas group : groups) {
+            boolean mustMove = !eligible.containsAll(group.desiredVoters());
+            List<Integer> target = targets.getOrDefault(group.groupId(), group.desiredVoters());
+            boolean mayMove = mustMove || ((group.isConverged() || isBlocked(group)) && !group.isPinned());
+            boolean hasNewTarget = !target.isEmpty() && !target.equals(group.desiredVoters());
+            boolean isDue = group.isReported() && mayMove && hasNewTarget;
+            if (isDue && (moving < maxConcurrent || !group.isConverged())) {
+                moving += group.isConverged() ? 1 : 0;
+                assignments.add(new Assignment(group.groupId(), group.configurationIndex(), target));
+            }
+        }
+        return assignments;
+    }
+
+    /** Counts the selected nodes that are in the same zone as {@code nodeId}. */
+    private long countInSameZone(List<Integer> selected, int nodeId) {
+        String zone = spec(nodeId).zone();
+        return zone.isEmpty()
+                ? 0
+                : selected.stream().filter(node -> zone.equals(spec(node).zone())).count();
+    }
+
+    /** Selects the members of a new group: the home node, then others by zone diversity and lowest replica count. */
+    public List<Integer> nodesForNewGroup(int home) {
+        List<Integer> candidates = eligibleNodes();
+        candidates.remove(Integer.valueOf(home));
+        candidates.removeAll(unreachable);
+        List<Integer> selected = new ArrayList<>(List.of(home));
+        fill(selected, candidates, targetReplicaCount(candidates.size() + 1), List.of());
+        return selected.stream().sorted().toList();
+    }
+
+    /**
+     * Adds candidates up to the given count, ranked by explicit preference, zone diversity, then replicas per unit of
+     * weight.
+     */
+    private void fill(List<Integer> selected, List<Integer> candidates, int count, List<Integer> preferred) {
+        while (selected.size() < count && !candidates.isEmpty()) {
+            Integer best = Collections.min(
+                    candidates,
+                    Comparator.<Integer, Boolean>comparing(node -> !preferred.contains(node))
+                            .thenComparingLong(node -> countInSameZone(selected, node))
+                            .thenComparingDouble(node -> replicaCount(node) / spec(node).weight()));
+            candidates.removeIf(best::equals);
+            selected.add(best);
+        }
+    }
+
+    /**
+     * Substitutes reachable nodes for unreachable new targets, preferring the current assignment. Returns fewer nodes
+     * if there are not enough substitutes.
+     */
+    private List<Integer> replaceUnreachable(GroupReplicas group, List<Integer> planned, List<Integer> eligible) {
+        List<Integer> selected = new ArrayList<>(planned);
+        selected.removeIf(node -> isUnreachableNonVoter(group, node));
+        List<Integer> candidates = new ArrayList<>(eligible);
+        candidates.removeAll(unreachable);
+        candidates.removeAll(selected);
+        fill(selected, candidates, planned.size(), group.desiredVoters());
+        return selected.stream().sorted().toList();
+    }
+
+    private NodeSpec spec(int nodeId) {
+        return nodeSpecs.getOrDefault(nodeId, NodeSpec.of(nodeId));
+    }
+
+    private long replicaCount(int nodeId) {
+        return groups.stream().filter(group -> group.desiredVoters().contains(nodeId)).count();
+    }
+
+    private int targetReplicaCount(int eligibleCount) {
+        int desired = replicas == ALL_NODES ? eligibleCount : Math.min(replicas, eligibleCount);
+        return Math.min(desired, ReplicaTable.MAX_VOTERS);
+    }
+
+    /** Returns the groups that would be under-replicated if this node were also drained. */
+    public List<Integer> unplaceableGroups(int nodeId) {
+        List<Integer> eligible = eligibleNodes();
+        eligible.remove(Integer.valueOf(nodeId));
+        List<GroupReplicas> hostedGroups = groups.stream()
+                .filter(group ->
+                        group.phase() != GroupPhase.PARKED && group.desiredVoters().contains(nodeId))
+                .toList();
+        if (eligible.isEmpty()) {
+            return hostedGroups.stream().map(GroupReplicas::groupId).toList();
+        }
+        if (replicas == ALL_NODES || hostedGroups.isEmpty()) {
+            return List.of();
+        }
+        List<NodeSpec> specs = new ArrayList<>(eligible.stream().map(this::spec).toList());
+        specs.add(spec(nodeId));
+        int[] ids = hostedGroups.stream().mapToInt(GroupReplicas::groupId).toArray();
+        Placement placement = placement(hostedGroups, specs.stream().map(NodeSpec::nodeId).toList(), targetReplicaCount(specs.size()));
+        return DrainPlanner.plan(specs, ids, placement, new long[ids.length], nodeId).unplaceableGroups();
+    }
+
+    private Map<Integer, List<Integer>> targets(List<Integer> eligible) {
+        Map<Integer, List<Integer>> targets = new TreeMap<>();
+        List<GroupReplicas> activeGroups = new ArrayList<>();
+        for (GroupReplicas group : groups) {
+            if (group.phase() == GroupPhase.LOST) {
+                continue;
+            }
+            if (group.phase() == GroupPhase.PARKED) {
+                targets.put(group.groupId(), parkedGroupTargets(group, eligible));
+            } else if (replicas == ALL_NODES) {
+                targets.put(group.groupId(), fullReplicationTargets(group, eligible));
+            } else {
+                activeGroups.add(group);
+            }
+        }
+        if (!activeGroups.isEmpty()) {
+            Placement after = planPlacement(activeGroups, eligible);
+            for (int unit = 0; unit < activeGroups.size(); unit++) {
+                GroupReplicas group = activeGroups.get(unit);
+                targets.put(group.groupId(), replaceUnreachable(group, nodesOf(after, unit), eligible));
+            }
+        }
+        return targets;
+    }
+
+    /** A parked group keeps all its eligible voters, because with one replica a single failure would lose the group. */
+    private static List<Integer> parkedGroupTargets(GroupReplicas group, List<Integer> eligible) {
+        List<Integer> retained = group.voters().stream().filter(eligible::contains).toList();
+        return retained.isEmpty() ? List.of(eligible.getFirst()) : retained;
+    }
+
+    private List<Integer> fullReplicationTargets(GroupReplicas group, List<Integer> eligible) {
+        Set<Integer> target = new LinkedHashSet<>(retainedNodes(group, eligible));
+        target.addAll(eligible);
+        target.removeIf(node -> isUnreachableNonVoter(group, node));
+        return target.stream().limit(targetReplicaCount(eligible.size())).sorted().toList();
+    }
+
+    private Placement planPlacement(List<GroupReplicas> activeGroups, List<Integer> eligible) {
+        Placement before = placement(activeGroups, eligible, targetReplicaCount(eligible.size()));
+        UnitStats stats = new UnitStats(new double[activeGroups.size()], new long[activeGroups.size()]);
+        Topology topology = Topology.of(eligible.stream().map(this::spec).toList());
+        Plan plan = Planner.plan(new PlanRequest(topology, before, stats, PlannerLimits.DEFAULT));
+        return plan.after();
+    }
+
+    /**
+     * Builds the planner's input: keeps eligible nodes up to the replication factor and substitutes explicit drain
+     * targets for draining nodes.
+     */
+    private Placement placement(List<GroupReplicas> activeGroups, List<Integer> eligible, int replicationFactor) {
+        int[] slots = new int[activeGroups.size() * replicationFactor];
+        Arrays.fill(slots, Placement.VACANT);
+        for (int unit = 0; unit < activeGroups.size(); unit++) {
+            int slot = 0;
+            for (int node : retainedNodes(activeGroups.get(unit), eligible)) {
+                if (slot < replicationFactor) {
+                    slots[unit * replicationFactor + slot++] = node;
+                }
+            }
+        }
+        return new Placement(replicationFactor, slots);
+    }
+
+    private Collection<Integer> retainedNodes(GroupReplicas group, List<Integer> eligible) {
+        Set<Integer> retained = new LinkedHashSet<>();
+        if (group.desiredVoters().contains(group.homeNodeId()) && eligible.contains(group.homeNodeId())) {
+            retained.add(group.homeNodeId());
+        }
+        group.desiredVoters().stream().filter(eligible::contains).forEach(retained::add);
+        for (Drain drain : drains) {
+            if (group.desiredVoters().contains(drain.nodeId()) && eligible.contains(drain.targetNodeId())) {
+                retained.add(drain.targetNodeId());
+            }
+        }
+        return retained;
+    }
+
+    private static List<Integer> nodesOf(Placement placement, int unit) {
+        Set<Integer> nodes = new TreeSet<>();
+        for (int slot = 0; slot < placement.replicationFactor(); slot++) {
+            if (placement.node(unit, slot) != Placement.VACANT) {
+                nodes.add(placement.node(unit, slot));
+            }
+        }
+        return List.copyOf(nodes);
+    }
+}

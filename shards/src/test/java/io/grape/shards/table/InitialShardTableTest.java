@@ -1,0 +1,45 @@
+package io.grape.shards.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.codecs.GrapeException;
+import io.grape.shards.ShardCoverage;
+import io.grape.shards.ShardTable;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class InitialShardTableTest {
+    @Test
+    void shardsAreSpreadEvenlyOverDataGroupsOnly() {
+        ShardTable table = InitialShardTable.of(1024, 5, List.of(1, 2, 3));
+        assertThat(table.groupCount()).isEqualTo(6);
+        assertThat(ShardCoverage.of(table, 0)).isEqualTo(ShardCoverage.NONE);
+        int shards = 0;
+        for (int group = 1; group <= 5; group++) {
+            int count = ShardCoverage.of(table, group).count();
+            assertThat(count).isBetween(204, 205);
+            shards += count;
+        }
+        assertThat(shards).isEqualTo(1024);
+        assertThat(table.soleOwner()).isEqualTo(ShardTable.MULTIPLE_OWNERS);
+    }
+
+    @Test
+    void ownershipDependsOnlyOnShardAndGroupCounts() {
+        assertThat(InitialShardTable.of(64, 64, List.of(1)).groupOf(63)).isEqualTo(64);
+        assertThat(InitialShardTable.of(64, 1, List.of(1)).soleOwner()).isEqualTo(1);
+        ShardTable singleNode = InitialShardTable.of(64, 3, List.of(1));
+        ShardTable twoNodes = InitialShardTable.of(64, 3, List.of(7, 8));
+        for (int shard = 0; shard < 64; shard++) {
+            assertThat(singleNode.groupOf(shard)).isEqualTo(twoNodes.groupOf(shard));
+        }
+    }
+
+    @Test
+    void rejectsMoreGroupsThanShards() {
+        assertThatThrownBy(() -> InitialShardTable.of(4, 5, List.of(1)))
+                .isInstanceOf(GrapeException.class)
+                .hasMessageContaining("between 1 and the number of shards (4), but was 5");
+    }
+}

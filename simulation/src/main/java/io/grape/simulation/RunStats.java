@@ -1,0 +1,54 @@
+package io.grape.simulation;
+
+/**
+ * Statistics of one run, or totals over several runs.
+ *
+ * @param steps node duty cycles executed
+ * @param simulatedNs elapsed virtual time
+ * @param committed log entries committed
+ * @param acknowledged writes acknowledged to clients
+ * @param operations client requests completed successfully
+ * @param elections leaders elected
+ * @param starts attempts to start a node process
+ * @param installedSnapshots snapshots installed from peers
+ * @param packets packets sent
+ * @param committedMigrations shard migrations committed
+ * @param abortedMigrations shard migrations aborted
+ * @param triggeredFaults faults triggered by a step of a migration or replica move
+ * @param replicaMoves replica moves completed
+ */
+public record RunStats(
+        long steps,
+        long simulatedNs,
+        long committed,
+        long acknowledged,
+        long operations,
+        long elections,
+        long starts,
+        long installedSnapshots,
+        long packets,
+        long committedMigrations,
+        long abortedMigrations,
+        long triggeredFaults,
+        long replicaMoves) {
+    /** Statistics with all counters at zero. */
+    public static final RunStats ZERO = new RunStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+
+    /** Returns the sum of these statistics and {@code other}. */
+    public RunStats plus(RunStats other) {
+        return new RunStats(
+                steps + other.steps,
+                simulatedNs + other.simulatedNs,
+                committed + other.committed,
+                acknowledged + other.acknowledged,
+                operations + other.operations,
+                elections + other.elections,
+                starts + other.starts,
+                installedSnapshots + other.installedSnapshots,
+                packets + other.packets,
+                committedMigrations + other.committedMigrations,
+                abortedMigrations + other.abortedMigrations,
+                triggeredFaults + other.triggeredFaults,
+                replicaMoves + other.replicaMoves);
+    }
+}

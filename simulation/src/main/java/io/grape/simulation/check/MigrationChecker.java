@@ -1,0 +1,277 @@
+package io.grape.simulation.check;
+
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.shards.ShardHash;
+import io.grape.shards.ShardTable;
+import io.grape.shards.migration.DestinationView;
+import io.grape.shards.migration.MigrationRecord;
+import io.grape.shards.migration.MigrationTable;
+import io.grape.shards.migration.ShardOwnershipState;
+import io.grape.simulation.move.LoggedMigrationCommand;
+import io.grape.simulation.move.MigrationStage;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.group.OwnedShards;
+import io.grape.store.state.Collection;
+import io.grape.store.state.StateMachine;
+import io.grape.store.state.StoreReader;
+import io.grape.vectors.PointReader;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Checks the invariants of shard migration at every applied index:
+ *
+ * <ul>
+ *   <li>At most one group accepts writes for a shard, and no other group serves reads of it meanwhile.
+ *   <li>The new owner has exactly the rows that the source sealed.
+ *   <li>A committed migration is never aborted, or vice versa.
+ *   <li>At the end of a run, each shard is served by the group in the shard table and has no state elsewhere.
+ * </ul>
+ *
+ * <p>Also maps log indexes to shard epochs, so that a point's versions and read positions are totally ordered across
+ * groups.
+ */
+final class MigrationChecker {
+    private static final long PRIME = 0x100_0000_01B3L;
+
+    private record MigrationKey(int shard, long migrationId) {}
+
+    private record GroupShard(int groupId, int shard) {}
+
+    /** The row count of a shard and an order-independent hash of its rows. */
+    private record Content(long rows, long hash) {}
+
+    /** The content of a shard when it was sealed, and the position of the seal in version order. */
+    private record SealedShard(Content content, long position) {}
+
+    /** A group's epoch for a shard from some log index onward, and the fixed read position if writes are frozen. */
+    private record OwnershipPeriod(long epoch, long frozenAt) {
+        private static final long WRITABLE = -1;
+
+        long position(long index) {
+            return frozenAt == WRITABLE ? OwnedShards.versionOf(epoch, index) : frozenAt;
+        }
+    }
+
+    private final ShardTable initialTable;
+    private final int shardBits;
+    private final long[] lastCheckedIndexes;
+    private final long[][] epochs;
+    private final Map<Integer, Set<Integer>> writeGroups = new HashMap<>();
+    private final Map<Integer, Set<Integer>> readGroups = new HashMap<>();
+    private final Map<GroupShard, TreeMap<Long, OwnershipPeriod>> ownershipHistory = new HashMap<>();
+    private final Map<MigrationKey, SealedShard> sealed = new HashMap<>();
+    private final Map<MigrationKey, MigrationRecord.State> closed = new HashMap<>();
+    private long commits;
+    private long aborts;
+
+    /**
+     * Creates a checker.
+     *
+     * @param groups number of groups, including the metadata group
+     * @param initialTable shard table at bootstrap
+     */
+    MigrationChecker(int groups, ShardTable initialTable) {
+        this.initialTable = initialTable;
+        this.shardBits = Integer.numberOfTrailingZeros(initialTable.shardCount());
+        this.lastCheckedIndexes = new long[groups];
+        this.epochs = new long[groups][];
+        long[] initialEpochs = new long[initialTable.shardCount()];
+        Arrays.fill(initialEpochs, ShardTable.FIRST_EPOCH);
+        Arrays.fill(epochs, initialEpochs);
+    }
+
+    long commits() {
+        return commits;
+    }
+
+    long aborts() {
+        return aborts;
+    }
+
+    /** Checks the commands of an applied entry. Only the first replica to reach each index is checked. */
+    void onApplied(int groupId, long index, List<LoggedMigrationCommand> commands, StateMachine state) {
+        if (index <= lastCheckedIndexes[groupId]) {
+            return;
+        }
+        lastCheckedIndexes[groupId] = index;
+        for (LoggedMigrationCommand command : commands) {
+            if (groupId == HostedGroups.METADATA) {
+                checkMetadataCommand(command, (ClusterState) state.commands());
+            } else {
+                checkShardCommand(groupId, index, command, state);
+            }
+        }
+    }
+
+    private void checkMetadataCommand(LoggedMigrationCommand command, ClusterState cluster) {
+        for (MigrationTable.Entry entry : cluster.migrations()) {
+            MigrationRecord migration = entry.migration();
+            if (entry.shard() == command.shard() && migration.isClosed()) {
+                MigrationKey key = new MigrationKey(entry.shard(), migration.migrationId());
+                MigrationRecord.State previousState = closed.putIfAbsent(key, migration.state());
+                if (previousState == null) {
+                    commits += migration.state() == MigrationRecord.State.COMMITTED ? 1 : 0;
+                    aborts += migration.state() == MigrationRecord.State.ABORTED ? 1 : 0;
+                } else if (previousState != migration.state()) {
+                    throw violation(command, "changed from " + previousState + " to " + migration.state());
+                }
+            }
+        }
+    }
+
+    private void checkShardCommand(int groupId, long index, LoggedMigrationCommand command, StateMachine state) {
+        OwnedShards shards = (OwnedShards) state.commands();
+        int shard = command.shard();
+        MigrationKey key = new MigrationKey(shard, command.migrationId());
+        ShardOwnershipState ownership = shards.views(shard).source().ownership();
+        Set<Integer> writers = writeGroups.computeIfAbsent(shard, s -> new TreeSet<>(Set.of(initialTable.groupOf(s))));
+        Set<Integer> readers = readGroups.computeIfAbsent(shard, s -> new TreeSet<>(Set.of(initialTable.groupOf(s))));
+        updateSet(writers, groupId, ownership.acceptsWrites());
+        updateSet(readers, groupId, ownership.owner());
+        if (writers.size() > 1 || (!writers.isEmpty() && !writers.equals(readers))) {
+            throw new Violation(
+                    Violation.Invariant.ONE_OWNER,
+                    "shard " + shard + " is writable in groups " + writers + " and readable in groups " + readers + " after entry " + index + " of group " + groupId + ", " + command);
+        }
+        if (shards.views(shard).destination().verification() == DestinationView.Verification.DIFFERENT) {
+            throw violation(command, "has a copy that was reported complete but differs from the sealed source");
+        }
+        if (epochs[groupId][shard] != shards.shardEpoch(shard)) {
+            epochs[groupId] = epochs[groupId].clone();
+            epochs[groupId][shard] = shards.shardEpoch(shard);
+        }
+        long epoch = epochs[groupId][shard];
+        TreeMap<Long, OwnershipPeriod> periods = ownershipHistory.computeIfAbsent(new GroupShard(groupId, shard), _ -> new TreeMap<>());
+        if (ownership.acceptsWrites()) {
+            periods.put(index, new OwnershipPeriod(epoch, OwnershipPeriod.WRITABLE));
+        }
+        if (ownership.sealedFor() == command.migrationId() && ownership.sealedIndex() == index) {
+            long position = OwnedShards.versionOf(epoch, index);
+            sealed.put(key, new SealedShard(content(shard, state), position));
+            periods.put(index, new OwnershipPeriod(epoch, position));
+        }
+        boolean isOwned =
+                ownership.sealedFor() == command.migrationId() && ownership.closedThrough() == command.migrationId();
+        if (isOwned && command.step() == MigrationStage.OWN) {
+            SealedShard source = sealed.get(key);
+            Content destinationContent = content(shard, state);
+            if (source == null || !destinationContent.equals(source.content())) {
+                throw violation(command, "sealed " + source + ", but the new owner has " + destinationContent);
+            }
+            periods.put(index, new OwnershipPeriod(epoch, source.position()));
+        }
+    }
+
+    private static void updateSet(Set<Integer> groups, int groupId, boolean isMember) {
+        if (isMember) {
+            groups.add(groupId);
+        } else {
+            groups.remove(groupId);
+        }
+    }
+
+    private static Violation violation(LoggedMigrationCommand command, String detail) {
+        return new Violation(
+                Violation.Invariant.MIGRATION_SAFETY,
+                "migration " + command.migrationId() + " of shard " + command.shard() + " " + detail);
+    }
+
+    private Content content(int shard, StateMachine state) {
+        long rows = 0;
+        long hash = 0;
+        for (Collection collection : state.catalog().all()) {
+            try (StoreReader reader = collection.store().newReader()) {
+                for (PointReader.IterationResult visit = reader.next(1); visit != PointReader.IterationResult.END; visit = reader.next(1)) {
+                    if (visit == PointReader.IterationResult.POINT
+                            && shardOf(collection.id(), reader.idHigh(), reader.idLow()) == shard) {
+                        rows++;
+                        hash += hash(collection, reader);
+                    }
+                }
+            }
+        }
+        return new Content(rows, hash);
+    }
+
+    private int shardOf(int collectionId, long idHigh, long idLow) {
+        return ShardHash.shardOf(ShardHash.hash(collectionId, idHigh, idLow), shardBits);
+    }
+
+    private static long hash(Collection collection, StoreReader reader) {
+        long hash = (collection.id() * PRIME + reader.idHigh()) * PRIME + reader.idLow();
+        hash = hash * PRIME + reader.version();
+        for (int i = 0; i < collection.dimension() * Float.BYTES; i++) {
+            hash = (hash ^ reader.vector().getByte(i)) * PRIME;
+        }
+        for (int i = 0; i < reader.payloadLength(); i++) {
+            hash = (hash ^ reader.payload().getByte(i)) * PRIME;
+        }
+        return hash ^ hash >>> 29;
+    }
+
+    /** Returns the group's shard epochs at the highest index that any replica has applied. */
+    long[] epochsOf(int groupId) {
+        return epochs[groupId];
+    }
+
+    /** Returns the version that the entry at {@code index} assigns to a point. */
+    long versionOf(long[] shardEpochs, int collectionId, long key, long index) {
+        return OwnedShards.versionOf(shardEpochs[shardOf(collectionId, 0, key)], index);
+    }
+
+    /**
+     * Maps a group's log index to a position in the point's version order; 0 if the group had not yet owned the
+     * shard.
+     */
+    long position(int groupId, int collectionId, long key, long index) {
+        int shard = shardOf(collectionId, 0, key);
+        TreeMap<Long, OwnershipPeriod> periods = ownershipHistory.get(new GroupShard(groupId, shard));
+        Map.Entry<Long, OwnershipPeriod> last = periods == null ? null : periods.floorEntry(index);
+        if (last != null) {
+            return last.getValue().position(index);
+        }
+        return initialTable.groupOf(shard) == groupId ? index : 0;
+    }
+
+    /**
+     * Checks that a fully caught-up replica owns exactly the shards in the table and has no leftover migration state.
+     */
+    void checkFinalState(int nodeId, int groupId, ShardTable table, StateMachine state) {
+        OwnedShards shards = (OwnedShards) state.commands();
+        for (int shard = 0; shard < table.shardCount(); shard++) {
+            ShardOwnershipState ownership = shards.views(shard).source().ownership();
+            boolean isOwner = table.groupOf(shard) == groupId;
+            boolean isSettled = ownership.exporting() == 0
+                    && ownership.sealedFor() == 0
+                    && shards.views(shard).destination().ownership().staging() == 0
+                    && !shards.views(shard).source().isPurgePending();
+            if (ownership.acceptsWrites() != isOwner || !isSettled) {
+                throw new Violation(
+                        Violation.Invariant.MIGRATION_SAFETY,
+                        "all migrations have finished and shard " + shard + " is assigned to group " + table.groupOf(shard) + ", but node " + nodeId + " has unexpected state in group " + groupId + ": " + shards.views(shard));
+            }
+        }
+        for (Collection collection : state.catalog().all()) {
+            checkRows(nodeId, groupId, table, collection);
+        }
+    }
+
+    private void checkRows(int nodeId, int groupId, ShardTable table, Collection collection) {
+        try (StoreReader reader = collection.store().newReader()) {
+            for (PointReader.IterationResult visit = reader.next(1); visit != PointReader.IterationResult.END; visit = reader.next(1)) {
+                int shard = shardOf(collection.id(), reader.idHigh(), reader.idLow());
+                if (visit == PointReader.IterationResult.POINT && table.groupOf(shard) != groupId) {
+                    throw new Violation(
+                            Violation.Invariant.MIGRATION_SAFETY,
+                            "node " + nodeId + " has a row of shard " + shard + " in group " + groupId + ", but the shard is owned by group " + table.groupOf(shard));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.grape.simulation.node;
+
+import com.lmax.disruptor.Sequence;
+import io.grape.codecs.sbe.EntryType;
+import io.grape.raft.core.RaftGroup;
+import io.grape.raft.core.membership.ConfigurationCodec;
+import io.grape.raft.core.membership.Membership;
+import io.grape.raft.journal.GroupLog;
+import io.grape.raft.journal.Journal;
+import io.grape.raft.pipeline.EntryApplier;
+import io.grape.raft.pipeline.JournalMaintenance;
+import io.grape.store.state.StateMachine;
+import java.util.SplittableRandom;
+import org.agrona.DirectBuffer;
+
+/**
+ * Takes in-memory snapshots at random intervals, compacts the log and releases journal segments. This exercises the
+ * production log compaction and segment recycling code without checkpoint files.
+ */
+final class SimSnapshotter implements EntryApplier {
+    private static final int MIN_INTERVAL_ENTRIES = 30;
+    private static final int MAX_INTERVAL_ENTRIES = 120;
+    private static final int TRAILING_ENTRIES = 10;
+
+    private final Journal journal;
+    private final GroupLog log;
+    private final RaftGroup raft;
+    private final StateMachine stateMachine;
+    private final SimSnapshotStore snapshots;
+    private final Sequence applied;
+    private final EntryApplier delegate;
+    private final JournalMaintenance maintenance;
+    private final SplittableRandom random;
+    private final int minFreeBatchBytes;
+    private Membership members;
+    private long nextSnapshotIndex;
+
+    /**
+     * Creates a snapshotter.
+     *
+     * @param initialMembership membership in the latest snapshot, or the initial membership if there is none
+     * @param random source of the snapshot intervals
+     */
+    SimSnapshotter(
+            Journal journal,
+            GroupLog log,
+            RaftGroup raft,
+            StateMachine stateMachine,
+            SimSnapshotStore snapshots,
+            Sequence applied,
+            EntryApplier delegate, Membership initialMembership, SplittableRandom random) {
+        this.journal = journal;
+        this.log = log;
+        this.raft = raft;
+        this.stateMachine = stateMachine;
+        this.snapshots = snapshots;
+        this.applied = applied;
+        this.delegate = delegate;
+        this.members = initialMembership;
+        this.random = random;
+        this.maintenance = new JournalMaintenance(journal, log, applied);
+        this.minFreeBatchBytes = journal.remainingBatchBytes() / 2;
+        this.nextSnapshotIndex = applied.get() + randomInterval();
+    }
+
+    private long randomInterval() {
+        return MIN_INTERVAL_ENTRIES + random.nextLong(MAX_INTERVAL_ENTRIES - MIN_INTERVAL_ENTRIES);
+    }
+
+    @Override
+    public void apply(long index, short entryType, DirectBuffer payload, int offset, int length) {
+        if (entryType == EntryType.CONFIGURATION.value()) {
+            Membership decoded = ConfigurationCodec.decode(payload, offset, length);
+            if (decoded == null) {
+                throw new IllegalStateException("configuration entry " + index + " cannot be decoded");
+            }
+            members = decoded;
+        }
+        delegate.apply(index, entryType, payload, offset, length);
+    }
+
+    /** Replaces the replica's state with that of an installed snapshot. */
+    void onInstalled(SimSnapshotStore.Snapshot snapshot) {
+        SimSnapshotCodec.load(stateMachine, snapshot.index(), snapshot.bytes());
+        members = snapshot.membership();
+        applied.set(snapshot.index());
+        nextSnapshotIndex = snapshot.index() + randomInterval();
+    }
+
+    void doWork(long nowNs) {
+        maintenance.doWork();
+        long index = applied.get();
+        if (index >= nextSnapshotIndex && raft.streamedSnapshotIndex(nowNs) == Long.MAX_VALUE) {
+            snapshots.add(new SimSnapshotStore.Snapshot(index, log.termAt(index), members, SimSnapshotCodec.save(stateMachine)));
+            nextSnapshotIndex = index + randomInterval();
+        }
+        long compactTo = snapshots.index() - TRAILING_ENTRIES;
+        if (compactTo >= log.firstIndex() && journal.remainingBatchBytes() > minFreeBatchBytes) {
+            raft.compactTo(compactTo, nowNs);
+        }
+    }
+}

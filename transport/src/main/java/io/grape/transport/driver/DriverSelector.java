@@ -1,0 +1,343 @@
+package io.grape.transport.driver;
+
+import io.aeron.CommonContext;
+import io.aeron.driver.DataPacketDispatcher;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.ImageConnection;
+import io.aeron.driver.media.ReceiveChannelEndpoint;
+import io.aeron.driver.media.UdpChannel;
+import io.grape.codecs.FaultException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.Pipe;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.agrona.CloseHelper;
+import org.agrona.SystemUtil;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.status.AtomicCounter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Blocks the thread that runs the media driver until a driver socket is readable, another thread wakes it, or a
+ * timeout expires. The driver still performs the reads in its duty cycle.
+ *
+ * <p>A datagram or wakeup that arrives before the wait makes it return immediately. One thread waits; any thread may
+ * register sockets or wake it. Close the selector only after that thread has stopped and the driver is closed.
+ */
+final class DriverSelector implements AutoCloseable {
+    /** Interval for polling send sockets while the driver is busy. Control messages are infrequent and not urgent. */
+    private static final long CONTROL_POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    /**
+     * Number of datagrams on a socket before a {@link DatagramReader} or {@link DatagramBatch} is created, so that
+     * startup and short-lived clients avoid the cost of native linking.
+     */
+    private static final int NATIVE_IO_THRESHOLD = 200;
+
+    private static final Logger LOG = LoggerFactory.getLogger(DriverSelector.class);
+
+    private final Selector selector;
+    private final WakeupPipe wakeupPipe;
+    private final Consumer<SelectionKey> onReady = this::onReady;
+    private final List<DatagramBatch> batches = new ArrayList<>();
+    private long receivedBytes;
+    private long selectCount;
+
+    private DriverSelector(Selector selector, WakeupPipe wakeupPipe) {
+        this.selector = selector;
+        this.wakeupPipe = wakeupPipe;
+    }
+
+    /**
+     * Opens a selector with no sockets registered.
+     *
+     * @throws FaultException with severity {@code FAIL_NODE} if the selector or its pipes cannot be opened
+     */
+    static DriverSelector open() {
+        Selector selector = null;
+        try {
+            selector = Selector.open();
+            return new DriverSelector(selector, new WakeupPipe(selector));
+        } catch (IOException e) {
+            CloseHelper.quietClose(selector);
+            throw fault("open failed", e);
+        }
+    }
+
+    /** Configures a driver to register its sockets with this selector. Must be called before the driver is launched. */
+    void install(MediaDriver.Context context, PortUnreachableTracker portTracker) {
+        context.receiveChannelEndpointSupplier(ReceiveEndpoint::new)
+                .sendChannelEndpointSupplier((channel, status, driverContext) -> new SendEndpoint(portTracker, channel, status, driverContext));
+    }
+
+    private void register(DatagramChannel channel, Object endpoint) {
+        try {
+            channel.register(selector, SelectionKey.OP_READ, endpoint);
+        } catch (ClosedChannelException e) {
+            throw fault("socket closed during registration", e);
+        }
+        selector.wakeup();
+    }
+
+    /**
+     * Blocks until a socket is readable, {@link #wake} is called or the timeout expires.
+     *
+     * @param timeoutNs timeout, rounded down to milliseconds with a minimum of 1 ms
+     */
+    @HotPath
+    void await(long timeoutNs) {
+        try {
+            selector.select(onReady, Math.max(1, TimeUnit.NANOSECONDS.toMillis(timeoutNs)));
+            selectCount++;
+        } catch (IOException e) {
+            throw fault("select failed", e);
+        }
+    }
+
+    @HotPath
+    private void onReady(SelectionKey key) {
+        if (key.attachment() instanceof SendEndpoint sendEndpoint) {
+            sendEndpoint.isReady = true;
+        } else if (key.channel() instanceof Pipe.SourceChannel source) {
+            try {
+                wakeupPipe.drain(source);
+            } catch (IOException e) {
+                throw fault("cannot drain the wakeup pipe", e);
+            }
+        }
+    }
+
+    /** Returns the total bytes received, including control messages. Driver thread only. */
+    @HotPath
+    long receivedBytes() {
+        return receivedBytes;
+    }
+
+    /**
+     * Flushes datagram batches that have stopped growing. The driver thread must call this after each duty cycle.
+     *
+     * @return whether any batch was deferred to the next duty cycle
+     */
+    @HotPath
+    boolean onDutyCycleEnd() {
+        boolean hasPendingBatch = false;
+        for (int i = 0; i < batches.size(); i++) {
+            hasPendingBatch |= batches.get(i).onDutyCycleEnd();
+        }
+        return hasPendingBatch;
+    }
+
+    /** Wraps the idle strategy of a shared-mode driver so that {@link #onDutyCycleEnd} runs after each duty cycle. */
+    IdleStrategy withBatchFlush(IdleStrategy idle) {
+        return new IdleStrategy() {
+            @Override
+            public void idle(int workCount) {
+                idle.idle(onDutyCycleEnd() ? 1 : workCount);
+            }
+
+            @Override
+            public void idle() {
+                idle(0);
+            }
+
+            @Override
+            public void reset() {
+                idle.reset();
+            }
+        };
+    }
+
+    /** Ends the current wait, or the next one if none is in progress. */
+    @HotPath
+    void wake() {
+        try {
+            wakeupPipe.wakeup();
+        } catch (IOException e) {
+            throw fault("wakeup failed", e);
+        }
+    }
+
+    private static FaultException fault(String message, IOException cause) {
+        return new FaultException(
+                FaultException.Severity.FAIL_NODE,
+                ErrorCode.IO_FAILURE,
+                "media driver selector: " + message + ": " + cause.getMessage(),
+                cause);
+    }
+
+    @Override
+    public void close() {
+        try (wakeupPipe) {
+            selector.close();
+        } catch (IOException e) {
+            throw fault("close failed", e);
+        }
+    }
+
+    /** Receive channel endpoint that adds NAK backoff and allocation-free reads. */
+    private final class ReceiveEndpoint extends ReceiveChannelEndpoint {
+        private final NakBackoff nakBackoff = new NakBackoff();
+        private final NanoClock clock;
+        private volatile @Nullable DatagramReader reader;
+        private long datagramCount;
+
+        ReceiveEndpoint(
+                UdpChannel channel,
+                DataPacketDispatcher dispatcher,
+                AtomicCounter statusIndicator,
+                MediaDriver.Context context) {
+            super(channel, dispatcher, statusIndicator, context);
+            this.clock = context.nanoClock();
+        }
+
+        @Override
+        @HotPath
+        public void sendNakMessage(
+                ImageConnection[] senders, int sessionId, int streamId, int termId, int termOffset, int length) {
+            if (nakBackoff.tryAcquire(sessionId, streamId, termId, termOffset, clock.nanoTime())) {
+                super.sendNakMessage(senders, sessionId, streamId, termId, termOffset, length);
+            }
+        }
+
+        @Override
+        public void openChannel() {
+            super.openChannel();
+            register(receiveDatagramChannel(), this);
+        }
+
+        @Override
+        @HotPath
+        public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
+            InetSocketAddress sourceAddress = read(buffer);
+            if (sourceAddress != null) {
+                receivedBytes += buffer.position();
+                if (++datagramCount == NATIVE_IO_THRESHOLD) {
+                    createReaderAsync();
+                }
+            }
+            return sourceAddress;
+        }
+
+        @HotPath
+        private @Nullable InetSocketAddress read(ByteBuffer buffer) {
+            DatagramReader nativeReader = reader;
+            if (nativeReader == null || !receiveDatagramChannel().isOpen()) {
+                return super.receive(buffer);
+            }
+            InetSocketAddress sourceAddress = nativeReader.receive(buffer);
+            return nativeReader.isErrorCheckDue() ? super.receive(buffer) : sourceAddress;
+        }
+
+        private void createReaderAsync() {
+            if (udpChannel().protocolFamily() == StandardProtocolFamily.INET && DatagramReader.isAvailable()) {
+                Thread.ofPlatform().daemon().name("grape-link-recvfrom").start(this::createReader);
+            }
+        }
+
+        private void createReader() {
+            try {
+                reader = DatagramReader.of(receiveDatagramChannel());
+            } catch (ReflectiveOperationException e) {
+                LOG.info("Native recvfrom unavailable, falling back to DatagramChannel: {}", e.toString());
+            }
+        }
+    }
+
+    /** Send channel endpoint that batches datagrams and limits polling for status messages and NAKs. */
+    private final class SendEndpoint extends PortUnreachableTracker.Endpoint {
+        private final NanoClock clock;
+        private final int mtuLength;
+        private volatile @Nullable SegmentOffload offload;
+        private @Nullable DatagramBatch batch;
+        private long batchableDatagrams;
+        private boolean isReady;
+        private long lastPollNs;
+        private long lastSelectCount;
+
+        SendEndpoint(PortUnreachableTracker portTracker, UdpChannel channel, AtomicCounter statusIndicator, MediaDriver.Context context) {
+            super(portTracker, channel, statusIndicator, context);
+            this.clock = context.senderCachedNanoClock();
+            String mtu = channel.channelUri().get(CommonContext.MTU_LENGTH_PARAM_NAME);
+            this.mtuLength = mtu == null ? context.mtuLength() : (int) SystemUtil.parseSize("mtu", mtu);
+        }
+
+        @Override
+        @HotPath
+        public int send(ByteBuffer buffer) {
+            if (batch != null) {
+                return batch.send(buffer);
+            }
+            if (DatagramBatch.canStartBatch(buffer.remaining(), mtuLength) && ++batchableDatagrams >= NATIVE_IO_THRESHOLD) {
+                tryEnableBatching();
+            }
+            return super.send(buffer);
+        }
+
+        private void tryEnableBatching() {
+            SegmentOffload segmenter = offload;
+            if (segmenter != null) {
+                batch = new DatagramBatch(super::send, segmenter, mtuLength);
+                batches.add(batch);
+            } else if (batchableDatagrams == NATIVE_IO_THRESHOLD && DatagramReader.isAvailable()) {
+                Thread.ofPlatform().daemon().name("grape-link-setsockopt").start(this::createOffload);
+            }
+        }
+
+        private void createOffload() {
+            try {
+                offload = new SegmentOffload(sendDatagramChannel);
+            } catch (ReflectiveOperationException e) {
+                LOG.info("UDP segmentation offload unavailable, sending datagrams individually: {}", e.toString());
+            }
+        }
+
+        @Override
+        public void close() {
+            if (batch != null) {
+                batches.remove(batch);
+                batch.close();
+                batch = null;
+            }
+            super.close();
+        }
+
+        @Override
+        @HotPath
+        public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
+            long nowNs = clock.nanoTime();
+            if (lastSelectCount != selectCount) {
+                // A select counts as a poll, because it reports whether the socket is readable.
+                lastSelectCount = selectCount;
+                lastPollNs = nowNs;
+            }
+            if (!isReady && nowNs - lastPollNs < CONTROL_POLL_INTERVAL_NS) {
+                return null;
+            }
+            lastPollNs = nowNs;
+            InetSocketAddress sourceAddress = super.receive(buffer);
+            isReady = sourceAddress != null;
+            receivedBytes += isReady ? buffer.position() : 0;
+            return sourceAddress;
+        }
+
+        @Override
+        public void openChannel() {
+            super.openChannel();
+            register(receiveDatagramChannel(), this);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.grape.vectors;
+
+import io.grape.platform.HotPath;
+import io.grape.vectors.segment.ReaderPins;
+import io.grape.vectors.segment.Segment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.IntBuffer;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+
+/**
+ * Partitions the rows of a store into lists by point id, typically by shard, so that {@link PointReader#rewindTo} can
+ * iterate over a subset without reading other rows.
+ *
+ * <p>Each list is singly linked from its newest row to its oldest. The links take four bytes per row off-heap and do
+ * not count against the store's budget. Deleted rows stay in their lists for as long as they are in the store.
+ *
+ * <p>One thread calls {@link #catchUp} to add newly appended rows; any thread may read. Lists grow only at the head,
+ * and any row not yet in a list has a number of at least {@link #coveredRows}.
+ */
+public final class ShardRowIndex {
+    static final int END = -1;
+
+    /**
+     * Chunks are 32 KiB. They are small because every non-empty store needs one, and a node may have a thousand
+     * stores.
+     */
+    private static final int CHUNK_SHIFT = 13;
+
+    private static final int CHUNK_ROWS = 1 << CHUNK_SHIFT;
+
+    private final PointStore store;
+    private final ReaderPins.Pin pin;
+    private final Partitioner partitioner;
+    private final AtomicIntegerArray heads;
+    private volatile IntBuffer[] previousRows = {};
+    private volatile int coveredRows;
+
+    /** Assigns rows to lists by point id. */
+    @FunctionalInterface
+    public interface Partitioner {
+        /** Returns the list number for an id, from 0 to the list count (exclusive). Must be deterministic. */
+        int listFor(long idHigh, long idLow);
+    }
+
+    /**
+     * Creates an empty index.
+     *
+     * @param listCount number of lists
+     */
+    public ShardRowIndex(PointStore store, int listCount, Partitioner partitioner) {
+        this.store = store;
+        this.pin = store.pins().newPin();
+        this.partitioner = partitioner;
+        this.heads = new AtomicIntegerArray(listCount);
+        for (int list = 0; list < listCount; list++) {
+            heads.setPlain(list, END);
+        }
+    }
+
+    /**
+     * Adds the rows appended since the previous call.
+     *
+     * @param maxRows maximum number of rows to add
+     * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
+     */
+    public void catchUp(int maxRows) {
+        store.enter(pin);
+        try {
+            long snapshot = store.rows().publishedAcquire();
+            Segment[] segments = store.rows().segmentsAcquire();
+            StoreRows storeRows = store.rowVectors();
+            int row = coveredRows;
+            int end = row + maxRows;
+            while (row < end && storeRows.segment(row) < segments.length) {
+                Segment segment = segments[storeRows.segment(row)];
+                int first = storeRows.ordinal(row);
+                int last = Math.min(segment.rowsAt(snapshot), first + end - row);
+                if (last <= first) {
+                    break;
+                }
+                for (int ordinal = first; ordinal < last; ordinal++) {
+                    prepend(row++, partitioner.listFor(segment.idHigh(ordinal), segment.idLow(ordinal)));
+                }
+            }
+            coveredRows = row;
+        } finally {
+            pin.leave();
+        }
+    }
+
+    private void prepend(int row, int list) {
+        IntBuffer[] chunks = previousRows;
+        int chunk = row >>> CHUNK_SHIFT;
+        if (chunk == chunks.length) {
+            chunks = Arrays.copyOf(chunks, chunk + 1);
+            chunks[chunk] = ByteBuffer.allocateDirect(CHUNK_ROWS * Integer.BYTES)
+                    .order(ByteOrder.nativeOrder())
+                    .asIntBuffer();
+            previousRows = chunks;
+        }
+        chunks[chunk].put(row & (CHUNK_ROWS - 1), heads.getPlain(list));
+        heads.setRelease(list, row);
+    }
+
+    /** Returns the number of leading rows that have been added to their lists. Must be read before {@link #head}. */
+    @HotPath
+    int coveredRows() {
+        return coveredRows;
+    }
+
+    /** Returns the newest row of a list, or {@link #END} if the list is empty. */
+    @HotPath
+    int head(int list) {
+        return heads.getAcquire(list);
+    }
+
+    /** Returns the next older row in the same list, or {@link #END}. */
+    @HotPath
+    int previous(int row) {
+        return previousRows[row >>> CHUNK_SHIFT].get(row & (CHUNK_ROWS - 1));
+    }
+}

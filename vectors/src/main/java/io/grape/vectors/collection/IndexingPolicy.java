@@ -1,0 +1,19 @@
+package io.grape.vectors.collection;
+
+/**
+ * Decides whether indexing runs now or yields the CPU to other work. Called by the indexing threads on every duty
+ * cycle, so implementations must not block.
+ */
+@FunctionalInterface
+public interface IndexingPolicy {
+    /** Never defers indexing. */
+    IndexingPolicy IMMEDIATE = (unindexedBytes, maxUnindexedBytes) -> true;
+
+    /**
+     * Returns whether a collection's rows may be indexed now.
+     *
+     * @param unindexedBytes size of the vectors waiting to be indexed
+     * @param maxUnindexedBytes backlog size above which writes are delayed
+     */
+    boolean mayIndex(long unindexedBytes, long maxUnindexedBytes);
+}

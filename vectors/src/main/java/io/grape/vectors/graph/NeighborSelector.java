@@ -1,0 +1,201 @@
+package io.grape.vectors.graph;
+
+import io.grape.platform.HotPath;
+import java.util.Arrays;
+
+/**
+ * Selects a diverse set of near neighbors for a base node.
+ *
+ * <p>Candidates are considered nearest first, and a candidate is pruned if it is closer to a selected neighbor than
+ * to the base node. This is the HNSW heuristic (Malkov and Yashunin, Algorithm 4), or RobustPrune with alpha 1
+ * (DiskANN, section 2.3). Only one duplicate of the base vector counts as diverse, and ties do not prune, so every
+ * duplicate keeps edges to other vectors.
+ *
+ * <p>Not thread-safe. The caller must hold a reader pin.
+ */
+final class NeighborSelector {
+    /** Ciura, "Best increments for the average case of Shellsort", 2001. */
+    private static final int[] GAPS = {701, 301, 132, 57, 23, 10, 4, 1};
+
+    private final RowVectors rows;
+    private final int strideBytes;
+    private long baseAddress;
+    private float baseScale;
+    private int[] nodes = new int[64];
+    /** Cached vector addresses of the candidates; a lookup costs as much as a distance computation. */
+    private long[] addresses = new long[64];
+
+    private float[] scales = new float[64];
+    private long[] order = new long[64];
+    private int count;
+    private final int[] selected = new int[NodeLayout.MAX_DEGREE];
+    private final int[] selectedCandidates = new int[NodeLayout.MAX_DEGREE];
+    private int selectedCount;
+    /** Number of selected neighbors that passed the diversity check. */
+    private int diverseCount;
+
+    NeighborSelector(RowVectors rows) {
+        this.rows = rows;
+        this.strideBytes = rows.strideBytes();
+    }
+
+    /** Clears the candidates and sets the base node. */
+    @HotPath
+    void reset(int node) {
+        count = 0;
+        selectedCount = 0;
+        diverseCount = 0;
+        baseAddress = rows.address(node);
+        baseScale = rows.scale(node);
+    }
+
+    /** Adds a candidate, which must differ from the base node and from all earlier candidates. */
+    @HotPath
+    void add(int node) {
+        if (count == nodes.length) {
+            grow();
+        }
+        long address = rows.address(node);
+        float scale = rows.scale(node);
+        float distance = RowDistance.squared(baseAddress, baseScale, address, scale, strideBytes);
+        // Non-negative floats have the same order as their bit patterns.
+        order[count] = (long) Float.floatToRawIntBits(distance) << 32 | count;
+        nodes[count] = node;
+        addresses[count] = address;
+        scales[count++] = scale;
+    }
+
+    /** Returns candidate {@code i} in insertion order. */
+    @HotPath
+    int candidate(int i) {
+        return nodes[i];
+    }
+
+    /** Returns the number of candidates. */
+    int count() {
+        return count;
+    }
+
+    @HotPath
+    boolean contains(int node) {
+        for (int i = 0; i < count; i++) {
+            if (nodes[i] == node) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Selects up to {@link NodeLayout#MAX_DEGREE} diverse candidates. */
+    @HotPath
+    void select() {
+        sortByDistance();
+        selectedCount = 0;
+        for (int i = 0; i < count && selectedCount < NodeLayout.MAX_DEGREE; i++) {
+            int candidate = (int) order[i];
+            float distance = Float.intBitsToFloat((int) (order[i] >>> 32));
+            if (isDiverse(candidate, distance)) {
+                selectedCandidates[selectedCount] = candidate;
+                selected[selectedCount++] = nodes[candidate];
+            }
+        }
+        diverseCount = selectedCount;
+    }
+
+    /** Uses Shellsort because the JDK's sort can allocate for more than a few dozen elements. */
+    @HotPath
+    private void sortByDistance() {
+        for (int gap : GAPS) {
+            for (int i = gap; i < count; i++) {
+                long key = order[i];
+                int position = i;
+                while (position >= gap && order[position - gap] > key) {
+                    order[position] = order[position - gap];
+                    position -= gap;
+                }
+                order[position] = key;
+            }
+        }
+    }
+
+    /**
+     * Fills the remaining slots with the nearest pruned candidates ({@code keepPrunedConnections} in HNSW). Call
+     * after {@link #select}.
+     */
+    @HotPath
+    void fillWithPruned() {
+        int next = 0;
+        for (int i = 0; i < count && selectedCount < NodeLayout.MAX_DEGREE; i++) {
+            int candidate = (int) order[i];
+            if (next < diverseCount && selectedCandidates[next] == candidate) {
+                next++;
+            } else {
+                selected[selectedCount++] = nodes[candidate];
+            }
+        }
+    }
+
+    @HotPath
+    private boolean isDiverse(int candidate, float distance) {
+        long address = addresses[candidate];
+        float scale = scales[candidate];
+        for (int i = 0; i < selectedCount; i++) {
+            int other = selectedCandidates[i];
+            float distanceToSelected = RowDistance.squared(address, scale, addresses[other], scales[other], strideBytes);
+            if (distanceToSelected < distance || (distance == 0 && distanceToSelected == 0)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void grow() {
+        nodes = Arrays.copyOf(nodes, 2 * count);
+        addresses = Arrays.copyOf(addresses, 2 * count);
+        scales = Arrays.copyOf(scales, 2 * count);
+        order = Arrays.copyOf(order, 2 * count);
+    }
+
+    @HotPath
+    int selectedCount() {
+        return selectedCount;
+    }
+
+    /** Returns the number of diverse neighbors, which come first in the selection. */
+    @HotPath
+    int diverseCount() {
+        return diverseCount;
+    }
+
+    /** Returns selected neighbor {@code i}. The diverse and the pruned neighbors are each ordered nearest first. */
+    @HotPath
+    int selected(int i) {
+        return selected[i];
+    }
+
+    @HotPath
+    boolean isSelected(int node) {
+        for (int i = 0; i < selectedCount; i++) {
+            if (selected[i] == node) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Selects a node regardless of diversity. Returns false if the selection is full. */
+    @HotPath
+    boolean tryAppend(int node) {
+        if (selectedCount == NodeLayout.MAX_DEGREE) {
+            return false;
+        }
+        selected[selectedCount++] = node;
+        return true;
+    }
+
+    /** Replaces selected neighbor {@code i}. */
+    @HotPath
+    void replace(int i, int node) {
+        selected[i] = node;
+    }
+}

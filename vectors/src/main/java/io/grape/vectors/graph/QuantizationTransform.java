@@ -1,0 +1,94 @@
+package io.grape.vectors.graph;
+
+import io.grape.platform.AddressSpace;
+import io.grape.platform.HotPath;
+import java.util.Arrays;
+import java.util.BitSet;
+
+/**
+ * Rotates and centers vectors before quantization. The centroid is computed when the first row is indexed and is
+ * persisted with the graph, because every code depends on it. Immutable.
+ */
+final class QuantizationTransform {
+    /** A row is an outlier if its distance from the mean exceeds this multiple of the median distance. */
+    private static final double OUTLIER_FACTOR = 8;
+
+    private final Rotation rotation;
+    private final float[] centroid;
+
+    /** Creates a transform from a rotation and an unrotated centroid. */
+    QuantizationTransform(Rotation rotation, float[] centroid) {
+        this.rotation = rotation;
+        this.centroid = centroid.clone();
+        rotation.apply(this.centroid);
+    }
+
+    /**
+     * Returns the mean of the training rows, which must exist. Outliers are excluded, because a single one could
+     * shift the centroid so far that all other rows get nearly identical codes.
+     */
+    static float[] mean(RowVectors rows, GraphConfig config) {
+        if (rows.areInverted()) {
+            // Do not center inverted rows: their codes must preserve the norm.
+            return new float[config.dimension()];
+        }
+        BitSet included = new BitSet();
+        included.set(0, config.trainingRows());
+        float[] mean = mean(rows, config.dimension(), included);
+        // Repeat, because one outlier can mask another.
+        while (excludeOutliers(rows, mean, included)) {
+            mean = mean(rows, config.dimension(), included);
+        }
+        return mean;
+    }
+
+    private static float[] mean(RowVectors rows, int dimension, BitSet included) {
+        double[] sums = new double[dimension];
+        for (int row = included.nextSetBit(0); row >= 0; row = included.nextSetBit(row + 1)) {
+            long address = rows.address(row);
+            for (int i = 0; i < sums.length; i++) {
+                sums[i] += (double) AddressSpace.ALL.get(NodeFiles.FLOAT, address + 4L * i) * rows.scale(row);
+            }
+        }
+        float[] mean = new float[dimension];
+        for (int i = 0; i < mean.length; i++) {
+            mean[i] = (float) (sums[i] / included.cardinality());
+        }
+        return mean;
+    }
+
+    /** Excludes outliers and returns whether there were any. At least half of the rows remain. */
+    private static boolean excludeOutliers(RowVectors rows, float[] mean, BitSet included) {
+        int[] rowIds = included.stream().toArray();
+        double[] distances = new double[rowIds.length];
+        for (int i = 0; i < distances.length; i++) {
+            distances[i] = squaredDistance(rows, rowIds[i], mean);
+        }
+        double[] sorted = distances.clone();
+        Arrays.sort(sorted);
+        double cutoff = OUTLIER_FACTOR * OUTLIER_FACTOR * sorted[sorted.length / 2];
+        for (int i = 0; i < distances.length; i++) {
+            included.set(rowIds[i], distances[i] <= cutoff);
+        }
+        return sorted[sorted.length - 1] > cutoff;
+    }
+
+    private static double squaredDistance(RowVectors rows, int row, float[] mean) {
+        long address = rows.address(row);
+        double sum = 0;
+        for (int i = 0; i < mean.length; i++) {
+            double difference = (double) AddressSpace.ALL.get(NodeFiles.FLOAT, address + 4L * i) * rows.scale(row) - mean[i];
+            sum += difference * difference;
+        }
+        return sum;
+    }
+
+    /** Rotates and centers a zero-padded vector in place. */
+    @HotPath
+    void apply(float[] vector) {
+        rotation.apply(vector);
+        for (int i = 0; i < vector.length; i++) {
+            vector[i] -= centroid[i];
+        }
+    }
+}

@@ -1,0 +1,212 @@
+package io.grape.vectors.graph;
+
+import io.grape.platform.AddressSpace;
+import io.grape.platform.HotPath;
+import io.grape.vectors.graph.simd.Int4DotProduct;
+import io.grape.vectors.kernel.Kernels;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+
+/**
+ * Estimates squared distances between a query and nodes from their 4-bit codes. For
+ * {@linkplain RowVectors#areInverted inverted} rows, estimates the negated inner product with the original vector
+ * instead.
+ *
+ * <p>The query is quantized to {@value #QUERY_LEVELS} levels on each side of zero, which adds about a tenth of the
+ * code's error. Each product of levels is below 2^11, so a 16-bit lane can accumulate eight. Bytes read past the end
+ * of the 4-bit code have zero weight.
+ *
+ * <p>Not thread-safe. The caller must hold a reader pin and call {@link #prepare} before scoring.
+ */
+final class QuantizedScorer {
+    private static final int SIMD_BYTES = Kernels.vectorBytes();
+    private static final int LANES = SIMD_BYTES / Short.BYTES;
+    private static final int NIBBLES = 4;
+    private static final int NIBBLE_MASK = 15;
+    private static final int QUERY_LEVELS = 127;
+    private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
+    private static final ValueLayout.OfShort SHORT = ValueLayout.JAVA_SHORT.withOrder(ORDER);
+    private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ORDER);
+
+    private final NodeFiles nodes;
+    private final int factorOffset;
+    private final int normOffset;
+    private final int quantizedOffset;
+    /** Number of leading code bytes prefetched for every candidate. */
+    private final int headBytes;
+
+    private final int simdBlocks;
+    private final int words;
+    private final MemorySegment weights;
+    private final int[] quantizedQuery;
+    /** Weights for a code word shifted to each nibble, in the form that {@link Int4DotProduct} requires. */
+    private final short[] shiftedWeights;
+
+    private final short[] codeWords;
+    private final long[] addresses = new long[NodeLayout.MAX_DEGREE + 1];
+    private final int[] sums = new int[NodeLayout.MAX_DEGREE + 1];
+    private final float unitError;
+    private final boolean hasBinaryCode;
+    private final boolean innerProduct;
+    private final BinaryScorer binaryScorer;
+    private float querySquaredNorm;
+    private float step;
+    private float zeroPointCorrection;
+    private long prefetchSink;
+
+    QuantizedScorer(NodeFiles nodes, Arena arena, boolean innerProduct) {
+        NodeLayout layout = nodes.layout();
+        this.nodes = nodes;
+        this.factorOffset = layout.factorOffset();
+        this.normOffset = layout.normOffset();
+        this.quantizedOffset = layout.quantizedOffset();
+        this.innerProduct = innerProduct;
+        // Binary codes bound distances only, not inner products.
+        this.hasBinaryCode = layout.hasBinaryCode() && !innerProduct;
+        this.headBytes = hasBinaryCode ? layout.quantizedOffset() : layout.codeStride();
+        this.words = layout.words();
+        this.simdBlocks = (words + LANES - 1) / LANES;
+        // The weights for the four nibbles of a word are stored in four consecutive SIMD vectors.
+        this.weights = arena.allocate((long) NIBBLES * simdBlocks * SIMD_BYTES, 64);
+        this.quantizedQuery = new int[layout.paddedDimension()];
+        this.shiftedWeights = new short[layout.paddedDimension()];
+        this.codeWords = new short[words];
+        this.unitError = 4 * RaBitQEncoder.STANDARD_ERROR / (float) Math.sqrt(layout.paddedDimension());
+        this.binaryScorer = new BinaryScorer(layout, arena);
+    }
+
+    /** Uses four independent accumulators. The padded dimension is a multiple of four. */
+    @HotPath
+    private static float squaredNorm(float[] query) {
+        float sum0 = 0;
+        float sum1 = 0;
+        float sum2 = 0;
+        float sum3 = 0;
+        for (int i = 0; i + 3 < query.length; i += 4) {
+            sum0 += query[i] * query[i];
+            sum1 += query[i + 1] * query[i + 1];
+            sum2 += query[i + 2] * query[i + 2];
+            sum3 += query[i + 3] * query[i + 3];
+        }
+        return (sum0 + sum1) + (sum2 + sum3);
+    }
+
+    /** Sets the query, which must already be rotated and centered. */
+    @HotPath
+    void prepare(float[] query) {
+        float maxAbs = 0;
+        for (float component : query) {
+            maxAbs = Math.max(maxAbs, Math.abs(component));
+        }
+        float squared = squaredNorm(query);
+        querySquaredNorm = squared;
+        step = maxAbs / QUERY_LEVELS;
+        float inverseStep = maxAbs > 0 ? QUERY_LEVELS / maxAbs : 0;
+        zeroPointCorrection = RaBitQEncoder.ZERO_POINT * QueryQuantizer.quantize(query, inverseStep, quantizedQuery);
+        for (int i = 0; i < words; i++) {
+            shiftedWeights[i] = (short) quantizedQuery[i];
+        }
+        for (int i = words; i < quantizedQuery.length; i++) {
+            shiftedWeights[i] = (short) (quantizedQuery[i] - RaBitQEncoder.LEVELS * quantizedQuery[i - words]);
+        }
+        for (int nibble = 0; nibble < NIBBLES; nibble++) {
+            for (int first = 0; first < words; first += LANES) {
+                long offset = (long) (first / LANES * NIBBLES + nibble) * SIMD_BYTES;
+                MemorySegment.copy(
+                        shiftedWeights, nibble * words + first, weights, SHORT, offset, Math.min(LANES, words - first));
+            }
+        }
+        if (hasBinaryCode) {
+            binaryScorer.prepare(quantizedQuery, step, squared);
+        }
+    }
+
+    /**
+     * Estimates the distances of a batch of nodes. Estimates can be slightly negative near the query.
+     *
+     * <p>All codes are prefetched before scoring so that their cache misses overlap. If binary codes are present,
+     * candidates whose lower bound reaches the threshold are pruned first.
+     *
+     * @param candidates at most {@link NodeLayout#MAX_DEGREE} nodes; the scored ones are moved to the front
+     * @param threshold pruning distance, or infinity to score every candidate
+     * @param estimates receives one estimate per scored candidate
+     * @return the number of scored candidates
+     */
+    @HotPath
+    int score(int[] candidates, int count, float threshold, float[] estimates) {
+        long[] bases = nodes.baseAddressesAcquire();
+        for (int i = 0; i < count; i++) {
+            addresses[i] = nodes.codeAddress(bases, candidates[i]);
+        }
+        prefetchSink = AddressSpace.prefetch(addresses, count, 0, headBytes);
+        int remaining = hasBinaryCode && threshold < Float.POSITIVE_INFINITY
+                ? binaryScorer.retainCompetitive(candidates, addresses, count, threshold)
+                : count;
+        if (!Kernels.isSimdEnabled()) {
+            sumScalar(remaining);
+        } else if (simdBlocks == 1) {
+            Int4DotProduct.singleBlock(weights.address(), addresses, quantizedOffset, remaining, sums);
+        } else {
+            Int4DotProduct.multiBlock(weights.address(), simdBlocks, addresses, quantizedOffset, remaining, sums);
+        }
+        for (int i = 0; i < remaining; i++) {
+            estimates[i] = innerProduct ? negatedProduct(addresses[i], sums[i]) : distance(addresses[i], sums[i]);
+        }
+        return remaining;
+    }
+
+    /** Scalar fallback, used while SIMD is not enabled. */
+    @HotPath
+    private void sumScalar(int count) {
+        short[] packedWords = codeWords;
+        int[] query = quantizedQuery;
+        for (int i = 0; i < count; i++) {
+            MemorySegment.copy(AddressSpace.ALL, SHORT, addresses[i] + quantizedOffset, packedWords, 0, words);
+            int sum = 0;
+            for (int word = 0; word < words; word++) {
+                int packed = packedWords[word];
+                sum += (packed & NIBBLE_MASK) * query[word]
+                        + ((packed >> 4) & NIBBLE_MASK) * query[words + word]
+                        + ((packed >> 8) & NIBBLE_MASK) * query[2 * words + word]
+                        + ((packed >> 12) & NIBBLE_MASK) * query[3 * words + word];
+            }
+            sums[i] = sum;
+        }
+    }
+
+    @HotPath
+    private float distance(long code, int sum) {
+        float product = step * (sum - zeroPointCorrection);
+        return querySquaredNorm
+                + AddressSpace.ALL.get(FLOAT, code + normOffset)
+                - 2 * AddressSpace.ALL.get(FLOAT, code + factorOffset) * product;
+    }
+
+    /** Undoes the inversion: the original vector is the inverted vector divided by its squared norm. */
+    @HotPath
+    private float negatedProduct(long code, int sum) {
+        float invertedProduct = AddressSpace.ALL.get(FLOAT, code + factorOffset) * (step * (sum - zeroPointCorrection));
+        return -invertedProduct / Math.max(Float.MIN_NORMAL, AddressSpace.ALL.get(FLOAT, code + normOffset));
+    }
+
+    /** Returns twice the standard error of an estimate near the query. */
+    @HotPath
+    float error() {
+        return unitError * querySquaredNorm;
+    }
+
+    /** Returns the standard error of estimate {@code i} from the last call to {@link #score}. */
+    @HotPath
+    float error(int i) {
+        return unitError
+                / 2
+                * (float) Math.sqrt((double) querySquaredNorm * AddressSpace.ALL.get(FLOAT, addresses[i] + normOffset));
+    }
+
+    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
+    long prefetchSink() {
+        return prefetchSink + binaryScorer.prefetchSink();
+    }
+}

@@ -1,0 +1,178 @@
+package io.grape.vectors.graph;
+
+import io.grape.platform.AddressSpace;
+import java.util.Arrays;
+
+/**
+ * Crash recovery pass that finds the live nodes that searches may no longer reach.
+ *
+ * <p>Neighbor lists can be ahead of the recovered state in three ways:
+ *
+ * <ul>
+ *   <li>Edges to nodes inserted after the checkpoint have displaced other edges. This pass drops the new edges.
+ *   <li>Consolidation removed deleted nodes that are live in the recovered state.
+ *   <li>Insertion skipped deleted rows that are live in the recovered state.
+ * </ul>
+ *
+ * <p>A live node is reported if there is no path to it from an entry point, if its list is empty, or if it lost more
+ * than a third of its edges and so routes searches poorly.
+ *
+ * <p>Makes one sequential and one breadth-first pass, each reading 128 bytes per node. Runs once, before any search,
+ * on a thread holding a reader pin.
+ */
+final class ReachabilityCheck {
+    private static final int MAX_DEGREE = NodeLayout.MAX_DEGREE;
+    private static final int PREFETCH_DISTANCE = 8;
+
+    private final NodeFiles nodes;
+    private final long[] bases;
+    private final RowVectors rows;
+    private final EntryPoints entries;
+    private final int end;
+    private final long[] degraded;
+    private final long[] reached;
+    /** Buffer for bulk reads of a list; per-slot reads are slow before JIT compilation. */
+    private final int[] slots = new int[MAX_DEGREE];
+
+    private int[] queue = new int[1 << 10];
+    private int queued;
+    private int connectedCount;
+    private int prefetchSink;
+
+    /**
+     * Creates a check.
+     *
+     * @param end exclusive upper bound on the recovered node ids
+     */
+    ReachabilityCheck(NodeFiles nodes, RowVectors rows, EntryPoints entries, int end) {
+        this.nodes = nodes;
+        this.bases = nodes.baseAddressesAcquire();
+        this.rows = rows;
+        this.entries = entries;
+        this.end = end;
+        this.degraded = new long[(end >>> 6) + 1];
+        this.reached = new long[(end >>> 6) + 1];
+    }
+
+    /** Drops edges to unrecovered nodes, rebuilds the in-degrees, and returns the nodes that need reinsertion. */
+    UnreachableNodes run() {
+        for (int node = 0; node < end; node++) {
+            checkNeighbors(node);
+        }
+        replaceIsolatedEntries();
+        for (int i = 0; i < entries.count(); i++) {
+            visit(entries.node(i));
+        }
+        for (int i = 0; i < queued; i++) {
+            expand(i);
+        }
+        return collectUnreachable();
+    }
+
+    /** Returns the number of nodes with at least one neighbor. */
+    int connectedCount() {
+        return connectedCount;
+    }
+
+    private void checkNeighbors(int node) {
+        long links = nodes.linksAddress(bases, node);
+        int retained = 0;
+        int dropped = 0;
+        readNeighbors(links);
+        for (int slot = 0; slot < MAX_DEGREE; slot++) {
+            int neighbor = slots[slot] - 1;
+            if (neighbor >= 0 && neighbor < end) {
+                nodes.addInEdgePlain(neighbor);
+                retained++;
+            } else if (neighbor != -1) {
+                AddressSpace.ALL.set(NodeFiles.INT, links + ((long) slot << 2), 0);
+                dropped++;
+            }
+        }
+        connectedCount += retained > 0 ? 1 : 0;
+        if (retained == 0 || 2 * dropped > retained) {
+            degraded[node >>> 6] |= 1L << node;
+        }
+    }
+
+    /**
+     * Replaces entry points that have no neighbors. If the graph has no edges, keeps only one entry point; otherwise
+     * new nodes would connect to the entry points instead of each other, and become unreachable when those are
+     * replaced.
+     */
+    private void replaceIsolatedEntries() {
+        if (connectedCount == 0) {
+            entries.restore(new int[] {entries.node(0)}, end, entries.offered());
+            return;
+        }
+        for (int i = 0; i < entries.count(); i++) {
+            int node = entries.node(i);
+            while (isEmpty(node)) {
+                node = node + 1 < end ? node + 1 : 0;
+            }
+            entries.replace(i, node);
+        }
+    }
+
+    private boolean isEmpty(int node) {
+        readNeighbors(nodes.linksAddress(bases, node));
+        for (int slot : slots) {
+            if (slot != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void readNeighbors(long links) {
+        NodeFiles.readNeighbors(AddressSpace.ALL, links, slots);
+    }
+
+    private void visit(int node) {
+        long word = reached[node >>> 6];
+        if ((word & 1L << node) == 0) {
+            reached[node >>> 6] = word | 1L << node;
+            if (queued == queue.length) {
+                queue = Arrays.copyOf(queue, 2 * queued);
+            }
+            queue[queued++] = node;
+        }
+    }
+
+    private void expand(int queueIndex) {
+        if (queueIndex + PREFETCH_DISTANCE < queued) {
+            long prefetchAddress = nodes.linksAddress(bases, queue[queueIndex + PREFETCH_DISTANCE]);
+            prefetchSink += AddressSpace.ALL.get(NodeFiles.INT, prefetchAddress)
+                    + AddressSpace.ALL.get(NodeFiles.INT, prefetchAddress + NodeLayout.CACHE_LINE_BYTES);
+        }
+        readNeighbors(nodes.linksAddress(bases, queue[queueIndex]));
+        for (int slot : slots) {
+            if (slot != 0) {
+                visit(slot - 1);
+            }
+        }
+    }
+
+    private UnreachableNodes collectUnreachable() {
+        long sequence = rows.sequence();
+        long[] bits = new long[degraded.length];
+        int[] unreachable = new int[1 << 6];
+        int count = 0;
+        for (int word = 0; word < bits.length; word++) {
+            for (long remainingBits = degraded[word] | ~reached[word]; remainingBits != 0; remainingBits &= remainingBits - 1) {
+                int node = (word << 6) + Long.numberOfTrailingZeros(remainingBits);
+                if (node < end && rows.isLiveAt(node, sequence)) {
+                    bits[word] |= Long.lowestOneBit(remainingBits);
+                    unreachable = count == unreachable.length ? Arrays.copyOf(unreachable, 2 * count) : unreachable;
+                    unreachable[count++] = node;
+                }
+            }
+        }
+        return count == 0 ? UnreachableNodes.NONE : new UnreachableNodes(Arrays.copyOf(unreachable, count), bits);
+    }
+
+    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
+    int prefetchSink() {
+        return prefetchSink;
+    }
+}

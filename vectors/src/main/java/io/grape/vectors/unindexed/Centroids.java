@@ -1,0 +1,152 @@
+package io.grape.vectors.unindexed;
+
+import io.grape.platform.HotPath;
+import io.grape.vectors.graph.simd.CentroidKernel;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+
+/**
+ * Cluster centroids, trained incrementally with Lloyd's k-means on a sample of rotated, centered rows. Coordinates
+ * are stored in dimension-major order.
+ *
+ * <p>One thread calls {@link #train} until it returns true. After that, any thread may use the centroids for
+ * scoring.
+ */
+final class Centroids {
+    /** Number of clusters. */
+    static final int COUNT = 1 << 8;
+
+    /** Upper limit on the sample. Much smaller samples give unbalanced clusters, so searches scan more rows. */
+    private static final int MAX_SAMPLE_SIZE = 1 << 14;
+
+    /** One in this many rows is sampled, which keeps training at about 1% of the indexing time. */
+    private static final int SAMPLE_DIVISOR = 8;
+
+    private static final int ITERATIONS = 4;
+
+    private final RowReader rows;
+    private final int rowCount;
+    private final int sampleSize;
+    private final float[] coordinates;
+    private final float[] halfSquaredNorms = new float[COUNT];
+
+    /** Per-cluster coordinate sums, released when training ends. */
+    private float[] sums;
+
+    private final int[] counts = new int[COUNT];
+    private final float[] vector;
+    private final float[] scores = new float[COUNT];
+    /** Reseeded so that every iteration draws the same sample. */
+    private SplittableRandom sampleRandom;
+
+    private int iteration;
+    private int sampleIndex;
+
+    /** Source of training rows. */
+    @FunctionalInterface
+    interface RowReader {
+        /** Copies a row's rotated, centered vector. */
+        void read(int row, float[] dest);
+    }
+
+    /**
+     * Initializes the centroids from random rows.
+     *
+     * @param rowCount number of rows to sample from
+     * @param dimension number of vector dimensions
+     */
+    Centroids(RowReader rows, int rowCount, int dimension) {
+        this.rows = rows;
+        this.rowCount = rowCount;
+        this.sampleSize = Math.clamp(rowCount / SAMPLE_DIVISOR, 4 * COUNT, MAX_SAMPLE_SIZE);
+        this.coordinates = new float[dimension * COUNT];
+        this.sums = new float[coordinates.length];
+        this.vector = new float[dimension];
+        this.sampleRandom = new SplittableRandom(rowCount);
+        SplittableRandom initRandom = new SplittableRandom(~rowCount);
+        for (int centroid = 0; centroid < COUNT; centroid++) {
+            rows.read(initRandom.nextInt(rowCount), vector);
+            for (int i = 0; i < dimension; i++) {
+                coordinates[i * COUNT + centroid] = vector[i];
+            }
+        }
+        updateNorms();
+    }
+
+    /** Returns the number of rows at the start of training. */
+    int rowCount() {
+        return rowCount;
+    }
+
+    private void updateNorms() {
+        Arrays.fill(halfSquaredNorms, 0);
+        for (int i = 0; i < coordinates.length; i++) {
+            halfSquaredNorms[i % COUNT] += coordinates[i] * coordinates[i] / 2;
+        }
+    }
+
+    /**
+     * Processes up to {@code count} sampled rows.
+     *
+     * @return whether training is complete
+     */
+    boolean train(int count) {
+        for (int remaining = count; remaining > 0 && iteration < ITERATIONS; remaining--) {
+            rows.read(sampleRandom.nextInt(rowCount), vector);
+            int centroid = nearest(vector, scores);
+            counts[centroid]++;
+            for (int i = 0; i < vector.length; i++) {
+                sums[i * COUNT + centroid] += vector[i];
+            }
+            if (++sampleIndex == sampleSize) {
+                updateCentroids();
+            }
+        }
+        if (iteration < ITERATIONS) {
+            return false;
+        }
+        sums = new float[0];
+        return true;
+    }
+
+    /** Moves each centroid to the mean of its assigned rows. Centroids of empty clusters are unchanged. */
+    private void updateCentroids() {
+        for (int i = 0; i < coordinates.length; i++) {
+            int count = counts[i % COUNT];
+            coordinates[i] = count == 0 ? coordinates[i] : sums[i] / count;
+        }
+        Arrays.fill(sums, 0);
+        Arrays.fill(counts, 0);
+        updateNorms();
+        sampleRandom = new SplittableRandom(rowCount);
+        sampleIndex = 0;
+        iteration++;
+    }
+
+    /**
+     * Computes {@code |c|^2 / 2 - <q, c>} for each centroid c, which ranks centroids by distance from the query q.
+     *
+     * @param dest receives {@link #COUNT} scores
+     */
+    @HotPath
+    void score(float[] query, float[] dest) {
+        CentroidKernel.score(query, coordinates, halfSquaredNorms, dest);
+    }
+
+    /** Returns coordinate {@code i} of a centroid. */
+    @HotPath
+    float coordinate(int centroid, int i) {
+        return coordinates[i * COUNT + centroid];
+    }
+
+    /** Returns the nearest centroid, overwriting the given array with the scores. */
+    @HotPath
+    int nearest(float[] query, float[] dest) {
+        score(query, dest);
+        int nearest = 0;
+        for (int centroid = 1; centroid < COUNT; centroid++) {
+            nearest = dest[centroid] < dest[nearest] ? centroid : nearest;
+        }
+        return nearest;
+    }
+}

@@ -1,0 +1,130 @@
+package io.grape.vectors;
+
+import static io.grape.vectors.TestVectors.put;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.vectors.model.Metric;
+import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.model.VectorsException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a store that has space for more rows but not for a larger id map. */
+class IdMapCapacityTest {
+    private static final int ID_ENTRIES = 1 << 10;
+    /** All rows fit in one segment. */
+    private static final int ROWS = 1 << 13;
+
+    /** Too small for a resized id map. */
+    private static final int SPARE_BYTES = 2_000;
+
+    @TempDir
+    Path directory;
+
+    private long freeBytes = Long.MAX_VALUE;
+
+    private PointStoreConfig config(String name, long budgetBytes) {
+        return config(name, budgetBytes, ROWS);
+    }
+
+    private PointStoreConfig config(String name, long budgetBytes, int segmentRows) {
+        return new PointStoreConfig(
+                directory.resolve(name),
+                new VectorParams(2, Metric.DOT),
+                segmentRows,
+                1 << 17,
+                budgetBytes,
+                ID_ENTRIES,
+                path -> freeBytes);
+    }
+
+    /** Returns a configuration whose budget barely covers the rows and the initial id map. */
+    private PointStoreConfig tightConfig() {
+        try (PointStore store = PointStore.open(config("unconstrained", 1L << 30))) {
+            put(store, 0, 1, 1, 1);
+            return config("tight", store.fileBytes() + SPARE_BYTES);
+        }
+    }
+
+    private static int fillToCapacity(PointStore store) {
+        int points = 0;
+        while (points < ROWS && store.hasCapacityFor(1, 0)) {
+            put(store, points++, 1, 1, 1);
+        }
+        return points;
+    }
+
+    @Test
+    void capacityCheckAccountsForIdMap() {
+        try (PointStore store = PointStore.open(tightConfig())) {
+            assertThat(fillToCapacity(store)).isBetween(ID_ENTRIES / 2, ID_ENTRIES);
+        }
+    }
+
+    @Test
+    void fullMapAllowsDeletesAndGrowsOnceSpaceIsFreed() {
+        try (PointStore store = PointStore.open(config("full", 1L << 30))) {
+            put(store, 0, 1, 1, 1);
+            freeBytes = 0;
+            assertThatThrownBy(() -> {
+                        for (int id = 1; id < ROWS; id++) {
+                            put(store, id, 1, 1, 1);
+                        }
+                    })
+                    .isInstanceOfSatisfying(
+                            VectorsException.class,
+                            ex -> assertThat(ex.reason()).isEqualTo(Reason.DISK_FULL));
+            assertThat(store.size()).isBetween(ID_ENTRIES / 2L, (long) ID_ENTRIES);
+            assertThat(store.delete(0, 0, 2)).isTrue();
+            freeBytes = Long.MAX_VALUE;
+            for (int id = 0; id < 2 * ID_ENTRIES; id++) {
+                put(store, id, 3, 1, 1);
+            }
+            assertThat(store.size()).isEqualTo(2 * ID_ENTRIES);
+        }
+    }
+
+    @Test
+    void fullStoreCanRebuildIdMapWithinBudget() throws IOException {
+        PointStoreConfig config = tightConfig();
+        int points;
+        try (PointStore store = PointStore.open(config)) {
+            points = fillToCapacity(store);
+            store.checkpoint(1);
+        }
+        // Simulate a crash.
+        Files.delete(config.directory().resolve("ids.clean"));
+        try (PointStore store = PointStore.open(config)) {
+            assertThat(store.size()).isEqualTo(points);
+            assertThat(store.delete(0, 0, 2)).isTrue();
+        }
+    }
+
+    /** The map reaches its resize threshold between the capacity check and the last admitted write. */
+    @Test
+    void resizeDoesNotConsumeSpaceOfAdmittedRows() {
+        int rows = 704;
+        long resizedMapBytes = 2L * ID_ENTRIES * 64;
+        PointStoreConfig unconstrained = config("unconstrained", 1L << 30, rows);
+        long budget;
+        try (PointStore store = PointStore.open(unconstrained)) {
+            put(store, 0, 1, 1, 1);
+            budget = store.fileBytes() + resizedMapBytes;
+        }
+        try (PointStore store = PointStore.open(config("tight", budget, rows))) {
+            for (int id = 0; id < 600; id++) {
+                put(store, id, 1, 1, 1);
+            }
+            assertThat(store.hasCapacityFor(200, 0)).isTrue();
+            for (int id = 600; id < 800; id++) {
+                put(store, id, 1, 1, 1);
+            }
+            assertThat(store.size()).isEqualTo(800);
+        }
+    }
+}
