@@ -85,8 +85,8 @@ public final class BatchHitCursor {
         }
         remainingQueries--;
         queryOffset += queryLength;
-        remainingQueryHits =
-                Math.clamp(buffer.getInt(queryOffset + QueriesDecoder.hitCountEncodingOffset(), ORDER), 0, remainingHits);
+        remainingQueryHits = Math.clamp(
+                buffer.getInt(queryOffset + QueriesDecoder.hitCountEncodingOffset(), ORDER), 0, remainingHits);
         return true;
     }
 

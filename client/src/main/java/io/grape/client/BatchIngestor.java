@@ -83,7 +83,8 @@ public final class BatchIngestor implements AutoCloseable {
         if (batchPoints < 1 || maxBatchesInFlight < 1) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "batchPoints and maxBatchesInFlight must be at least 1, but were " + batchPoints + " and " + maxBatchesInFlight);
+                    "batchPoints and maxBatchesInFlight must be at least 1, but were " + batchPoints + " and "
+                            + maxBatchesInFlight);
         }
         this.client = client;
         this.collection = collection;
@@ -110,11 +111,14 @@ public final class BatchIngestor implements AutoCloseable {
         int payloadLength = payload == null ? 0 : payload.length;
         PointBatch batch = batchFor(client.groupOf(collection, id));
         // The batch may already be full if an earlier attempt to submit it failed.
-        if (batch.size() >= batchPoints || !fitsInMessage(batch.size() + 1, (long) batch.payloadBytes() + payloadLength)) {
+        if (batch.size() >= batchPoints
+                || !fitsInMessage(batch.size() + 1, (long) batch.payloadBytes() + payloadLength)) {
             if (!fitsInMessage(1, payloadLength)) {
                 throw new GrapeException(
                         ErrorCode.PAYLOAD_TOO_LARGE,
-                        "point " + Long.toUnsignedString(id) + " with its payload of " + payloadLength + " bytes exceeds the maximum message length of " + client.maxMessageLength() + " bytes");
+                        "point " + Long.toUnsignedString(id) + " with its payload of " + payloadLength
+                                + " bytes exceeds the maximum message length of " + client.maxMessageLength()
+                                + " bytes");
             }
             send(batch);
         }

@@ -68,7 +68,9 @@ public final class CallbackClient {
     @HotPath
     public boolean delete(CollectionInfo collection, long[] ids, WriteCallback callback) {
         Objects.requireNonNull(callback, "callback");
-        return send(router.request().delete(collection, null, ids, null), acquireReply().forWrite(callback));
+        return send(
+                router.request().delete(collection, null, ids, null),
+                acquireReply().forWrite(callback));
     }
 
     /**
@@ -85,7 +87,9 @@ public final class CallbackClient {
     public boolean deleteIf(CollectionInfo collection, long[] ids, long[] expectedVersions, WriteCallback callback) {
         RequestValidator.checkExpectedVersions(ids, expectedVersions);
         Objects.requireNonNull(callback, "callback");
-        return send(router.request().delete(collection, null, ids, expectedVersions), acquireReply().forWrite(callback));
+        return send(
+                router.request().delete(collection, null, ids, expectedVersions),
+                acquireReply().forWrite(callback));
     }
 
     /**

@@ -38,8 +38,10 @@ public final class ChangeCursor {
         reply.wrapAndApplyHeader(source, offset, header);
         buffer = source;
         int entriesOffset = reply.limit();
-        entryLength = source.getShort(entriesOffset + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), ORDER) & 0xFFFF;
-        remaining = source.getShort(entriesOffset + GroupSizeEncodingDecoder.numInGroupEncodingOffset(), ORDER) & 0xFFFF;
+        entryLength =
+                source.getShort(entriesOffset + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), ORDER) & 0xFFFF;
+        remaining =
+                source.getShort(entriesOffset + GroupSizeEncodingDecoder.numInGroupEncodingOffset(), ORDER) & 0xFFFF;
         entryOffset = entriesOffset + GroupSizeEncodingDecoder.ENCODED_LENGTH - entryLength;
         frameOffset = entryOffset + (remaining + 1) * entryLength + ChangesReplyDecoder.framesHeaderLength();
         frameLength = 0;

@@ -140,19 +140,23 @@ public final class ChangeFeed {
                 yield new Change(position, Change.Kind.DELETED, collectionId, "", points);
             }
             case CreateCollectionDecoder.TEMPLATE_ID -> {
-                CreateCollectionDecoder create = new CreateCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
+                CreateCollectionDecoder create =
+                        new CreateCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
                 yield new Change(position, Change.Kind.CREATED, -1, create.name(), List.of());
             }
             case DropCollectionDecoder.TEMPLATE_ID -> {
-                DropCollectionDecoder drop = new DropCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
+                DropCollectionDecoder drop =
+                        new DropCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
                 yield new Change(position, Change.Kind.DROPPED, drop.collectionId(), "", List.of());
             }
             case RenameCollectionDecoder.TEMPLATE_ID -> {
-                RenameCollectionDecoder rename = new RenameCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
+                RenameCollectionDecoder rename =
+                        new RenameCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
                 yield new Change(position, Change.Kind.RENAMED, rename.collectionId(), rename.name(), List.of());
             }
             case GroupMigrationCommandDecoder.TEMPLATE_ID -> {
-                GroupMigrationCommandDecoder migration = new GroupMigrationCommandDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
+                GroupMigrationCommandDecoder migration =
+                        new GroupMigrationCommandDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
                 boolean isIncoming = migration.action() == GroupMigrationAction.OWN;
                 yield new Change(
                         position,
@@ -166,7 +170,8 @@ public final class ChangeFeed {
         };
     }
 
-    private static Change decodeUpsert(DirectBuffer buffer, int frameOffset, MessageHeaderDecoder header, Position position) {
+    private static Change decodeUpsert(
+            DirectBuffer buffer, int frameOffset, MessageHeaderDecoder header, Position position) {
         UpsertDecoder upsert = new UpsertDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
         int dimension = upsert.dimension();
         UpsertDecoder.PointsDecoder point = upsert.points();

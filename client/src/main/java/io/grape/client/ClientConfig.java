@@ -73,7 +73,9 @@ public record ClientConfig(
             if (!endpoint.equals(ClientNetwork.IPC_ENDPOINT)) {
                 checkEndpoint(endpoint);
             } else if (aeronDirectory == null) {
-                throw invalid("endpoints", "ipc requires aeronDirectory to be set to the directory of the node's media driver");
+                throw invalid(
+                        "endpoints",
+                        "ipc requires aeronDirectory to be set to the directory of the node's media driver");
             }
         }
         if (firstSequence < 1) {

@@ -19,11 +19,11 @@ import io.grape.codecs.sbe.ListCollectionsEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.MoveShardEncoder;
-import io.grape.codecs.sbe.PlacementQueryEncoder;
 import io.grape.codecs.sbe.PlacementOperation;
+import io.grape.codecs.sbe.PlacementQueryEncoder;
 import io.grape.codecs.sbe.ReadChangesEncoder;
-import io.grape.codecs.sbe.RebalanceRequestEncoder;
 import io.grape.codecs.sbe.RebalanceOperation;
+import io.grape.codecs.sbe.RebalanceRequestEncoder;
 import io.grape.codecs.sbe.RenameCollectionEncoder;
 import io.grape.codecs.sbe.ScrollEncoder;
 import io.grape.codecs.sbe.SearchBatchEncoder;
@@ -97,7 +97,8 @@ final class ClientRequest {
     ClientRequest delete(CollectionInfo collection, long @Nullable [] idsHigh, long[] ids, long @Nullable [] versions) {
         RequestValidator.checkIds(ids);
         RequestValidator.checkPointCount(ids.length, maxBatchPoints);
-        DeleteEncoder.PointsEncoder points = delete.wrapAndApplyHeader(buffer, 0, header).pointsCount(ids.length);
+        DeleteEncoder.PointsEncoder points =
+                delete.wrapAndApplyHeader(buffer, 0, header).pointsCount(ids.length);
         for (int i = 0; i < ids.length; i++) {
             points.next().expectedVersion(versions == null ? PointBatch.ANY_VERSION : versions[i]);
             points.id().high(idsHigh == null ? 0 : idsHigh[i]).low(ids[i]);
@@ -154,13 +155,19 @@ final class ClientRequest {
 
     @HotPath
     ClientRequest count(CollectionInfo collection) {
-        return finishEncoding(count.wrapAndApplyHeader(buffer, 0, header).limit()).inCollection(collection);
+        return finishEncoding(count.wrapAndApplyHeader(buffer, 0, header).limit())
+                .inCollection(collection);
     }
 
     /** Encodes a request for the page after the given id, or for the first page of a new snapshot if {@code snapshot} is -1. */
     @HotPath
     ClientRequest scroll(
-            CollectionInfo collection, int limit, boolean withVectors, long snapshot, long afterIdHigh, long afterIdLow) {
+            CollectionInfo collection,
+            int limit,
+            boolean withVectors,
+            long snapshot,
+            long afterIdHigh,
+            long afterIdLow) {
         RequestValidator.checkPointCount(limit, maxBatchPoints);
         scroll.wrapAndApplyHeader(buffer, 0, header).pageSize(limit).withVectors(flag(withVectors));
         scroll.readSnapshot(snapshot).fromStart(flag(snapshot == -1));
@@ -234,7 +241,9 @@ final class ClientRequest {
         buffer.putBytes(0, frame, 0, frame.capacity());
         view.tryWrap(buffer, 0, frame.capacity());
         boolean isLocal = view.consistency() == io.grape.codecs.sbe.Consistency.LOCAL;
-        return finishEncoding(frame.capacity()).inCollection(collection).withConsistency(isLocal ? Consistency.LOCAL : Consistency.LINEARIZABLE);
+        return finishEncoding(frame.capacity())
+                .inCollection(collection)
+                .withConsistency(isLocal ? Consistency.LOCAL : Consistency.LINEARIZABLE);
     }
 
     /** Sets a read's consistency level. Linearizable reads, the default, go to the leader and others to any replica. */

@@ -36,7 +36,8 @@ public final class ClusterAdmin {
      */
     public void addNode(int nodeId, String endpoint) {
         if (endpoint.isBlank()) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "a joining node requires an endpoint in the form host:port");
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION, "a joining node requires an endpoint in the form host:port");
         }
         execute(router.request().changeNode(nodeId, endpoint, false));
     }

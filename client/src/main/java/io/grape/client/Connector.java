@@ -40,8 +40,10 @@ final class Connector {
                 ? DriverConfig.embedded().withRequiredSpace(CLIENT_SPACE_BYTES)
                 : DriverConfig.external(config.aeronDirectory());
         IdleMode idle = IdleMode.of(config.idleStrategy());
-        DriverThreadingMode threads = DriverThreadingMode.of("auto", Runtime.getRuntime().availableProcessors());
-        DriverHandle handle = DriverHandle.forClient(driver.withIdleMode(idle).withThreadingMode(threads), random.nextLong());
+        DriverThreadingMode threads =
+                DriverThreadingMode.of("auto", Runtime.getRuntime().availableProcessors());
+        DriverHandle handle =
+                DriverHandle.forClient(driver.withIdleMode(idle).withThreadingMode(threads), random.nextLong());
         AeronNetwork network = openNetwork(config, handle, random);
         SessionConfig session = new SessionConfig(
                 config.endpoints(),

@@ -52,7 +52,8 @@ public record Consistency(Kind kind, long minPosition, List<Position> positions)
         boolean isNegative = minPosition < 0 || positions.stream().anyMatch(position -> position.index() < 0);
         boolean hasPosition = minPosition != 0 || !positions.isEmpty();
         if (isNegative || (kind != Kind.AT_LEAST_POSITION && hasPosition)) {
-            throw new IllegalArgumentException("positions must be non-negative and require AT_LEAST_POSITION: kind=" + kind + " minPosition=" + minPosition + " positions=" + positions);
+            throw new IllegalArgumentException("positions must be non-negative and require AT_LEAST_POSITION: kind="
+                    + kind + " minPosition=" + minPosition + " positions=" + positions);
         }
     }
 

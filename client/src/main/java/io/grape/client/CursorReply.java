@@ -22,7 +22,11 @@ final class CursorReply<C> implements ReplyHandler {
     private final CursorWrapper<C> wrapper;
     private @Nullable ReplyCallback<C> callback;
 
-    CursorReply(ManyToManyConcurrentArrayQueue<CursorReply<C>> freeList, int expectedTemplateId, C cursor, CursorWrapper<C> wrapper) {
+    CursorReply(
+            ManyToManyConcurrentArrayQueue<CursorReply<C>> freeList,
+            int expectedTemplateId,
+            C cursor,
+            CursorWrapper<C> wrapper) {
         this.freeList = freeList;
         this.expectedTemplateId = expectedTemplateId;
         this.cursor = cursor;

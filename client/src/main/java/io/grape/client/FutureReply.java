@@ -48,16 +48,14 @@ final class FutureReply<T> extends CompletableFuture<T> implements ReplyHandler 
     @Override
     public void onReply(int replyTemplateId, DirectBuffer buffer, int offset, int length) {
         if (replyTemplateId != templateId) {
-            onError(
-                    ErrorCode.INTERNAL,
-                    "expected reply template " + templateId + ", but got " + replyTemplateId);
+            onError(ErrorCode.INTERNAL, "expected reply template " + templateId + ", but got " + replyTemplateId);
             return;
         }
         try {
             complete(decoder.decode(buffer, offset, positions));
         } catch (RuntimeException cause) {
-            completeExceptionally(new GrapeException(
-                    ErrorCode.MALFORMED_MESSAGE, "cannot decode reply: " + cause, cause));
+            completeExceptionally(
+                    new GrapeException(ErrorCode.MALFORMED_MESSAGE, "cannot decode reply: " + cause, cause));
         }
     }
 

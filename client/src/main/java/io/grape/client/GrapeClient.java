@@ -118,7 +118,8 @@ public final class GrapeClient implements AutoCloseable {
                 if (System.nanoTime() - deadlineNs >= 0) {
                     throw new GrapeException(
                             ErrorCode.TIMED_OUT,
-                            "collection '" + name + "' was created, but did not reach group " + group + " before the deadline; create it again to keep waiting");
+                            "collection '" + name + "' was created, but did not reach group " + group
+                                    + " before the deadline; create it again to keep waiting");
                 }
                 LockSupport.parkNanos(CATALOG_POLL_INTERVAL_NS);
             }
@@ -161,7 +162,8 @@ public final class GrapeClient implements AutoCloseable {
             }
         }
         throw new GrapeException(
-                ErrorCode.UNKNOWN_COLLECTION, "collection '" + name + "' does not exist; check the name or create it first");
+                ErrorCode.UNKNOWN_COLLECTION,
+                "collection '" + name + "' does not exist; check the name or create it first");
     }
 
     /**
@@ -505,7 +507,8 @@ public final class GrapeClient implements AutoCloseable {
 
     void checkNotPollingThread() {
         if (core.isPollingThread()) {
-            throw new IllegalStateException("a blocking call on the client's polling thread would deadlock; " + "use the asynchronous method instead");
+            throw new IllegalStateException("a blocking call on the client's polling thread would deadlock; "
+                    + "use the asynchronous method instead");
         }
     }
 
@@ -526,7 +529,9 @@ public final class GrapeClient implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new GrapeException(
-                    ErrorCode.TIMED_OUT, "interrupted while waiting for a response; the outcome is unknown", interrupted);
+                    ErrorCode.TIMED_OUT,
+                    "interrupted while waiting for a response; the outcome is unknown",
+                    interrupted);
         } catch (ExecutionException | CompletionException failure) {
             if (failure.getCause() instanceof GrapeException cause) {
                 throw new GrapeException(cause.code(), String.valueOf(cause.getMessage()), cause);

@@ -33,8 +33,10 @@ public final class GroupCallbacks {
         this.router = router;
         this.collection = Objects.requireNonNull(collection, "collection");
         this.groupId = groupId;
-        this.countPool = new ReplyPool<>(maxInFlight, CountReplyDecoder.TEMPLATE_ID, CountCursor::new, CountCursor::wrap);
-        this.scrollPool = new ReplyPool<>(maxInFlight, GetReplyDecoder.TEMPLATE_ID, PointCursor::new, PointCursor::wrap);
+        this.countPool =
+                new ReplyPool<>(maxInFlight, CountReplyDecoder.TEMPLATE_ID, CountCursor::new, CountCursor::wrap);
+        this.scrollPool =
+                new ReplyPool<>(maxInFlight, GetReplyDecoder.TEMPLATE_ID, PointCursor::new, PointCursor::wrap);
         this.searchBatchPool = new ReplyPool<>(
                 maxInFlight, SearchBatchReplyDecoder.TEMPLATE_ID, BatchHitCursor::new, BatchHitCursor::wrap);
         this.changesPool =
@@ -93,7 +95,13 @@ public final class GroupCallbacks {
     public boolean scroll(
             ScrollOffset offset, int limit, boolean withVectors, Consistency consistency, ScrollCallback callback) {
         ClientRequest request = router.request()
-                .scroll(collection, limit, withVectors, offset.snapshotSequence(), offset.afterIdHigh(), offset.afterIdLow())
+                .scroll(
+                        collection,
+                        limit,
+                        withVectors,
+                        offset.snapshotSequence(),
+                        offset.afterIdHigh(),
+                        offset.afterIdLow())
                 .withConsistency(consistency);
         callback.offset = offset;
         // Later pages read the first page's snapshot, which any replica has once it has applied that page's index.

@@ -128,11 +128,13 @@ public final class PointBatch {
         if (vector.length != dimension) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
-                    "point " + Long.toUnsignedString(idLow) + " has " + vector.length + " dimensions, but the batch expects " + dimension);
+                    "point " + Long.toUnsignedString(idLow) + " has " + vector.length
+                            + " dimensions, but the batch expects " + dimension);
         }
         if (size == MAX_POINTS) {
             throw new GrapeException(
-                    ErrorCode.BATCH_TOO_LARGE, "a batch holds at most " + MAX_POINTS + " points; send and clear it before adding more");
+                    ErrorCode.BATCH_TOO_LARGE,
+                    "a batch holds at most " + MAX_POINTS + " points; send and clear it before adding more");
         }
         ensureCapacity();
         int offset = size * dimension * Float.BYTES;

@@ -62,7 +62,8 @@ public final class PointCursor {
         reply.wrapAndApplyHeader(source, offset, header);
         buffer = source;
         int groupOffset = reply.limit();
-        pointLength = source.getShort(groupOffset + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), ORDER) & 0xFFFF;
+        pointLength =
+                source.getShort(groupOffset + GroupSizeEncodingDecoder.blockLengthEncodingOffset(), ORDER) & 0xFFFF;
         count = source.getShort(groupOffset + GroupSizeEncodingDecoder.numInGroupEncodingOffset(), ORDER) & 0xFFFF;
         int firstPointOffset = groupOffset + GroupSizeEncodingDecoder.ENCODED_LENGTH;
         pointOffset = firstPointOffset - pointLength;

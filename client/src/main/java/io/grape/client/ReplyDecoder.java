@@ -169,7 +169,9 @@ final class ReplyDecoder {
     }
 
     private static List<Position> sortByGroup(List<Position> positions) {
-        return positions.stream().sorted(Comparator.comparingInt(Position::groupId)).toList();
+        return positions.stream()
+                .sorted(Comparator.comparingInt(Position::groupId))
+                .toList();
     }
 
     static ReplicaPlacement placement(DirectBuffer buffer, int offset, List<Position> positions) {
@@ -204,7 +206,8 @@ final class ReplyDecoder {
                         .toList());
     }
 
-    private static ReplicaPlacement.Group withReplicas(ReplicaPlacement.Group group, List<ReplicaPlacement.Replica> replicas) {
+    private static ReplicaPlacement.Group withReplicas(
+            ReplicaPlacement.Group group, List<ReplicaPlacement.Replica> replicas) {
         return new ReplicaPlacement.Group(
                 group.groupId(),
                 group.homeNodeId(),

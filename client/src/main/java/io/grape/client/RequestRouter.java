@@ -173,7 +173,8 @@ final class RequestRouter {
         if (count > core.maxInFlight()) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "request spans " + count + " groups, but maxInFlight is " + core.maxInFlight() + "; increase maxInFlight");
+                    "request spans " + count + " groups, but maxInFlight is " + core.maxInFlight()
+                            + "; increase maxInFlight");
         }
         if (mayWait) {
             core.yieldToRetries();

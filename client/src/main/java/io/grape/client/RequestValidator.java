@@ -16,7 +16,8 @@ final class RequestValidator {
         if (batch.encodedLength() > maxMessageLength) {
             throw new GrapeException(
                     ErrorCode.BATCH_TOO_LARGE,
-                    "batch is " + batch.encodedLength() + " bytes long, but the maximum message length is " + maxMessageLength + "; send fewer points per batch");
+                    "batch is " + batch.encodedLength() + " bytes long, but the maximum message length is "
+                            + maxMessageLength + "; send fewer points per batch");
         }
     }
 
@@ -24,7 +25,8 @@ final class RequestValidator {
         if (dimension != collection.dimension()) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
-                    subject + " has " + dimension + " dimensions, but collection '" + collection.name() + "' expects " + collection.dimension());
+                    subject + " has " + dimension + " dimensions, but collection '" + collection.name() + "' expects "
+                            + collection.dimension());
         }
     }
 
@@ -32,7 +34,8 @@ final class RequestValidator {
         if (points > maxBatchPoints) {
             throw new GrapeException(
                     ErrorCode.BATCH_TOO_LARGE,
-                    "request has " + points + " points, but the maximum is " + maxBatchPoints + "; use smaller batches");
+                    "request has " + points + " points, but the maximum is " + maxBatchPoints
+                            + "; use smaller batches");
         }
     }
 
@@ -65,7 +68,10 @@ final class RequestValidator {
 
     static void checkExpectedVersion(long version) {
         if (version < PointBatch.ABSENT_VERSION && version != PointBatch.ANY_VERSION) {
-            throw new GrapeException(ErrorCode.MALFORMED_MESSAGE, "invalid expected version " + version + "; use a version returned by a read, ABSENT_VERSION or ANY_VERSION");
+            throw new GrapeException(
+                    ErrorCode.MALFORMED_MESSAGE,
+                    "invalid expected version " + version
+                            + "; use a version returned by a read, ABSENT_VERSION or ANY_VERSION");
         }
     }
 

@@ -140,7 +140,8 @@ final class ScatterGather implements ReplyHandler {
         // The parts of a write bypass this handler and its retries.
         ReplyHandler merged = isWrite ? handler : this;
         return switch (request.operation().merge()) {
-            case SUM -> isWrite ? new WriteGather(merged, parts) : new CountGather(merged, table, parts, isLinearizable);
+            case SUM ->
+                isWrite ? new WriteGather(merged, parts) : new CountGather(merged, table, parts, isLinearizable);
             case SUM_PER_COLLECTION -> new CollectionsGather(merged, parts);
             case REQUEST_ORDER -> new GetGather(merged, owners, groups);
             case TOP_K -> {

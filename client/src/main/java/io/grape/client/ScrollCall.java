@@ -40,7 +40,13 @@ final class ScrollCall implements ScatterGather.GroupSelector {
 
     CompletableFuture<ScrollPage> send(int limit, boolean withVectors, Consistency consistency) {
         ClientRequest request = router.request()
-                .scroll(collection, limit, withVectors, cursor.snapshotSequence(), cursor.afterIdHigh(), cursor.afterIdLow())
+                .scroll(
+                        collection,
+                        limit,
+                        withVectors,
+                        cursor.snapshotSequence(),
+                        cursor.afterIdHigh(),
+                        cursor.afterIdLow())
                 .withConsistency(cursor.isStart() ? consistency : Consistency.atLeast(cursor.position()));
         return router.call(request, this, this::decodePage);
     }
@@ -56,7 +62,8 @@ final class ScrollCall implements ScatterGather.GroupSelector {
         return unreadShards()
                 .map(table::groupOf)
                 .min()
-                .orElseThrow(() -> new GrapeException(ErrorCode.MALFORMED_MESSAGE, "scroll cursor has no unread shards"));
+                .orElseThrow(
+                        () -> new GrapeException(ErrorCode.MALFORMED_MESSAGE, "scroll cursor has no unread shards"));
     }
 
     private IntStream unreadShards() {

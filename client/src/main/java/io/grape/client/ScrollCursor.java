@@ -18,7 +18,12 @@ import java.util.List;
  * @param currentShards the shards covered by the current pass, in the same format
  */
 public record ScrollCursor(
-        long snapshotSequence, Position position, long afterIdHigh, long afterIdLow, List<Long> completedShards, List<Long> currentShards) {
+        long snapshotSequence,
+        Position position,
+        long afterIdHigh,
+        long afterIdLow,
+        List<Long> completedShards,
+        List<Long> currentShards) {
     private static final long NO_SNAPSHOT = -1;
 
     /** The cursor that starts a new scroll. */

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param payload the payload; {@code null} if the point does not exist, has no payload, or vectors were not requested
  */
 @SuppressWarnings("ArrayRecordComponent")
-public record StoredPoint(
-        long idHigh, long idLow, long version, float @Nullable [] vector, byte @Nullable [] payload) {
+public record StoredPoint(long idHigh, long idLow, long version, float @Nullable [] vector, byte @Nullable [] payload) {
     /** The version reported for a point that does not exist. */
     public static final long ABSENT = -1;
 

@@ -80,9 +80,10 @@ class AdminScenario extends ClientFixture {
         List<String> sent = new ArrayList<>();
         for (Request received : cluster.requests) {
             if (received.templateId() == ChangePlacementDecoder.TEMPLATE_ID) {
-                ChangePlacementDecoder change =
-                        new ChangePlacementDecoder().wrapAndApplyHeader(received.buffer(), 0, new MessageHeaderDecoder());
-                sent.add(change.operation() + " " + change.groupId() + " " + change.fromNodeId() + " " + change.toNodeId());
+                ChangePlacementDecoder change = new ChangePlacementDecoder()
+                        .wrapAndApplyHeader(received.buffer(), 0, new MessageHeaderDecoder());
+                sent.add(change.operation() + " " + change.groupId() + " " + change.fromNodeId() + " "
+                        + change.toNodeId());
             }
         }
         assertThat(sent)

@@ -79,7 +79,8 @@ class CallbackReplyTest {
             public void onError(ErrorCode code, String message) {}
         };
         reply.forGet(failing);
-        assertThatThrownBy(() -> deliver(GetReplyDecoder.TEMPLATE_ID, GET_REPLY)).hasMessage("callback failure");
+        assertThatThrownBy(() -> deliver(GetReplyDecoder.TEMPLATE_ID, GET_REPLY))
+                .hasMessage("callback failure");
         assertReleased();
     }
 

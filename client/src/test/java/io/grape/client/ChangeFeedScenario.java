@@ -49,7 +49,8 @@ class ChangeFeedScenario extends ClientFixture {
     void returnsEveryWriteTypeOnceInLogOrder() {
         startNodes(1);
         cluster.script = (node, request) -> node.reply(
-                request, GroupFrames.changes(request, 20, 21, decodeRequest(request).fromIndex(), writes()));
+                request,
+                GroupFrames.changes(request, 20, 21, decodeRequest(request).fromIndex(), writes()));
         try (GrapeClient client = GrapeClient.connect(configWithoutResends().build())) {
             ChangeFeed feed = client.changes(new Position(1, 10));
             assertThat(feed.next()).isEqualTo(new Position(1, 10));
@@ -130,7 +131,8 @@ class ChangeFeedScenario extends ClientFixture {
                     .extracting(Change::kind)
                     .containsExactly(Change.Kind.CREATED);
         }
-        assertThat(cluster.requests.subList(0, 4)).allMatch(item -> decodeRequest(item).fromIndex() == 1);
+        assertThat(cluster.requests.subList(0, 4))
+                .allMatch(item -> decodeRequest(item).fromIndex() == 1);
     }
 
     @Test

@@ -62,7 +62,8 @@ class CollectionClientScenario extends ClientFixture {
         }
         List<String> sent = new ArrayList<>();
         for (Request received : requestsOfType(CountDecoder.TEMPLATE_ID)) {
-            CountDecoder count = new CountDecoder().wrapAndApplyHeader(received.buffer(), 0, new MessageHeaderDecoder());
+            CountDecoder count =
+                    new CountDecoder().wrapAndApplyHeader(received.buffer(), 0, new MessageHeaderDecoder());
             sent.add(count.collectionId() + " " + count.groupId() + " " + count.consistency() + " "
                     + count.minPosition());
         }
@@ -108,7 +109,9 @@ class CollectionClientScenario extends ClientFixture {
         } else {
             node.reply(
                     request,
-                    isFirst ? GroupFrames.page(request, 2, 902, true, GROUP_2_ID) : GroupFrames.page(request, 2, 902, false));
+                    isFirst
+                            ? GroupFrames.page(request, 2, 902, true, GROUP_2_ID)
+                            : GroupFrames.page(request, 2, 902, false));
         }
     }
 
@@ -117,16 +120,20 @@ class CollectionClientScenario extends ClientFixture {
         cluster.script = CollectionClientScenario::serveScroll;
         try (GrapeClient client = connect()) {
             Iterable<StoredPoint> points = client.on(WORDS).scroll(2, false, Consistency.LINEARIZABLE);
-            assertThat(points).extracting(StoredPoint::idLow).containsExactly(GROUP_1_IDS[0], GROUP_1_IDS[1], GROUP_1_IDS[2], GROUP_2_ID);
+            assertThat(points)
+                    .extracting(StoredPoint::idLow)
+                    .containsExactly(GROUP_1_IDS[0], GROUP_1_IDS[1], GROUP_1_IDS[2], GROUP_2_ID);
             Iterator<StoredPoint> iterator = points.iterator();
             for (int i = 0; i < 4; i++) {
-                assertThat(iterator.next().version()).isEqualTo(10 * new long[] {GROUP_1_IDS[0], GROUP_1_IDS[1], GROUP_1_IDS[2], GROUP_2_ID}[i]);
+                assertThat(iterator.next().version())
+                        .isEqualTo(10 * new long[] {GROUP_1_IDS[0], GROUP_1_IDS[1], GROUP_1_IDS[2], GROUP_2_ID}[i]);
             }
             assertThatThrownBy(iterator::next).isInstanceOf(NoSuchElementException.class);
         }
         List<String> sent = new ArrayList<>();
         for (Request received : requestsOfType(ScrollDecoder.TEMPLATE_ID)) {
-            ScrollDecoder scroll = new ScrollDecoder().wrapAndApplyHeader(received.buffer(), 0, new MessageHeaderDecoder());
+            ScrollDecoder scroll =
+                    new ScrollDecoder().wrapAndApplyHeader(received.buffer(), 0, new MessageHeaderDecoder());
             sent.add(scroll.groupId() + " " + scroll.fromStart() + " " + scroll.readSnapshot() + " after "
                     + scroll.after().low() + " " + scroll.consistency() + " " + scroll.minPosition() + " of "
                     + scroll.pageSize() + " " + scroll.withVectors());
@@ -148,7 +155,8 @@ class CollectionClientScenario extends ClientFixture {
             CollectionClient words = client.on(WORDS);
             ScrollPage first = words.scrollPage(ScrollCursor.START, 2, true, Consistency.LOCAL);
             assertThat(first.next())
-                    .isEqualTo(new ScrollCursor(901, new Position(1, 51), 0, GROUP_1_IDS[1], List.of(), List.of(0x5555L)));
+                    .isEqualTo(
+                            new ScrollCursor(901, new Position(1, 51), 0, GROUP_1_IDS[1], List.of(), List.of(0x5555L)));
             assertThat(first.isLast()).isFalse();
             ScrollPage second = words.scrollPage(first.next(), 2, true, Consistency.LOCAL);
             assertThat(second.next()).isEqualTo(ScrollCursor.startOfPass(List.of(0x5555L)));

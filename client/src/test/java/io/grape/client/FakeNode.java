@@ -218,7 +218,12 @@ final class FakeNode implements AutoCloseable {
         reply(
                 request,
                 ReplyFrames.error(
-                        request.sessionId(), request.correlationId(), code, retryAfterMs, leaderNodeId, "rejected: " + code));
+                        request.sessionId(),
+                        request.correlationId(),
+                        code,
+                        retryAfterMs,
+                        leaderNodeId,
+                        "rejected: " + code));
     }
 
     private void send(EgressPublisher egress, byte[] frame) {

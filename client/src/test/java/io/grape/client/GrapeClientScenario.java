@@ -58,7 +58,8 @@ class GrapeClientScenario extends ClientFixture {
         try (GrapeClient client = GrapeClient.connect(config().build())) {
             assertThat(client.createCollection("words", 2, Metric.COSINE))
                     .isEqualTo(new CollectionInfo(7, "words", 2, Metric.COSINE, ElementType.FLOAT32, 5));
-            assertThatThrownBy(() -> client.collection("absent")).hasMessageContaining("collection 'absent' does not exist");
+            assertThatThrownBy(() -> client.collection("absent"))
+                    .hasMessageContaining("collection 'absent' does not exist");
             assertThat(client.upsert(WORDS, batch(1, 2))).isEqualTo(new WriteResult(new Position(0, 2), 1, false));
             assertThat(client.delete(WORDS, 1, 2).position().index()).isEqualTo(3);
             SearchResult searchResult = client.search(WORDS, new float[] {1, 0}, 2, Consistency.LINEARIZABLE);
@@ -158,7 +159,8 @@ class GrapeClientScenario extends ClientFixture {
             for (int i = 1; i <= 20; i++) {
                 writes.add(client.upsertAsync(WORDS, batch(i)));
             }
-            Polling.until("node 1 has received 20 writes", () -> cluster.writes().size() >= 20);
+            Polling.until(
+                    "node 1 has received 20 writes", () -> cluster.writes().size() >= 20);
             nodes.get(0).setUnresponsive(true);
             cluster.leader = 2;
             cluster.term = 2;

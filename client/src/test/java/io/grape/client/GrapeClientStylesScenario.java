@@ -90,8 +90,10 @@ class GrapeClientStylesScenario extends ClientFixture {
             @Override
             public void onFailed(long[] ids, int count, GrapeException error) {}
         };
-        ClientConfig singleSlotConfig =
-                configWithoutResends().maxInFlight(1).requestTimeout(Duration.ofMillis(100)).build();
+        ClientConfig singleSlotConfig = configWithoutResends()
+                .maxInFlight(1)
+                .requestTimeout(Duration.ofMillis(100))
+                .build();
         try (GrapeClient client = GrapeClient.connect(singleSlotConfig)) {
             RecordingCallback recorder = new RecordingCallback();
             assertThat(client.callbacks(Duration.ofSeconds(20)).upsert(WORDS, batch(99), recorder))
@@ -123,7 +125,8 @@ class GrapeClientStylesScenario extends ClientFixture {
             assertThat(client.upsert(WORDS, batch(1)).position().index()).isEqualTo(1);
             assertThat(other.upsert(WORDS, batch(2)).position().index()).isEqualTo(1);
         }
-        assertThat(cluster.responseChannels).allSatisfy(channel -> assertThat(channel).isEqualTo("aeron:ipc"));
+        assertThat(cluster.responseChannels)
+                .allSatisfy(channel -> assertThat(channel).isEqualTo("aeron:ipc"));
     }
 
     @Test

@@ -81,13 +81,18 @@ class GroupCallbacksScenario extends ClientFixture {
             GroupCallbacks second = client.callbacks(TIMEOUT).group(WORDS, 2);
             assertThat(second.count(
                             Consistency.atLeast(new Position(2, 5)),
-                            recordingCallback(count -> count.points() + " in " + count.groupId() + " at " + count.index())))
+                            recordingCallback(
+                                    count -> count.points() + " in " + count.groupId() + " at " + count.index())))
                     .isTrue();
             awaitOutcomes(1);
             float[][] queries = {{1, 2}, {3, 4}, {5, 6}};
             SearchOptions options = SearchOptions.DEFAULT.withEf(64).denying(PointIds.of(new UUID(1, 2)));
             assertThat(second.searchBatch(
-                            queries, 2, options, Consistency.LOCAL, recordingCallback(GroupCallbacksScenario::formatHits)))
+                            queries,
+                            2,
+                            options,
+                            Consistency.LOCAL,
+                            recordingCallback(GroupCallbacksScenario::formatHits)))
                     .isTrue();
             awaitOutcomes(2);
             assertThat(second.searchBatch(queries, 2, options, Consistency.LOCAL, recordingCallback(batch -> {
@@ -105,7 +110,11 @@ class GroupCallbacksScenario extends ClientFixture {
             second.count(Consistency.LOCAL, recordingCallback(count -> "unexpected"));
             awaitOutcomes(5);
             assertThatThrownBy(() -> second.searchBatch(
-                            new float[][] {{1}}, 2, options, Consistency.LOCAL, recordingCallback(batch -> "unexpected")))
+                            new float[][] {{1}},
+                            2,
+                            options,
+                            Consistency.LOCAL,
+                            recordingCallback(batch -> "unexpected")))
                     .isInstanceOf(GrapeException.class);
             assertThat(client.inFlight()).isZero();
         }
@@ -281,8 +290,7 @@ class GroupCallbacksScenario extends ClientFixture {
     }
 
     private static ErrorCode failureOf(CompletableFuture<?> future) {
-        return future.handle(
-                        (result, failure) -> failure instanceof GrapeException error ? error.code() : ErrorCode.OK)
+        return future.handle((result, failure) -> failure instanceof GrapeException error ? error.code() : ErrorCode.OK)
                 .join();
     }
 

@@ -162,7 +162,8 @@ class MovedShardsScenario extends ClientFixture {
     void deleteIsResplitAfterMigration() {
         cluster.script = this::sendTableThenServe;
         try (GrapeClient client = connect(BEFORE)) {
-            assertThat(client.delete(WORDS, STATIONARY_ID, MIGRATING_ID).changed()).isEqualTo(2);
+            assertThat(client.delete(WORDS, STATIONARY_ID, MIGRATING_ID).changed())
+                    .isEqualTo(2);
             assertThat(cluster.writes()).extracting(Request::sequence).containsExactly(1L, 2L, 3L);
         }
     }
@@ -192,9 +193,11 @@ class MovedShardsScenario extends ClientFixture {
             }
         };
         try (GrapeClient client = connect(BEFORE)) {
-            GetResult fetched = client.get(WORDS, new long[] {MIGRATING_ID, STATIONARY_ID}, false, Consistency.LINEARIZABLE);
+            GetResult fetched =
+                    client.get(WORDS, new long[] {MIGRATING_ID, STATIONARY_ID}, false, Consistency.LINEARIZABLE);
             assertThat(fetched.points()).extracting(StoredPoint::idLow).containsExactly(MIGRATING_ID, STATIONARY_ID);
-            fetched = client.get(WORDS, new long[] {MIGRATING_ID, STATIONARY_ID}, false, Consistency.atLeast(new Position(1, 5)));
+            fetched = client.get(
+                    WORDS, new long[] {MIGRATING_ID, STATIONARY_ID}, false, Consistency.atLeast(new Position(1, 5)));
             assertThat(fetched.positions()).containsExactlyInAnyOrder(new Position(1, 51), new Position(2, 52));
         }
     }
@@ -257,7 +260,8 @@ class MovedShardsScenario extends ClientFixture {
         };
         cluster.table = BEFORE;
         startNodes(1);
-        try (GrapeClient client = GrapeClient.connect(configWithoutResends().maxInFlight(4).build())) {
+        try (GrapeClient client =
+                GrapeClient.connect(configWithoutResends().maxInFlight(4).build())) {
             float[] query = {1, 2};
             List<Thread> threads = new ArrayList<>();
             CompletableFuture<SearchResult> retriedSearch = new CompletableFuture<>();
@@ -291,14 +295,15 @@ class MovedShardsScenario extends ClientFixture {
         AtomicInteger replies = new AtomicInteger();
         cluster.script = (node, request) -> {
             // The destination group applies the migration before the source group does.
-            GroupFrames.coverageTable = GroupFrames.groupOf(request) == 2 || replies.incrementAndGet() > 2 ? AFTER : BEFORE;
+            GroupFrames.coverageTable =
+                    GroupFrames.groupOf(request) == 2 || replies.incrementAndGet() > 2 ? AFTER : BEFORE;
             cluster.table = AFTER;
             node.reply(request, GroupFrames.count(request, GroupFrames.groupOf(request), 70, 50));
         };
         cluster.table = BEFORE;
         startNodes(1);
-        try (GrapeClient client =
-                GrapeClient.connect(configWithoutResends().maxInFlight(maxInFlight).build())) {
+        try (GrapeClient client = GrapeClient.connect(
+                configWithoutResends().maxInFlight(maxInFlight).build())) {
             assertThat(client.on(WORDS).count(Consistency.LOCAL).points()).isEqualTo(100);
             assertThat(replies).hasValueGreaterThan(2);
         }

@@ -24,9 +24,7 @@ class PointBatchProperty {
 
     @SeededTest(cases = 100)
     void encodingRoundTripsAndMatchesEncodedLength(
-            @Range(min = 1, max = 300) int points,
-            @Range(min = 1, max = 40) int dimension,
-            long seed) {
+            @Range(min = 1, max = 300) int points, @Range(min = 1, max = 40) int dimension, long seed) {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         PointBatch batch = new PointBatch(dimension);
         batch.add(5, new float[dimension], new byte[100]).clear();

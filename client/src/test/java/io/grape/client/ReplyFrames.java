@@ -56,7 +56,8 @@ public final class ReplyFrames {
                 .commitIndex(0)
                 .groupId(0);
         SessionEventEncoder.MembersEncoder entries = encoder.membersCount(members.size());
-        new TreeMap<>(members).forEach((id, endpoint) -> entries.next().nodeId(id).ingressEndpoint(endpoint));
+        new TreeMap<>(members)
+                .forEach((id, endpoint) -> entries.next().nodeId(id).ingressEndpoint(endpoint));
         encoder.text(text);
         return toFrame(buffer, encoder.limit());
     }
@@ -196,7 +197,13 @@ public final class ReplyFrames {
 
     /** Encodes the routes of a cluster in which one node leads the metadata group and the only data group. */
     public static byte[] routes(long sessionId, long correlationId, long knownEpoch, int leaderNodeId, long term) {
-        return routes(sessionId, correlationId, knownEpoch, leaderNodeId, term, InitialShardTable.of(16, 1, List.of(1, 2, 3)));
+        return routes(
+                sessionId,
+                correlationId,
+                knownEpoch,
+                leaderNodeId,
+                term,
+                InitialShardTable.of(16, 1, List.of(1, 2, 3)));
     }
 
     /** Encodes the routes of a cluster in which one node leads all groups. */

@@ -29,7 +29,8 @@ class ScatterGatherScenario extends ClientFixture {
     private GrapeClient connect(int maxInFlight) {
         cluster.groups = 2;
         startNodes(1);
-        return GrapeClient.connect(configWithoutResends().maxInFlight(maxInFlight).build());
+        return GrapeClient.connect(
+                configWithoutResends().maxInFlight(maxInFlight).build());
     }
 
     private static void commit(FakeNode node, Request request) {
@@ -65,7 +66,8 @@ class ScatterGatherScenario extends ClientFixture {
                     .containsExactlyInAnyOrder(new Position(1, 101), new Position(2, 102))
                     .contains(result.position());
         }
-        assertThat(describe(sentTo(1))).isEqualTo(GROUP_1_IDS[0] + "/any+1 " + GROUP_1_IDS[1] + "/any+0 : 1.0 2.0 5.0 6.0 : 1");
+        assertThat(describe(sentTo(1)))
+                .isEqualTo(GROUP_1_IDS[0] + "/any+1 " + GROUP_1_IDS[1] + "/any+0 : 1.0 2.0 5.0 6.0 : 1");
         assertThat(describe(sentTo(2)))
                 .isEqualTo(GROUP_2_IDS[0] + "/33+2 " + GROUP_2_IDS[1] + "/any+1 : 3.0 4.0 7.0 8.0 : 2 3 4");
     }
@@ -149,7 +151,8 @@ class ScatterGatherScenario extends ClientFixture {
                             : GroupFrames.page(request, 2, 0, false, GROUP_2_IDS[0]));
         };
         try (GrapeClient client = connect(8)) {
-            GetResult fetched = client.get(WORDS, new long[] {GROUP_1_IDS[0], GROUP_2_IDS[0], GROUP_1_IDS[1]}, false, Consistency.LOCAL);
+            GetResult fetched = client.get(
+                    WORDS, new long[] {GROUP_1_IDS[0], GROUP_2_IDS[0], GROUP_1_IDS[1]}, false, Consistency.LOCAL);
             assertThat(fetched.points())
                     .extracting(StoredPoint::version)
                     .containsExactly(GROUP_1_IDS[0] * 10, GROUP_2_IDS[0] * 10, GROUP_1_IDS[1] * 10);
@@ -162,9 +165,10 @@ class ScatterGatherScenario extends ClientFixture {
                 request,
                 GroupFrames.groupOf(request) == 1
                         ? GroupFrames.search(
-                                request, 1, group1Coverage, new QueryResult(10, true, 8, new long[] {1, 2}, new float[] {
-                                    0.9f, 0.2f
-                                }))
+                                request,
+                                1,
+                                group1Coverage,
+                                new QueryResult(10, true, 8, new long[] {1, 2}, new float[] {0.9f, 0.2f}))
                         : GroupFrames.search(
                                 request,
                                 2,
@@ -174,7 +178,8 @@ class ScatterGatherScenario extends ClientFixture {
 
     @Test
     void searchMergesHitsWhenAllShardsAreCovered() {
-        cluster.script = (node, request) -> serveSearch(node, request, ShardCoverage.of(GroupFrames.TWO_GROUP_TABLE, 1));
+        cluster.script =
+                (node, request) -> serveSearch(node, request, ShardCoverage.of(GroupFrames.TWO_GROUP_TABLE, 1));
         try (GrapeClient client = connect(8)) {
             SearchResult result = client.search(WORDS, new float[] {1, 2}, 2, Consistency.LINEARIZABLE);
             assertThat(result.hits()).containsExactly(new SearchHit(0, 1, 0.9f, 10), new SearchHit(0, 3, 0.5f, 30));
@@ -198,7 +203,8 @@ class ScatterGatherScenario extends ClientFixture {
         try (GrapeClient client = GrapeClient.connect(
                 configWithoutResends().requestTimeout(Duration.ofSeconds(2)).build())) {
             // Warm up the connection so that its setup does not count against the deadline.
-            cluster.script = (node, request) -> serveSearch(node, request, ShardCoverage.of(GroupFrames.TWO_GROUP_TABLE, 1));
+            cluster.script =
+                    (node, request) -> serveSearch(node, request, ShardCoverage.of(GroupFrames.TWO_GROUP_TABLE, 1));
             client.search(WORDS, new float[] {1, 2}, 2, Consistency.LOCAL);
             cluster.requests.clear();
             cluster.script = (node, request) -> serveSearch(node, request, incompleteCoverage);
@@ -261,7 +267,8 @@ class ScatterGatherScenario extends ClientFixture {
                     .isFalse();
             // Each rejected call released the third slot.
             assertThat(client.inFlight()).isEqualTo(2);
-            assertThat(callbacks.delete(WORDS, new long[] {GROUP_1_IDS[0]}, recorder)).isTrue();
+            assertThat(callbacks.delete(WORDS, new long[] {GROUP_1_IDS[0]}, recorder))
+                    .isTrue();
             Polling.until("all three requests have arrived", () -> pending.size() == 3);
             assertThat(recorder.lines).isEmpty();
             pending.forEach(pendingRequest -> commit(nodes.get(0), pendingRequest));
@@ -274,8 +281,10 @@ class ScatterGatherScenario extends ClientFixture {
     void writeWithMoreGroupsThanSlotsSendsNothing() {
         cluster.groups = 2;
         startNodes(1);
-        try (GrapeClient client = GrapeClient.connect(
-                configWithoutResends().maxInFlight(1).requestTimeout(Duration.ofMillis(50)).build())) {
+        try (GrapeClient client = GrapeClient.connect(configWithoutResends()
+                .maxInFlight(1)
+                .requestTimeout(Duration.ofMillis(50))
+                .build())) {
             assertThatThrownBy(() -> client.upsert(WORDS, twoGroupBatch()))
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION));
@@ -315,7 +324,8 @@ class ScatterGatherScenario extends ClientFixture {
 
     @Test
     void readWithMoreGroupsThanSlotsIsSentInRounds() {
-        cluster.script = (node, request) -> serveSearch(node, request, ShardCoverage.of(GroupFrames.TWO_GROUP_TABLE, 1));
+        cluster.script =
+                (node, request) -> serveSearch(node, request, ShardCoverage.of(GroupFrames.TWO_GROUP_TABLE, 1));
         try (GrapeClient client = connect(1)) {
             SearchResult result = client.search(WORDS, new float[] {1, 2}, 2, Consistency.LINEARIZABLE);
             assertThat(result.hits()).extracting(SearchHit::idLow).containsExactly(1L, 3L);
@@ -345,7 +355,8 @@ class ScatterGatherScenario extends ClientFixture {
         float[] query = {1, 2};
         RecordingCallback outcomes = new RecordingCallback();
         long minAllocated = Long.MAX_VALUE;
-        try (GrapeClient client = GrapeClient.connect(configWithoutResends().maxInFlight(64).build())) {
+        try (GrapeClient client =
+                GrapeClient.connect(configWithoutResends().maxInFlight(64).build())) {
             CallbackClient callbacks = client.callbacks(Duration.ofSeconds(20));
             for (int i = 0; i < 32; i++) {
                 long before = threads.getCurrentThreadAllocatedBytes();

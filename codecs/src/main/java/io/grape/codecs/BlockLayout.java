@@ -25,7 +25,8 @@ final class BlockLayout {
     /** Indexed by schema version, like {@link #blockLengths}. */
     private final int[] dataCounts;
 
-    BlockLayout(int[] blockLengths, Map<String, Field> fields, EnumField[] enums, BlockLayout[] groups, int[] dataCounts) {
+    BlockLayout(
+            int[] blockLengths, Map<String, Field> fields, EnumField[] enums, BlockLayout[] groups, int[] dataCounts) {
         this.blockLengths = blockLengths;
         this.fields = fields;
         this.enums = enums;

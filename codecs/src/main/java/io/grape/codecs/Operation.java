@@ -44,61 +44,175 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings({"ImmutableEnumChecker", "EnumOrdinal"}) // The arrays are private, read-only lookup tables.
 public enum Operation {
     /** Inserts or replaces points. */
-    UPSERT(UpsertDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.WRITE, Role.WRITE, Routing.BY_POINT, Merge.SUM, "upsert"),
+    UPSERT(
+            UpsertDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.WRITE,
+            Role.WRITE,
+            Routing.BY_POINT,
+            Merge.SUM,
+            "upsert"),
 
     /** Deletes points by id. */
-    DELETE(DeleteDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.WRITE, Role.WRITE, Routing.BY_POINT, Merge.SUM, "delete"),
+    DELETE(
+            DeleteDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.WRITE,
+            Role.WRITE,
+            Routing.BY_POINT,
+            Merge.SUM,
+            "delete"),
 
     /** Reads points by id. */
-    GET(GetDecoder.TEMPLATE_ID, GetReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.BY_POINT, Merge.REQUEST_ORDER, "get"),
+    GET(
+            GetDecoder.TEMPLATE_ID,
+            GetReplyDecoder.TEMPLATE_ID,
+            Kind.READ,
+            Role.READ,
+            Routing.BY_POINT,
+            Merge.REQUEST_ORDER,
+            "get"),
 
     /** Finds the nearest neighbours of one vector. */
-    SEARCH(SearchDecoder.TEMPLATE_ID, SearchReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.ALL_SHARDS, Merge.TOP_K, "search"),
+    SEARCH(
+            SearchDecoder.TEMPLATE_ID,
+            SearchReplyDecoder.TEMPLATE_ID,
+            Kind.READ,
+            Role.READ,
+            Routing.ALL_SHARDS,
+            Merge.TOP_K,
+            "search"),
 
     /** Finds the nearest neighbours of several vectors. */
-    SEARCH_BATCH(SearchBatchDecoder.TEMPLATE_ID, SearchBatchReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.ALL_SHARDS, Merge.TOP_K_PER_QUERY),
+    SEARCH_BATCH(
+            SearchBatchDecoder.TEMPLATE_ID,
+            SearchBatchReplyDecoder.TEMPLATE_ID,
+            Kind.READ,
+            Role.READ,
+            Routing.ALL_SHARDS,
+            Merge.TOP_K_PER_QUERY),
 
     /** Counts the points in a collection. */
     COUNT(CountDecoder.TEMPLATE_ID, CountReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.ALL_SHARDS, Merge.SUM),
 
     /** Reads one page of points. The client pages through one group at a time. */
-    SCROLL(ScrollDecoder.TEMPLATE_ID, GetReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.ALL_SHARDS, Merge.NONE),
+    SCROLL(
+            ScrollDecoder.TEMPLATE_ID,
+            GetReplyDecoder.TEMPLATE_ID,
+            Kind.READ,
+            Role.READ,
+            Routing.ALL_SHARDS,
+            Merge.NONE),
 
     /** Reads committed writes from a group's log. */
-    READ_CHANGES(ReadChangesDecoder.TEMPLATE_ID, ChangesReplyDecoder.TEMPLATE_ID, Kind.INLINE, Role.READ, Routing.DATA_GROUP, Merge.NONE),
+    READ_CHANGES(
+            ReadChangesDecoder.TEMPLATE_ID,
+            ChangesReplyDecoder.TEMPLATE_ID,
+            Kind.INLINE,
+            Role.READ,
+            Routing.DATA_GROUP,
+            Merge.NONE),
 
     /** Creates a collection. */
-    CREATE_COLLECTION(CreateCollectionDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.WRITE, Role.ADMIN, Routing.METADATA, Merge.NONE, "collection"),
+    CREATE_COLLECTION(
+            CreateCollectionDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.WRITE,
+            Role.ADMIN,
+            Routing.METADATA,
+            Merge.NONE,
+            "collection"),
 
     /** Drops a collection and its points. */
-    DROP_COLLECTION(DropCollectionDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.WRITE, Role.ADMIN, Routing.METADATA, Merge.NONE, "collection"),
+    DROP_COLLECTION(
+            DropCollectionDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.WRITE,
+            Role.ADMIN,
+            Routing.METADATA,
+            Merge.NONE,
+            "collection"),
 
     /** Renames a collection. */
-    RENAME_COLLECTION(RenameCollectionDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.WRITE, Role.ADMIN, Routing.METADATA, Merge.NONE),
+    RENAME_COLLECTION(
+            RenameCollectionDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.WRITE,
+            Role.ADMIN,
+            Routing.METADATA,
+            Merge.NONE),
 
     /** Lists the collections and their sizes. */
-    LIST_COLLECTIONS(ListCollectionsDecoder.TEMPLATE_ID, CollectionsReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.ALL_GROUPS, Merge.SUM_PER_COLLECTION),
+    LIST_COLLECTIONS(
+            ListCollectionsDecoder.TEMPLATE_ID,
+            CollectionsReplyDecoder.TEMPLATE_ID,
+            Kind.READ,
+            Role.READ,
+            Routing.ALL_GROUPS,
+            Merge.SUM_PER_COLLECTION),
 
     /** Reports the state of one replica. */
-    STATUS(StatusDecoder.TEMPLATE_ID, StatusReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.ANY_GROUP, Merge.NONE),
+    STATUS(
+            StatusDecoder.TEMPLATE_ID,
+            StatusReplyDecoder.TEMPLATE_ID,
+            Kind.READ,
+            Role.READ,
+            Routing.ANY_GROUP,
+            Merge.NONE),
 
     /** Returns the shard table and the group leaders. */
-    ROUTE_QUERY(RouteQueryDecoder.TEMPLATE_ID, RouteReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.METADATA, Merge.NONE),
+    ROUTE_QUERY(
+            RouteQueryDecoder.TEMPLATE_ID,
+            RouteReplyDecoder.TEMPLATE_ID,
+            Kind.READ,
+            Role.READ,
+            Routing.METADATA,
+            Merge.NONE),
 
     /** Adds a node to the cluster or removes one. */
-    CHANGE_NODE(ChangeNodeDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.WRITE, Role.ADMIN, Routing.METADATA, Merge.NONE),
+    CHANGE_NODE(
+            ChangeNodeDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.WRITE,
+            Role.ADMIN,
+            Routing.METADATA,
+            Merge.NONE),
 
     /** Starts or aborts a shard migration. */
-    MOVE_SHARD(MoveShardDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.INLINE, Role.ADMIN, Routing.METADATA, Merge.NONE),
+    MOVE_SHARD(
+            MoveShardDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.INLINE,
+            Role.ADMIN,
+            Routing.METADATA,
+            Merge.NONE),
 
     /** Plans, controls or reports shard rebalancing. */
-    REBALANCE(RebalanceRequestDecoder.TEMPLATE_ID, RebalanceReplyDecoder.TEMPLATE_ID, Kind.INLINE, Role.ADMIN, Routing.METADATA, Merge.NONE),
+    REBALANCE(
+            RebalanceRequestDecoder.TEMPLATE_ID,
+            RebalanceReplyDecoder.TEMPLATE_ID,
+            Kind.INLINE,
+            Role.ADMIN,
+            Routing.METADATA,
+            Merge.NONE),
 
     /** Moves a replica, or drains or replaces a node. */
-    CHANGE_PLACEMENT(ChangePlacementDecoder.TEMPLATE_ID, WriteReplyDecoder.TEMPLATE_ID, Kind.INLINE, Role.ADMIN, Routing.METADATA, Merge.NONE),
+    CHANGE_PLACEMENT(
+            ChangePlacementDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.INLINE,
+            Role.ADMIN,
+            Routing.METADATA,
+            Merge.NONE),
 
     /** Reports which nodes hold each group. */
-    PLACEMENT_QUERY(PlacementQueryDecoder.TEMPLATE_ID, PlacementReplyDecoder.TEMPLATE_ID, Kind.INLINE, Role.ADMIN, Routing.METADATA, Merge.NONE);
+    PLACEMENT_QUERY(
+            PlacementQueryDecoder.TEMPLATE_ID,
+            PlacementReplyDecoder.TEMPLATE_ID,
+            Kind.INLINE,
+            Role.ADMIN,
+            Routing.METADATA,
+            Merge.NONE);
 
     /** How the server processes a request. */
     public enum Kind {
@@ -167,10 +281,18 @@ public enum Operation {
         this(templateId, replyTemplateId, kind, role, routing, merge, null);
     }
 
-    Operation(int templateId, int replyTemplateId, Kind kind, Role role, Routing routing, Merge merge, @Nullable String metricLabel) {
+    Operation(
+            int templateId,
+            int replyTemplateId,
+            Kind kind,
+            Role role,
+            Routing routing,
+            Merge merge,
+            @Nullable String metricLabel) {
         this.templateId = templateId;
         this.replyTemplateId = replyTemplateId;
-        this.replyHasPosition = Objects.requireNonNull(MessageLayouts.of(replyTemplateId)).field("index") != null;
+        this.replyHasPosition =
+                Objects.requireNonNull(MessageLayouts.of(replyTemplateId)).field("index") != null;
         this.kind = kind;
         this.role = role;
         this.routing = routing;
@@ -181,7 +303,8 @@ public enum Operation {
             // In a request to the metadata group, groupId is an argument rather than the destination.
             boolean isArgument = field == RequestField.GROUP_ID && routing == Routing.METADATA;
             BlockLayout.Field found = isArgument ? null : layout.field(field.schemaName());
-            fieldOffsets[field.ordinal()] = found == null ? NO_FIELD : MessageHeaderDecoder.ENCODED_LENGTH + found.offset();
+            fieldOffsets[field.ordinal()] =
+                    found == null ? NO_FIELD : MessageHeaderDecoder.ENCODED_LENGTH + found.offset();
             fieldVersions[field.ordinal()] = found == null ? Integer.MAX_VALUE : found.sinceVersion();
         }
     }

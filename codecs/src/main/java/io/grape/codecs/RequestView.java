@@ -143,7 +143,8 @@ public final class RequestView {
     @HotPath
     public Consistency consistency() {
         return has(RequestField.CONSISTENCY)
-                ? Consistency.get((short) (buffer.getByte(offset + operation.offsetOf(RequestField.CONSISTENCY)) & 0xFF))
+                ? Consistency.get(
+                        (short) (buffer.getByte(offset + operation.offsetOf(RequestField.CONSISTENCY)) & 0xFF))
                 : Consistency.NULL_VAL;
     }
 

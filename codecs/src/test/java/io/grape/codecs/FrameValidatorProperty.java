@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.schema.Frames.Frame;
 import io.grape.codecs.schema.Frames;
-import io.grape.codecs.schema.Schema.Message;
+import io.grape.codecs.schema.Frames.Frame;
 import io.grape.codecs.schema.Schema;
+import io.grape.codecs.schema.Schema.Message;
 import java.nio.ByteOrder;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;

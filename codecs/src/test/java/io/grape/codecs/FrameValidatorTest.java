@@ -104,7 +104,8 @@ class FrameValidatorTest {
         int oldElementLength = DeleteDecoder.PointsDecoder.expectedVersionEncodingOffset();
         delete.collectionId(7);
         int groupOffset = HEADER_LENGTH + oldBlockLength;
-        buffer.putShort(MessageHeaderDecoder.blockLengthEncodingOffset(), (short) oldBlockLength, ByteOrder.LITTLE_ENDIAN);
+        buffer.putShort(
+                MessageHeaderDecoder.blockLengthEncodingOffset(), (short) oldBlockLength, ByteOrder.LITTLE_ENDIAN);
         buffer.putShort(groupOffset, (short) oldElementLength, ByteOrder.LITTLE_ENDIAN);
         buffer.putShort(groupOffset + 2, (short) 2, ByteOrder.LITTLE_ENDIAN);
         buffer.setMemory(groupOffset + 4, 2 * oldElementLength, (byte) 9);

@@ -73,7 +73,8 @@ class MessageLayoutsTest {
     /** Tests every possible value of one enum field while the block's other enum fields stay valid. */
     private static void assertValidEnumValues(String path, BlockLayout layout, Message block, Field enumField) {
         EnumType type = SCHEMA.enums().get(enumField.type());
-        Set<Integer> validValues = type.values().stream().map(Schema.EnumValue::value).collect(Collectors.toSet());
+        Set<Integer> validValues =
+                type.values().stream().map(Schema.EnumValue::value).collect(Collectors.toSet());
         UnsafeBuffer buffer = new UnsafeBuffer(new byte[SCHEMA.blockLength(block)]);
         int length = SCHEMA.lengthOf(enumField.type());
         int offset = offsetOf(block, enumField);

@@ -26,7 +26,8 @@ class OperationTest {
                 .filter(name -> !name.endsWith("Reply") && !name.startsWith("Session"))
                 .toList();
 
-        assertThat(Arrays.stream(Operation.values()).map(operation -> message(operation.templateId()).name()))
+        assertThat(Arrays.stream(Operation.values())
+                        .map(operation -> message(operation.templateId()).name()))
                 .containsExactlyInAnyOrderElementsOf(requests);
     }
 
@@ -80,7 +81,10 @@ class OperationTest {
     }
 
     private static Message message(int templateId) {
-        return SCHEMA.messages().stream().filter(message -> message.id() == templateId).findFirst().orElseThrow();
+        return SCHEMA.messages().stream()
+                .filter(message -> message.id() == templateId)
+                .findFirst()
+                .orElseThrow();
     }
 
     private static List<String> fieldNames(Message message) {

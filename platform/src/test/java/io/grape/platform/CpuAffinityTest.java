@@ -57,7 +57,8 @@ class CpuAffinityTest {
     void unboundThreadDoesNotInheritAffinity() throws Exception {
         String unbound = callOn(Thread::new, () -> {
             assertThat(CpuAffinity.bind(lastCpu)).isTrue();
-            assertThat(callOn(Thread::new, CpuAffinityTest::currentThreadAffinity)).isEqualTo(Integer.toString(lastCpu));
+            assertThat(callOn(Thread::new, CpuAffinityTest::currentThreadAffinity))
+                    .isEqualTo(Integer.toString(lastCpu));
             return callOn(CpuAffinity.unboundThreads("unbound"), CpuAffinityTest::currentThreadAffinity);
         });
 

@@ -18,7 +18,8 @@ public record ShardGroup(int groupId, int leaderNodeId, List<Integer> members) {
 
     public ShardGroup {
         if (groupId < 0 || groupId > Short.MAX_VALUE) {
-            throw new GrapeException(ErrorCode.MALFORMED_MESSAGE, "group id must be between 0 and 32767, but was " + groupId);
+            throw new GrapeException(
+                    ErrorCode.MALFORMED_MESSAGE, "group id must be between 0 and 32767, but was " + groupId);
         }
         if (new HashSet<>(members).size() != members.size()) {
             throw new GrapeException(

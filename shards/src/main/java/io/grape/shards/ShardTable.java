@@ -169,7 +169,8 @@ public final class ShardTable {
      * @param epochs new epoch of each changed shard
      * @param newGroups all groups of the resulting table
      */
-    ShardTable withChanges(long newEpoch, int[] shards, short[] owners, long[] epochs, Collection<ShardGroup> newGroups) {
+    ShardTable withChanges(
+            long newEpoch, int[] shards, short[] owners, long[] epochs, Collection<ShardGroup> newGroups) {
         short[] newOwners = shardToGroup.clone();
         long[] newEpochs = shardEpochs.clone();
         for (int i = 0; i < shards.length; i++) {

@@ -71,7 +71,8 @@ public final class ShardTableCodec {
             ShardRouter router, long knownEpoch, boolean acceptsDelta, Leaders leaders, RouteReplyEncoder reply) {
         ShardTable table = router.table();
         int[] changes = acceptsDelta && table.epoch() > knownEpoch ? router.changesSince(table, knownEpoch) : null;
-        boolean isDeltaSmaller = changes != null && changes.length * DELTA_ENTRY_BYTES < table.shardCount() * FULL_ENTRY_BYTES;
+        boolean isDeltaSmaller =
+                changes != null && changes.length * DELTA_ENTRY_BYTES < table.shardCount() * FULL_ENTRY_BYTES;
         encode(table, knownEpoch, isDeltaSmaller ? changes : null, leaders, reply);
     }
 
@@ -141,7 +142,8 @@ public final class ShardTableCodec {
         if (reply.hashVersion() != ShardHash.VERSION) {
             throw new GrapeException(
                     ErrorCode.UNSUPPORTED_VERSION,
-                    "the cluster uses shard hash version " + reply.hashVersion() + ", but this build supports version " + ShardHash.VERSION + "; use a build that matches the cluster");
+                    "the cluster uses shard hash version " + reply.hashVersion() + ", but this build supports version "
+                            + ShardHash.VERSION + "; use a build that matches the cluster");
         }
         List<ShardGroup> groups = new ArrayList<>();
         for (RouteReplyDecoder.GroupsDecoder group : reply.groups()) {
@@ -171,7 +173,8 @@ public final class ShardTableCodec {
         return new ShardTable(epoch, shardToGroup, shardEpochs, groups);
     }
 
-    private static ShardTable applyDelta(ShardTable cached, long epoch, List<ShardGroup> groups, RouteReplyDecoder reply) {
+    private static ShardTable applyDelta(
+            ShardTable cached, long epoch, List<ShardGroup> groups, RouteReplyDecoder reply) {
         reply.skipShardToGroup();
         reply.skipShardEpochs();
         int length = reply.changesLength();

@@ -70,14 +70,20 @@ class ShardTableCodecTest {
             assertThat(length).isLessThan(fullLength / 4);
             cached = decoded == null ? cached : decoded;
         }
-        assertThat(encode(router, first.epoch() - 1, true)).as("epoch predates the history").isGreaterThan(fullLength - 100);
+        assertThat(encode(router, first.epoch() - 1, true))
+                .as("epoch predates the history")
+                .isGreaterThan(fullLength - 100);
         assertThat(ShardTableCodec.decode(wrapDecoder(), null)).isEqualTo(newest);
-        assertThat(encode(router, cached.epoch() - 1, false)).as("delta not accepted").isGreaterThan(fullLength - 100);
+        assertThat(encode(router, cached.epoch() - 1, false))
+                .as("delta not accepted")
+                .isGreaterThan(fullLength - 100);
         encode(router, cached.epoch() - 1, true);
         assertThat(ShardTableCodec.decode(wrapDecoder(), first))
                 .as("delta with a different base epoch")
                 .isNull();
-        assertThat(ShardTableCodec.decode(wrapDecoder(), null)).as("delta without a cached table").isNull();
+        assertThat(ShardTableCodec.decode(wrapDecoder(), null))
+                .as("delta without a cached table")
+                .isNull();
     }
 
     @Test
@@ -110,7 +116,8 @@ class ShardTableCodecTest {
 
     @Test
     void rejectsMemberListWithInvalidLength() {
-        wrapEncoder().hashVersion(1)
+        wrapEncoder()
+                .hashVersion(1)
                 .epoch(1)
                 .shardCount(1)
                 .groupsCount(1)

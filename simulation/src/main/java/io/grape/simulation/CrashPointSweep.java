@@ -42,7 +42,8 @@ final class CrashPointSweep {
     /** Stages of a replica move. The remaining stages occur only once, when a node joins or leaves. */
     private static final Set<ReplicaStage> MOVE_STAGES = EnumSet.range(ReplicaStage.ASSIGN, ReplicaStage.REPORT);
 
-    private static final Set<MigrationStage> ABORT_STAGES = EnumSet.range(MigrationStage.ABORT, MigrationStage.CLEAN_DESTINATION);
+    private static final Set<MigrationStage> ABORT_STAGES =
+            EnumSet.range(MigrationStage.ABORT, MigrationStage.CLEAN_DESTINATION);
 
     private final SimCluster cluster;
     private final SimulationConfig config;
@@ -161,7 +162,8 @@ final class CrashPointSweep {
             if (cluster.nowNs() > deadlineNs) {
                 throw new Violation(
                         Violation.Invariant.LIVENESS,
-                        "timed out after " + TIMEOUT_NS / MS + " ms waiting for " + description + cluster.describeUnsettled());
+                        "timed out after " + TIMEOUT_NS / MS + " ms waiting for " + description
+                                + cluster.describeUnsettled());
             }
             onRetry.run();
             cluster.runUntil(cluster.nowNs() + RETRY_INTERVAL_NS);

@@ -55,7 +55,8 @@ final class MigrationOperator {
         int destination = requestedGroup == owner ? owner % groups + 1 : requestedGroup;
         long id = latest == null ? 1 : latest.migration().migrationId() + 1;
         leader.propose(
-                HostedGroups.METADATA, LoggedMigrationCommand.encodeMetadataCommand(MigrationAction.START, shard, id, owner, destination));
+                HostedGroups.METADATA,
+                LoggedMigrationCommand.encodeMetadataCommand(MigrationAction.START, shard, id, owner, destination));
     }
 
     /** Proposes an abort of the shard's latest migration, as the coordinator does on request. */
@@ -67,7 +68,11 @@ final class MigrationOperator {
             leader.propose(
                     HostedGroups.METADATA,
                     LoggedMigrationCommand.encodeMetadataCommand(
-                            MigrationAction.ABORT, shard, migration.migrationId(), migration.source(), migration.destination()));
+                            MigrationAction.ABORT,
+                            shard,
+                            migration.migrationId(),
+                            migration.source(),
+                            migration.destination()));
         }
     }
 

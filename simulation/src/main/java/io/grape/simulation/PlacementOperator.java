@@ -10,8 +10,8 @@ import io.grape.raft.core.RaftGroup;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
-import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.shards.replicas.ReplicaMove;
+import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.simulation.fault.Fault;
 import io.grape.simulation.fault.Fault.AtReplicaStep;
 import io.grape.simulation.fault.Fault.MoveReplica;
@@ -134,7 +134,8 @@ final class PlacementOperator {
     }
 
     private boolean leave(SimNode leader, ClusterState state, int node) {
-        boolean isJoinPending = node >= initialMembers && !state.registry().nodes().containsKey(node);
+        boolean isJoinPending =
+                node >= initialMembers && !state.registry().nodes().containsKey(node);
         if (isJoinPending) {
             return false;
         }
@@ -144,8 +145,8 @@ final class PlacementOperator {
         } else if (isRegistered && !state.replicas().usesNode(node)) {
             changeNode(leader, node, "");
         }
-        boolean isRemoved =
-                !isRegistered && !leader.raft(HostedGroups.METADATA).membership().isMember(node);
+        boolean isRemoved = !isRegistered
+                && !leader.raft(HostedGroups.METADATA).membership().isMember(node);
         if (isRemoved) {
             cluster.decommission(node);
         }
@@ -212,7 +213,9 @@ final class PlacementOperator {
                                     && !state.replicas().isDraining(node));
             if (isValidTarget) {
                 commands(leader)
-                        .assign(new ReplicaPlanner.Assignment(group.groupId(), group.configurationIndex(), targetNodes), true);
+                        .assign(
+                                new ReplicaPlanner.Assignment(group.groupId(), group.configurationIndex(), targetNodes),
+                                true);
             }
             return !isValidTarget;
         }
@@ -223,7 +226,9 @@ final class PlacementOperator {
             int from = switch (request.from()) {
                 case MoveReplica.LEADER -> leaderId;
                 case MoveReplica.FOLLOWER ->
-                    first(group.desiredVoters().stream().filter(node -> node != leaderId).toList());
+                    first(group.desiredVoters().stream()
+                            .filter(node -> node != leaderId)
+                            .toList());
                 default -> request.from();
             };
             int to = request.to() != MoveReplica.ANY_NODE
@@ -233,7 +238,8 @@ final class PlacementOperator {
                                     && !state.replicas().isDraining(node))
                             .toList());
             List<Integer> nodes = new ArrayList<>(group.desiredVoters());
-            boolean isPossible = to != ReplicaMoveTracker.NO_NODE && !nodes.contains(to) && nodes.remove(Integer.valueOf(from));
+            boolean isPossible =
+                    to != ReplicaMoveTracker.NO_NODE && !nodes.contains(to) && nodes.remove(Integer.valueOf(from));
             if (!isPossible) {
                 return List.of();
             }
@@ -262,8 +268,8 @@ final class PlacementOperator {
 
     /** Detects the stages that have no log entry, if an armed fault is waiting for one. */
     void pollUnloggedStages(SimNode node) {
-        boolean hasArmedFault =
-                armedFaults.stream().anyMatch(fault -> !ReplicaStage.of(fault.step()).hasLogEntry());
+        boolean hasArmedFault = armedFaults.stream()
+                .anyMatch(fault -> !ReplicaStage.of(fault.step()).hasLogEntry());
         if (!hasArmedFault || !node.isUp()) {
             return;
         }
@@ -344,7 +350,9 @@ final class PlacementOperator {
                         || group.phase() == GroupPhase.FORMING
                         || group.phase() == GroupPhase.RETIRING)
                 .toList();
-        return pendingRequests.size() + " admin requests pending, " + unsettled.size() + " of " + groups.size() + " groups unsettled, including " + unsettled.stream().limit(3).toList() + "; active migrations: " + stateOf(leader).activeMigrations().stream().limit(3).toList();
+        return pendingRequests.size() + " admin requests pending, " + unsettled.size() + " of " + groups.size()
+                + " groups unsettled, including " + unsettled.stream().limit(3).toList() + "; active migrations: "
+                + stateOf(leader).activeMigrations().stream().limit(3).toList();
     }
 
     /**

@@ -105,7 +105,13 @@ final class SimCluster {
         }
         for (int i = 0; i < config.clients(); i++) {
             clients.add(new SimClient(
-                    Fault.FIRST_CLIENT + i, config.totalNodes(), clock, network, history, new Listener(), root.split()));
+                    Fault.FIRST_CLIENT + i,
+                    config.totalNodes(),
+                    clock,
+                    network,
+                    history,
+                    new Listener(),
+                    root.split()));
         }
     }
 
@@ -121,7 +127,8 @@ final class SimCluster {
         @Override
         public LongUnaryOperator onAcknowledged(
                 int collectionId, int groupId, long clientId, long sequence, long index) {
-            addTrace(() -> "client " + clientId + ": write " + sequence + " is entry " + index + " of group " + groupId);
+            addTrace(
+                    () -> "client " + clientId + ": write " + sequence + " is entry " + index + " of group " + groupId);
             return checker.acknowledged(collectionId, groupId, clientId, sequence, index);
         }
 
@@ -242,7 +249,8 @@ final class SimCluster {
             checker.onStarted(nodeId);
             return;
         }
-        trace.add(() -> "node " + nodeId + " failed to start: " + startFailure.code() + " " + startFailure.getMessage());
+        trace.add(
+                () -> "node " + nodeId + " failed to start: " + startFailure.code() + " " + startFailure.getMessage());
         if (node.state() == SimNode.State.CORRUPT && !node.disk().isCorrupt()) {
             throw new Violation(
                     Violation.Invariant.NODE_FAILURE,

@@ -69,9 +69,9 @@ public final class Simulation {
      */
     private FaultScript withPlacement(long seed, FaultScript baseScript) {
         SplittableRandom random = new SplittableRandom(Long.rotateLeft(seed, 32) + PLACEMENT_STREAM);
-        List<TimedFault> faults =
-                new ArrayList<>(baseScript.without(fault -> fault instanceof Fault.ChangeMembership || fault instanceof Fault.FlipBit)
-                        .faults());
+        List<TimedFault> faults = new ArrayList<>(baseScript
+                .without(fault -> fault instanceof Fault.ChangeMembership || fault instanceof Fault.FlipBit)
+                .faults());
         faults.addAll(new PlacementScriptGenerator(random, placementParams()).generate());
         return new FaultScript(faults);
     }
@@ -92,7 +92,10 @@ public final class Simulation {
     /** Returns one script per combination of step, phase and victim; see {@link StepScriptGenerator}. */
     public List<FaultScript> generateStepScripts() {
         return new StepScriptGenerator(
-                        placementParams(), SimClient.workloadShards(config.shards()), config.migrations(), MigrationStage.count())
+                        placementParams(),
+                        SimClient.workloadShards(config.shards()),
+                        config.migrations(),
+                        MigrationStage.count())
                 .generate();
     }
 
@@ -136,7 +139,11 @@ public final class Simulation {
      */
     public RunResult sweepCrashPoints(long seed, boolean isTraced, Consumer<Fault> progress) {
         SplittableRandom random = new SplittableRandom(Long.rotateLeft(seed, 32) + SWEEP_STREAM);
-        return run(seed, FaultScript.EMPTY, isTraced, cluster -> new CrashPointSweep(cluster, config, random).run(progress));
+        return run(
+                seed,
+                FaultScript.EMPTY,
+                isTraced,
+                cluster -> new CrashPointSweep(cluster, config, random).run(progress));
     }
 
     private RunResult run(long seed, FaultScript script, boolean isTraced, Consumer<SimCluster> faults) {
@@ -166,7 +173,10 @@ public final class Simulation {
             await(cluster, "every node to be a voter of every group", cluster::restoreMembers);
         }
         if (config.migrations() > 0 || config.placement().isEnabled()) {
-            await(cluster, "all migrations to finish", () -> cluster.migrations().isSettled() && cluster.isConverged());
+            await(
+                    cluster,
+                    "all migrations to finish",
+                    () -> cluster.migrations().isSettled() && cluster.isConverged());
         }
         await(
                 cluster,
@@ -199,7 +209,8 @@ public final class Simulation {
             if (cluster.nowNs() > deadlineNs) {
                 throw new Violation(
                         Violation.Invariant.LIVENESS,
-                        "timed out after " + timeoutNs / MS + " ms waiting for " + description + " in the healed cluster" + cluster.describeUnsettled());
+                        "timed out after " + timeoutNs / MS + " ms waiting for " + description
+                                + " in the healed cluster" + cluster.describeUnsettled());
             }
             cluster.step();
         }
@@ -225,7 +236,8 @@ public final class Simulation {
         if (violation == null) {
             throw new IllegalArgumentException("seed " + failed.seed() + " did not fail");
         }
-        FaultScript minimized = new ScriptMinimizer(script -> violates(failed.seed(), script, violation.invariant()), maxRuns)
+        FaultScript minimized = new ScriptMinimizer(
+                        script -> violates(failed.seed(), script, violation.invariant()), maxRuns)
                 .minimize(failed.script());
         return run(failed.seed(), minimized, true);
     }

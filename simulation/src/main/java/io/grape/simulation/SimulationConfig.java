@@ -32,19 +32,25 @@ public record SimulationConfig(
     /** Validates the parameters. */
     public SimulationConfig {
         if (nodes < 2 || nodes > MAX_NODES || groups < 1 || groups > 1024) {
-            throw new IllegalArgumentException("nodes must be 2 to 9 and groups 1 to 1024: nodes=" + nodes + " groups=" + groups);
+            throw new IllegalArgumentException(
+                    "nodes must be 2 to 9 and groups 1 to 1024: nodes=" + nodes + " groups=" + groups);
         }
         if (clients < 1 || clients > 16 || faultDurationMs < 1) {
-            throw new IllegalArgumentException("clients must be 1 to 16 and the fault duration positive: clients=" + clients + " durationMs=" + faultDurationMs);
+            throw new IllegalArgumentException("clients must be 1 to 16 and the fault duration positive: clients="
+                    + clients + " durationMs=" + faultDurationMs);
         }
         if (Integer.bitCount(shards) != 1 || shards < 1 || shards > 16_384) {
             throw new IllegalArgumentException("shard count must be a power of two up to 16384: " + shards);
         }
         if (migrations < 0 || (migrations > 0 && groups < 2)) {
-            throw new IllegalArgumentException("migration count must not be negative, and migrations require at least 2 groups: migrations=" + migrations + " groups=" + groups);
+            throw new IllegalArgumentException(
+                    "migration count must not be negative, and migrations require at least 2 groups: migrations="
+                            + migrations + " groups=" + groups);
         }
         if (nodes + placement.joins() > MAX_NODES || placement.leaves() >= nodes) {
-            throw new IllegalArgumentException("nodes plus joins must not exceed 9, and one initial member must remain: nodes=" + nodes + " joins=" + placement.joins() + " leaves=" + placement.leaves());
+            throw new IllegalArgumentException(
+                    "nodes plus joins must not exceed 9, and one initial member must remain: nodes=" + nodes + " joins="
+                            + placement.joins() + " leaves=" + placement.leaves());
         }
     }
 

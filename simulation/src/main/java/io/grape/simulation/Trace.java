@@ -49,7 +49,8 @@ final class Trace {
             String role =
                     "node " + node.nodeId() + " is " + raft.role() + " of group " + groupId + " in term " + raft.term();
             if (!role.equals(lastRoles.put(node.nodeId() * groups + groupId, role))) {
-                add(() -> role + ", last index " + raft.lastIndex() + ", commit index " + raft.commitIndex() + ": " + raft.roleReason());
+                add(() -> role + ", last index " + raft.lastIndex() + ", commit index " + raft.commitIndex() + ": "
+                        + raft.roleReason());
             }
         }
     }

@@ -34,7 +34,8 @@ class DefectsScenario {
         RunResult minimized = simulation.minimize(failedRun, 40);
         assertThat(minimized.violation()).isNotNull();
         assertThat(minimized.violation().invariant()).isEqualTo(invariant);
-        assertThat(minimized.script().size()).isLessThanOrEqualTo(failedRun.script().size());
+        assertThat(minimized.script().size())
+                .isLessThanOrEqualTo(failedRun.script().size());
         assertThat(minimized.trace()).isNotEmpty();
     }
 }

@@ -27,8 +27,10 @@ class MigrationGuardsScenario {
     private static final int GROUPS = 2;
     private static final int MIGRATIONS = 6;
     private static final int SEEDS = 20;
-    private static final SimulationConfig CONFIG =
-            SimulationConfig.of(3).withGroups(GROUPS).withMigrations(MIGRATIONS, SHARDS).withFaultDurationMs(2_400);
+    private static final SimulationConfig CONFIG = SimulationConfig.of(3)
+            .withGroups(GROUPS)
+            .withMigrations(MIGRATIONS, SHARDS)
+            .withFaultDurationMs(2_400);
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -41,7 +43,8 @@ class MigrationGuardsScenario {
         "FORGETS_CLOSED_MIGRATIONS, NONE, ONE_OWNER",
         "OPENS_TOO_EARLY, NONE, ONE_OWNER"
     })
-    void violationOccursOnlyWhenGuardIsDisabled(Defect unguardedDefect, Defect baselineDefect, Violation.Invariant invariant) {
+    void violationOccursOnlyWhenGuardIsDisabled(
+            Defect unguardedDefect, Defect baselineDefect, Violation.Invariant invariant) {
         Violation violation = null;
         long seed = 0;
         while (violation == null && seed < SEEDS) {
@@ -52,7 +55,8 @@ class MigrationGuardsScenario {
         assertThat(violation.invariant()).as(violation.getMessage()).isEqualTo(invariant);
         RunResult guarded = run(baselineDefect, seed);
         assertThat(guarded.violation()).as("seed %d with all guards", seed).isNull();
-        assertThat(guarded.stats().committedMigrations() + guarded.stats().abortedMigrations()).isPositive();
+        assertThat(guarded.stats().committedMigrations() + guarded.stats().abortedMigrations())
+                .isPositive();
     }
 
     @Test

@@ -96,8 +96,10 @@ class MigrationScenario {
     @EnabledIfSystemProperty(named = "grape.simulation.groups", matches = "\\d+")
     void invariantsHoldWithManyGroups() {
         int groups = Integer.getInteger("grape.simulation.groups");
-        Simulation simulation = new Simulation(
-                SimulationConfig.of(5).withGroups(groups).withMigrations(6, 1024).withFaultDurationMs(2_500));
+        Simulation simulation = new Simulation(SimulationConfig.of(5)
+                .withGroups(groups)
+                .withMigrations(6, 1024)
+                .withFaultDurationMs(2_500));
         for (long seed = 1; seed <= Math.max(1, SEEDS); seed++) {
             RunResult result = simulation.run(seed);
             assertThat(result.violation()).as("seed %d", seed).isNull();

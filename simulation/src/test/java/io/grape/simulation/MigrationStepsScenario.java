@@ -26,8 +26,10 @@ class MigrationStepsScenario {
     private static final int NODES = 3;
     private static final int GROUPS = 3;
     private static final int SHARDS = 4;
-    private static final SimulationConfig CONFIG =
-            SimulationConfig.of(NODES).withGroups(GROUPS).withMigrations(1, SHARDS).withFaultDurationMs(1_100);
+    private static final SimulationConfig CONFIG = SimulationConfig.of(NODES)
+            .withGroups(GROUPS)
+            .withMigrations(1, SHARDS)
+            .withFaultDurationMs(1_100);
     private static final List<MigrationStage> COMMIT_PATH = List.of(
             MigrationStage.START,
             MigrationStage.IMPORT_BEGIN,
@@ -43,8 +45,8 @@ class MigrationStepsScenario {
             MigrationStage.OPEN,
             MigrationStage.PURGE,
             MigrationStage.FINISH);
-    private static final List<MigrationStage> ABORT_PATH =
-            List.of(MigrationStage.ABORT, MigrationStage.CLEAN_SOURCE, MigrationStage.CLEAN_DESTINATION, MigrationStage.FINISH);
+    private static final List<MigrationStage> ABORT_PATH = List.of(
+            MigrationStage.ABORT, MigrationStage.CLEAN_SOURCE, MigrationStage.CLEAN_DESTINATION, MigrationStage.FINISH);
 
     static Stream<Arguments> commitPathSteps() {
         return COMMIT_PATH.stream().flatMap(step -> Stream.of(0, 1).map(applied -> Arguments.of(step, applied)));
@@ -52,10 +54,12 @@ class MigrationStepsScenario {
 
     static Stream<Arguments> abortPathSteps() {
         // Cleanup also goes to a destination that never started the import, so that it cannot start late.
-        List<MigrationStage> abortPoints = List.of(MigrationStage.START, MigrationStage.COPY, MigrationStage.SEAL, MigrationStage.VERIFY);
+        List<MigrationStage> abortPoints =
+                List.of(MigrationStage.START, MigrationStage.COPY, MigrationStage.SEAL, MigrationStage.VERIFY);
         return ABORT_PATH.stream()
                 .flatMap(step -> Stream.of(0, 1)
-                        .flatMap(applied -> abortPoints.stream().map(abortAfter -> Arguments.of(step, applied, abortAfter))));
+                        .flatMap(applied ->
+                                abortPoints.stream().map(abortAfter -> Arguments.of(step, applied, abortAfter))));
     }
 
     @ParameterizedTest(name = "{0}, applied={1}")

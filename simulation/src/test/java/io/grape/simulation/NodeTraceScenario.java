@@ -2,8 +2,8 @@ package io.grape.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.raft.spec.TraceValidator;
 import io.grape.raft.spec.TraceModule;
+import io.grape.raft.spec.TraceValidator;
 import io.grape.simulation.check.Violation;
 import io.grape.simulation.fault.Fault;
 import io.grape.simulation.fault.FaultScript;
@@ -41,8 +41,7 @@ class NodeTraceScenario {
 
     @ParameterizedTest(name = "{0} nodes, with {1}")
     @CsvSource({"3, restart+cut", "3, ask+configuration+stepDown", "5, restart+a double vote"})
-    void specificationAcceptsNodeTracesAndRejectsMutatedOnes(int nodes, String requiredEvents)
-            throws IOException {
+    void specificationAcceptsNodeTracesAndRejectsMutatedOnes(int nodes, String requiredEvents) throws IOException {
         List<String> required = List.of(requiredEvents.split("\\+", -1));
         SimulationConfig config = SimulationConfig.of(nodes).withFaultDurationMs(FAULT_DURATION_MS);
         List<TraceModule> traces = LongStream.range(1, 1_000)
@@ -66,7 +65,8 @@ class NodeTraceScenario {
 
     private static TraceModule run(SimulationConfig config, long seed) {
         // Repairing corruption requires a snapshot, which the specification does not model.
-        FaultScript script = new Simulation(config).generateScript(seed).without(fault -> fault instanceof Fault.FlipBit);
+        FaultScript script =
+                new Simulation(config).generateScript(seed).without(fault -> fault instanceof Fault.FlipBit);
         SpecificationTracer tracer = new SpecificationTracer(DATA_GROUP);
         SimCluster cluster = new SimCluster(config, seed, script, false, tracer);
         cluster.startAll();

@@ -44,8 +44,10 @@ class PlacementScenario {
     @EnabledIfSystemProperty(named = "grape.simulation.groups", matches = "\\d+")
     void invariantsHoldWithManyGroups() {
         int groups = Integer.getInteger("grape.simulation.groups");
-        Simulation simulation = new Simulation(
-                SimulationConfig.of(5).withGroups(groups).withMigrations(6, 1024).with(new PlacementConfig(2, 1, 0, 0, 0)));
+        Simulation simulation = new Simulation(SimulationConfig.of(5)
+                .withGroups(groups)
+                .withMigrations(6, 1024)
+                .with(new PlacementConfig(2, 1, 0, 0, 0)));
         for (long seed = 1; seed <= Math.max(1, SEEDS); seed++) {
             assertThat(simulation.run(seed).violation()).as("seed %d", seed).isNull();
         }

@@ -50,7 +50,9 @@ class ReplicaStepsScenario {
 
     private static List<Integer> victims(int rotation) {
         IntStream all = IntStream.rangeClosed(AtReplicaStep.GROUP_LEADER, AtReplicaStep.ALL_NODES);
-        return all.filter(victim -> IS_EXHAUSTIVE || victim % 2 == rotation % 2).boxed().toList();
+        return all.filter(victim -> IS_EXHAUSTIVE || victim % 2 == rotation % 2)
+                .boxed()
+                .toList();
     }
 
     /** With four nodes and three replicas per group, moves the leader's replica to the spare node. */
@@ -105,7 +107,8 @@ class ReplicaStepsScenario {
     }
 
     static Stream<Arguments> transientNodeSteps() {
-        return steps(EnumSet.of(ReplicaStage.ADD_LEARNER, ReplicaStage.DRAIN, ReplicaStage.CREATE, ReplicaStage.BOOTSTRAP));
+        return steps(
+                EnumSet.of(ReplicaStage.ADD_LEARNER, ReplicaStage.DRAIN, ReplicaStage.CREATE, ReplicaStage.BOOTSTRAP));
     }
 
     /** A fourth node is removed while it is still joining, and also crashes in the process. */

@@ -48,7 +48,8 @@ class SimulationScenario {
         Simulation simulation = new Simulation(SimulationConfig.of(3));
         for (long seed = 1; seed <= 8; seed++) {
             RunResult firstRun = simulation.run(seed);
-            RunResult secondRun = new Simulation(SimulationConfig.of(3)).run(seed, simulation.generateScript(seed), true);
+            RunResult secondRun =
+                    new Simulation(SimulationConfig.of(3)).run(seed, simulation.generateScript(seed), true);
             assertThat(secondRun.eventHash()).as("seed %d", seed).isEqualTo(firstRun.eventHash());
             assertThat(secondRun.stats()).isEqualTo(firstRun.stats());
             assertThat(secondRun.script()).isEqualTo(firstRun.script());

@@ -66,7 +66,9 @@ final class TracedReplica implements RaftTrace {
             survivingOperations = recoveredState.equals(write.stateAfter) ? operations : survivingOperations;
         }
         if (survivingOperations < 0) {
-            throw new IllegalStateException("node " + nodeId + " recovered " + recoveredState + ", which matches neither the synced state " + syncedState + " nor a later write: " + unsyncedWrites);
+            throw new IllegalStateException(
+                    "node " + nodeId + " recovered " + recoveredState + ", which matches neither the synced state "
+                            + syncedState + " nor a later write: " + unsyncedWrites);
         }
         unsyncedWrites.clear();
         syncedState = recoveredState;

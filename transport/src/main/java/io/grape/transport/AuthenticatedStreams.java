@@ -15,7 +15,8 @@ final class AuthenticatedStreams implements PeerAuthenticator.PeerStreams {
     private final AuthenticationFilter raftFilter;
     private final AuthenticationFilter bulkFilter;
 
-    AuthenticatedStreams(int nodeId, ClusterSecret secret, NodeTransport transport, NanoClock clock, RandomGenerator random) {
+    AuthenticatedStreams(
+            int nodeId, ClusterSecret secret, NodeTransport transport, NanoClock clock, RandomGenerator random) {
         this.transport = transport;
         this.authenticator = new PeerAuthenticator(nodeId, secret, this, clock, random, StreamId.RAFT, StreamId.BULK);
         this.raftFilter = new AuthenticationFilter(authenticator, StreamId.RAFT);

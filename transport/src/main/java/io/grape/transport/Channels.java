@@ -156,7 +156,8 @@ public final class Channels {
     private static int mtuLength(String endpoint, int termLengthBytes) {
         int defaultMtu = isLoopback(host(endpoint)) ? LOOPBACK_MTU_LENGTH : DEFAULT_MTU_LENGTH;
         return Math.min(
-                SystemUtil.getSizeAsInt(Configuration.MTU_LENGTH_PROP_NAME, defaultMtu), termLengthBytes / MIN_MTUS_PER_TERM);
+                SystemUtil.getSizeAsInt(Configuration.MTU_LENGTH_PROP_NAME, defaultMtu),
+                termLengthBytes / MIN_MTUS_PER_TERM);
     }
 
     /** Recognises only {@code localhost} and address literals, because a DNS lookup could block. */

@@ -39,7 +39,9 @@ final class ClientMemoryLimiter {
         if (availableBytes < requiredBytes) {
             throw new GrapeException(
                     ErrorCode.MEMORY_LIMIT,
-                    "cannot accept client: the media driver directory has " + (availableBytes >> 20) + " MiB free, but " + clientCount.get() + " existing clients plus this one need up to " + (requiredBytes >> 20) + " MiB. Enlarge /dev/shm (docker run --shm-size) or close other clients.");
+                    "cannot accept client: the media driver directory has " + (availableBytes >> 20) + " MiB free, but "
+                            + clientCount.get() + " existing clients plus this one need up to " + (requiredBytes >> 20)
+                            + " MiB. Enlarge /dev/shm (docker run --shm-size) or close other clients.");
         }
         clientCount.incrementAndGet();
     }

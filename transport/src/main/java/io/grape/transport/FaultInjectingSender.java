@@ -21,7 +21,8 @@ final class FaultInjectingSender {
         SendOutcome offer(int peerNodeId, DirectBuffer buffer, int offset, int length);
     }
 
-    private record DelayedMessage(long dueNs, long sequence, int peerNodeId, UnsafeBuffer message) implements Comparable<DelayedMessage> {
+    private record DelayedMessage(long dueNs, long sequence, int peerNodeId, UnsafeBuffer message)
+            implements Comparable<DelayedMessage> {
         @Override
         public int compareTo(DelayedMessage other) {
             long difference = dueNs - other.dueNs;

@@ -44,7 +44,8 @@ public final class FreePorts {
             }
         }
         if (ports.size() < count) {
-            throw new IOException("port range " + RANGE_START + "-" + (RANGE_END - 1) + " has only " + ports.size() + " ports free for both UDP and TCP, but " + count + " are required");
+            throw new IOException("port range " + RANGE_START + "-" + (RANGE_END - 1) + " has only " + ports.size()
+                    + " ports free for both UDP and TCP, but " + count + " are required");
         }
         return ports;
     }
@@ -69,7 +70,9 @@ public final class FreePorts {
     static GrapeException portInUse(String endpoint, Throwable cause) {
         return new GrapeException(
                 ErrorCode.PORT_IN_USE,
-                "cannot bind UDP endpoint " + endpoint + " (" + cause.getMessage() + "). Stop the process using it (see ss -lunp), " + "or choose an address of this machine and a free port.",
+                "cannot bind UDP endpoint " + endpoint + " (" + cause.getMessage()
+                        + "). Stop the process using it (see ss -lunp), "
+                        + "or choose an address of this machine and a free port.",
                 cause);
     }
 

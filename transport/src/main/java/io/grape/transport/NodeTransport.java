@@ -117,8 +117,10 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         if (config.ipcIngress()) {
             ingress.add(subscribe(aeron, Channels.IPC, StreamId.INGRESS, maxRequestLength));
         }
-        MessageAdapter raft = subscribe(aeron, Channels.subscriptionUri(config.raftEndpoint()), StreamId.RAFT, maxPeerMessageLength);
-        MessageAdapter bulk = subscribe(aeron, Channels.subscriptionUri(config.bulkEndpoint()), StreamId.BULK, maxPeerMessageLength);
+        MessageAdapter raft =
+                subscribe(aeron, Channels.subscriptionUri(config.raftEndpoint()), StreamId.RAFT, maxPeerMessageLength);
+        MessageAdapter bulk =
+                subscribe(aeron, Channels.subscriptionUri(config.bulkEndpoint()), StreamId.BULK, maxPeerMessageLength);
         NodeTransport transport = new NodeTransport(config, driver, clock, ingress, raft, bulk);
         config.peers().forEach(transport::addPeer);
         return transport;
@@ -130,7 +132,9 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
             return new MessageAdapter(subscription, maxMessageLength);
         } catch (AeronException e) {
             String errorMessage = String.valueOf(e.getMessage());
-            if (errorMessage.contains("in use") || errorMessage.contains("BindException") || errorMessage.contains("assign requested")) {
+            if (errorMessage.contains("in use")
+                    || errorMessage.contains("BindException")
+                    || errorMessage.contains("assign requested")) {
                 throw FreePorts.portInUse(channel.substring(channel.indexOf('=') + 1), e);
             }
             throw new FaultException(
@@ -154,7 +158,8 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     @Override
     @HotPath
     public int pollRaft(MessageHandler handler, int fragmentLimit) {
-        return raft.poll(authenticatedStreams == null ? handler : authenticatedStreams.wrapRaftHandler(handler), fragmentLimit);
+        return raft.poll(
+                authenticatedStreams == null ? handler : authenticatedStreams.wrapRaftHandler(handler), fragmentLimit);
     }
 
     /**
@@ -203,7 +208,8 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
      */
     @HotPath
     public int pollBulk(MessageHandler handler, int fragmentLimit) {
-        return bulk.poll(authenticatedStreams == null ? handler : authenticatedStreams.wrapBulkHandler(handler), fragmentLimit);
+        return bulk.poll(
+                authenticatedStreams == null ? handler : authenticatedStreams.wrapBulkHandler(handler), fragmentLimit);
     }
 
     /**
@@ -266,13 +272,16 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
             throw driverLost();
         }
         int workCount = driver.doWork() + (faultInjector == null ? 0 : faultInjector.sendDue(clock.nanoTime()));
-        return authenticatedStreams == null ? workCount : workCount + authenticatedStreams.authenticator().doWork();
+        return authenticatedStreams == null
+                ? workCount
+                : workCount + authenticatedStreams.authenticator().doWork();
     }
 
     private FaultException driverLost() {
         String cause = config.driver().external()
                 ? "The external driver stopped or timed out. Check the driver, then restart the node."
-                : "The process was paused for more than ten minutes, " + "or the driver failed (see earlier log entries). Restart the node.";
+                : "The process was paused for more than ten minutes, "
+                        + "or the driver failed (see earlier log entries). Restart the node.";
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 ErrorCode.IO_FAILURE,

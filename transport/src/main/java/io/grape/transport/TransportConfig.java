@@ -73,7 +73,8 @@ public record TransportConfig(
         if (maxMessageLength < MIN_MESSAGE_LENGTH || maxMessageLength > MAX_MESSAGE_LENGTH) {
             throw invalid(
                     "maxMessageLength",
-                    "must be between " + MIN_MESSAGE_LENGTH + " and " + MAX_MESSAGE_LENGTH + " bytes, but was " + maxMessageLength);
+                    "must be between " + MIN_MESSAGE_LENGTH + " and " + MAX_MESSAGE_LENGTH + " bytes, but was "
+                            + maxMessageLength);
         }
         Objects.requireNonNull(faults, "faults");
     }

@@ -22,7 +22,8 @@ class ChannelsTest {
                 "aeron:udp?endpoint=223.255.255.255:9"
             })
     void acceptsUnicastResponseChannel(String requested) {
-        assertThat(Channels.responseUri(requested, TERM_LENGTH, false)).startsWith(requested + "|term-length=65536|mtu=");
+        assertThat(Channels.responseUri(requested, TERM_LENGTH, false))
+                .startsWith(requested + "|term-length=65536|mtu=");
     }
 
     @ParameterizedTest
@@ -57,13 +58,15 @@ class ChannelsTest {
     @Test
     void rejectsOverlongResponseChannel() {
         String longName = "aeron:udp?endpoint=" + "a".repeat(300) + ":4000";
-        assertThatThrownBy(() -> Channels.responseUri(longName, TERM_LENGTH, true)).hasMessageContaining("longer than 280");
+        assertThatThrownBy(() -> Channels.responseUri(longName, TERM_LENGTH, true))
+                .hasMessageContaining("longer than 280");
     }
 
     @Test
     void acceptsIpcResponseChannelOnlyWhenEnabled() {
         assertThat(Channels.responseUri("aeron:ipc", TERM_LENGTH, true)).isEqualTo("aeron:ipc?term-length=65536");
-        assertThatThrownBy(() -> Channels.responseUri("aeron:ipc", TERM_LENGTH, false)).hasMessageContaining("IPC");
+        assertThatThrownBy(() -> Channels.responseUri("aeron:ipc", TERM_LENGTH, false))
+                .hasMessageContaining("IPC");
     }
 
     @ParameterizedTest

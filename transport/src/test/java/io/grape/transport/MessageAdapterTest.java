@@ -161,7 +161,8 @@ class MessageAdapterTest {
             try (ExclusivePublication replacement = aeron().addExclusivePublication(IPC, streamId)) {
                 Polling.until(
                         "image replaced",
-                        () -> adapter.senderCount() == 1 && subscription.imageBySessionId(replacement.sessionId()) != null);
+                        () -> adapter.senderCount() == 1
+                                && subscription.imageBySessionId(replacement.sessionId()) != null);
                 adapter.poll(this::collect, 10);
                 assertThat(closedSessionIds).containsExactly(firstSessionId);
             }

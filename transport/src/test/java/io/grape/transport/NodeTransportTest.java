@@ -74,7 +74,8 @@ class NodeTransportTest {
     void countsPortUnreachableOnlyForClosedPort(DriverThreadingMode threads) {
         String openEndpoint = Polling.freeEndpoint();
         String closedEndpoint = Polling.freeEndpoint();
-        TransportConfig config = config(1, Polling.freeEndpoint(), Peer.of(2, openEndpoint), Peer.of(3, closedEndpoint));
+        TransportConfig config =
+                config(1, Polling.freeEndpoint(), Peer.of(2, openEndpoint), Peer.of(3, closedEndpoint));
         try (NodeTransport node2 = NodeTransport.open(config(2, openEndpoint));
                 NodeTransport node1 =
                         NodeTransport.open(config.withDriver(config.driver().withThreadingMode(threads)))) {
@@ -120,7 +121,10 @@ class NodeTransportTest {
             Aeron aeron = driver.aeron();
             Subscription replies = aeron.addSubscription(Channels.subscriptionUri("localhost:0"), StreamId.EGRESS);
             PeerPublisher requests = new PeerPublisher(
-                    driver, attempt -> Channels.publicationUri(endpoint, TERM_LENGTH), StreamId.INGRESS, System::nanoTime);
+                    driver,
+                    attempt -> Channels.publicationUri(endpoint, TERM_LENGTH),
+                    StreamId.INGRESS,
+                    System::nanoTime);
             Polling.until("sent", () -> requests.offer(buffer, 0, put("search")) == SendOutcome.SENT);
             Polling.until("request", () -> {
                 node.pollIngress(
@@ -160,8 +164,10 @@ class NodeTransportTest {
     @Test
     void unreachableResponseChannelDoesNotBlock() {
         try (NodeTransport node = NodeTransport.open(config(1, Polling.freeEndpoint()))) {
-            EgressPublisher noSubscriber = node.openEgress("aeron:udp?endpoint=" + Polling.freeEndpoint(), StreamId.EGRESS);
-            EgressPublisher unknownHost = node.openEgress("aeron:udp?endpoint=no-such-host.invalid:4000", StreamId.EGRESS);
+            EgressPublisher noSubscriber =
+                    node.openEgress("aeron:udp?endpoint=" + Polling.freeEndpoint(), StreamId.EGRESS);
+            EgressPublisher unknownHost =
+                    node.openEgress("aeron:udp?endpoint=no-such-host.invalid:4000", StreamId.EGRESS);
             for (int i = 0; i < 100; i++) {
                 assertThat(noSubscriber.offer(buffer, 0, 100)).isEqualTo(SendOutcome.NOT_CONNECTED);
             }
@@ -203,7 +209,10 @@ class NodeTransportTest {
                 DriverHandle driver =
                         DriverHandle.forClient(DriverConfig.embedded().withRequiredSpace(0), 5)) {
             PeerPublisher requests = new PeerPublisher(
-                    driver, attempt -> Channels.publicationUri(endpoint, TERM_LENGTH), StreamId.INGRESS, System::nanoTime);
+                    driver,
+                    attempt -> Channels.publicationUri(endpoint, TERM_LENGTH),
+                    StreamId.INGRESS,
+                    System::nanoTime);
             Polling.until("sent", () -> requests.offer(buffer, 0, 1025) == SendOutcome.SENT);
             Polling.until("counted", () -> {
                 node.pollIngress(collector("node"), 10);
@@ -267,8 +276,8 @@ class NodeTransportTest {
         String endpoint2 = Polling.freeEndpoint();
         SeededLinkFaults faults = new SeededLinkFaults(11, SeededLinkFaults.Rates.NONE);
         long[] nowNs = {0};
-        try (NodeTransport node1 =
-                        NodeTransport.open(config(1, endpoint1, Peer.of(2, endpoint2)).withFaults(faults), () -> nowNs[0]);
+        try (NodeTransport node1 = NodeTransport.open(
+                        config(1, endpoint1, Peer.of(2, endpoint2)).withFaults(faults), () -> nowNs[0]);
                 NodeTransport node2 = NodeTransport.open(config(2, endpoint2))) {
             Polling.until("connected", () -> node1.sendToPeer(2, buffer, 0, put("before")) == SendOutcome.SENT);
             faults.partition(2);

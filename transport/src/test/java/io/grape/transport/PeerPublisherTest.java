@@ -116,10 +116,14 @@ class PeerPublisherTest {
     @Test
     void reopensPublicationAtMaxPosition() {
         String freshChannel = "aeron:ipc?term-length=" + TERM_LENGTH;
-        String nearMaxPositionChannel = freshChannel + "|init-term-id=0|term-id=2147483647|term-offset=" + (TERM_LENGTH - 4096);
+        String nearMaxPositionChannel =
+                freshChannel + "|init-term-id=0|term-id=2147483647|term-offset=" + (TERM_LENGTH - 4096);
         try (Subscription peer = aeron().addSubscription("aeron:ipc", 32);
                 PeerPublisher publisher = new PeerPublisher(
-                        driver, attempt -> attempt == 0 ? nearMaxPositionChannel : freshChannel, 32, System::nanoTime)) {
+                        driver,
+                        attempt -> attempt == 0 ? nearMaxPositionChannel : freshChannel,
+                        32,
+                        System::nanoTime)) {
             Polling.until("maximum position reached", () -> {
                 peer.poll((buffer, offset, length, header) -> {}, 10);
                 return publisher.offer(MESSAGE, 0, 1000) == SendOutcome.MAX_POSITION_EXCEEDED;

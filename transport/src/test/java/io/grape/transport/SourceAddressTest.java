@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class SourceAddressTest {
     @Test
     void usesLocalhostWithoutRemoteEndpoints() {
-        assertThat(SourceAddress.selectFor(List.of("localhost:1", "127.0.0.2:1"))).isEqualTo("localhost");
+        assertThat(SourceAddress.selectFor(List.of("localhost:1", "127.0.0.2:1")))
+                .isEqualTo("localhost");
         assertThat(SourceAddress.selectFor(List.of())).isEqualTo("localhost");
     }
 
@@ -32,6 +33,7 @@ class SourceAddressTest {
 
     @Test
     void enclosesIpv6AddressInBrackets() {
-        assertThat(SourceAddress.formatHost(InetAddress.ofLiteral("2001:db8::1"))).isEqualTo("[2001:db8:0:0:0:0:0:1]");
+        assertThat(SourceAddress.formatHost(InetAddress.ofLiteral("2001:db8::1")))
+                .isEqualTo("[2001:db8:0:0:0:0:0:1]");
     }
 }

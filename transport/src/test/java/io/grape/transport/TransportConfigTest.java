@@ -39,7 +39,8 @@ class TransportConfigTest {
         assertRejected("egressTermLength", () -> valid.withLengths(65_536, 32_768, 4096));
         assertRejected("maxMessageLength", () -> valid.withLengths(65_536, 65_536, 10));
         assertRejected(
-                "aeronDirectory", () -> new DriverConfig(null, true, DriverThreadingMode.SHARED, IdleMode.YIELD, 1 << 20, 0));
+                "aeronDirectory",
+                () -> new DriverConfig(null, true, DriverThreadingMode.SHARED, IdleMode.YIELD, 1 << 20, 0));
         assertRejected(
                 "socketBufferLength",
                 () -> new DriverConfig(null, false, DriverThreadingMode.SHARED, IdleMode.YIELD, 100, 0));

@@ -238,8 +238,7 @@ final class ExactScorer {
 
     @HotPath
     private boolean accepts(Segment segment, int ordinal) {
-        return parameters.accepts(
-                rows.row(segment.index(), ordinal), segment.idHigh(ordinal), segment.idLow(ordinal));
+        return parameters.accepts(rows.row(segment.index(), ordinal), segment.idHigh(ordinal), segment.idLow(ordinal));
     }
 
     /**
@@ -302,7 +301,8 @@ final class ExactScorer {
         }
         // A squared distance slightly above the squared limit can still have a square root that rounds to the limit.
         float maxSquaredDistance = scoreLimit * scoreLimit;
-        while (maxSquaredDistance < Float.MAX_VALUE && (float) Math.sqrt(Math.nextUp(maxSquaredDistance)) <= scoreLimit) {
+        while (maxSquaredDistance < Float.MAX_VALUE
+                && (float) Math.sqrt(Math.nextUp(maxSquaredDistance)) <= scoreLimit) {
             maxSquaredDistance = Math.nextUp(maxSquaredDistance);
         }
         return maxSquaredDistance;

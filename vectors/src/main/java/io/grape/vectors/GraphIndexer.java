@@ -1,7 +1,7 @@
 package io.grape.vectors;
 
-import io.grape.vectors.graph.GraphMaintenance;
 import io.grape.vectors.graph.GraphInserter;
+import io.grape.vectors.graph.GraphMaintenance;
 import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.segment.ReaderPins;
 import java.util.function.Supplier;
@@ -148,7 +148,9 @@ public final class GraphIndexer implements AutoCloseable {
             return false;
         }
         int indexedRows = graph.indexedAcquire();
-        int quantizedRows = indexedRows < READINESS_THRESHOLD_ROWS ? 0 : storeGraph.unindexedCodes().coveredEnd(indexedRows) - indexedRows;
+        int quantizedRows = indexedRows < READINESS_THRESHOLD_ROWS
+                ? 0
+                : storeGraph.unindexedCodes().coveredEnd(indexedRows) - indexedRows;
         return backlog() - quantizedRows <= READINESS_THRESHOLD_ROWS;
     }
 

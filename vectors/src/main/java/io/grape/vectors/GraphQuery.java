@@ -87,7 +87,9 @@ final class GraphQuery implements AutoCloseable {
         int rescoredCount = 0;
         float squaredErrorSum = 0;
         for (int i = 0; i < candidateCount; i++) {
-            if (rescoredCount >= minRescored && exceedsErrorBound(searcher.estimate(i) - scorer.worstDistance(), squaredErrorSum / rescoredCount)) {
+            if (rescoredCount >= minRescored
+                    && exceedsErrorBound(
+                            searcher.estimate(i) - scorer.worstDistance(), squaredErrorSum / rescoredCount)) {
                 break;
             }
             prefetchFrom(i, minRescored, candidateCount, segments);
@@ -169,14 +171,15 @@ final class GraphQuery implements AutoCloseable {
 
     /** Returns whether at least k candidates are visible and pass the filters. */
     @HotPath
-    private boolean hasEnoughEligible(int k, int candidateCount, ExactScorer scorer, Segment[] segments, long snapshot) {
+    private boolean hasEnoughEligible(
+            int k, int candidateCount, ExactScorer scorer, Segment[] segments, long snapshot) {
         UnreachableNodes unreachable = searcher.unreachable();
         int visible = 0;
         for (int i = 0; i < candidateCount && visible < k; i++) {
             prefetchFrom(i, Math.max(k, MIN_RESCORED_ROWS), candidateCount, segments);
             int row = searcher.row(i);
-            boolean isEligible =
-                    !unreachable.contains(row) && scorer.isEligible(segments[rows.segment(row)], rows.ordinal(row), snapshot);
+            boolean isEligible = !unreachable.contains(row)
+                    && scorer.isEligible(segments[rows.segment(row)], rows.ordinal(row), snapshot);
             visible += isEligible ? 1 : 0;
         }
         return visible >= k;
@@ -197,7 +200,9 @@ final class GraphQuery implements AutoCloseable {
         if (i < prefetchedCount) {
             return;
         }
-        int end = Math.min(candidateCount, i < requiredCount ? Math.min(requiredCount, i + PREFETCH_ROWS) : i + SPECULATIVE_PREFETCH_ROWS);
+        int end = Math.min(
+                candidateCount,
+                i < requiredCount ? Math.min(requiredCount, i + PREFETCH_ROWS) : i + SPECULATIVE_PREFETCH_ROWS);
         long sink = 0;
         for (int next = i; next < end; next++) {
             int row = searcher.row(next);

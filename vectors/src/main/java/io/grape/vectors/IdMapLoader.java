@@ -1,7 +1,7 @@
 package io.grape.vectors;
 
-import io.grape.platform.JoinableTask;
 import io.grape.platform.HotPath;
+import io.grape.platform.JoinableTask;
 import io.grape.vectors.id.IdMap;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;

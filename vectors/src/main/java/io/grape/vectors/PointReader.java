@@ -256,9 +256,7 @@ public final class PointReader implements AutoCloseable {
         for (Segment segment : segments) {
             int rows = segment.rowsAt(snapshot);
             for (int row = 0; row < rows; row++) {
-                if (segment.idLow(row) == idLow
-                        && segment.idHigh(row) == idHigh
-                        && segment.visibleAt(row, snapshot)) {
+                if (segment.idLow(row) == idLow && segment.idHigh(row) == idHigh && segment.visibleAt(row, snapshot)) {
                     entry.set(segment.index(), row, segment.version(row));
                     return true;
                 }

@@ -11,8 +11,8 @@ import io.grape.vectors.id.RowEntry;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.segment.ReaderPins;
@@ -75,7 +75,8 @@ public final class PointStore implements AutoCloseable {
     private long sequence;
     private long checkpointPosition;
 
-    private PointStore(PointStoreConfig config, DirectoryLock lock, DiskBudget budget, RowTable rows, OpenOptions options) {
+    private PointStore(
+            PointStoreConfig config, DirectoryLock lock, DiskBudget budget, RowTable rows, OpenOptions options) {
         StoreManifest manifest = options.manifest();
         this.config = config;
         this.params = config.params();
@@ -90,10 +91,12 @@ public final class PointStore implements AutoCloseable {
         this.idMapOpener =
                 new IdMapOpener(config.directory(), budget, pins, new LiveRowsView(rows, config.segmentRows()));
         this.idMapLoader = new IdMapLoader(
-                () -> idMapOpener.open(manifest.sequence(), manifest.liveCount(), config.initialIdEntries()), options.idMapExecutor());
+                () -> idMapOpener.open(manifest.sequence(), manifest.liveCount(), config.initialIdEntries()),
+                options.idMapExecutor());
     }
 
-    private record OpenOptions(StoreManifest manifest, @Nullable Executor idMapExecutor) {}
+    private record OpenOptions(
+            StoreManifest manifest, @Nullable Executor idMapExecutor) {}
 
     /**
      * Opens the store in the configured directory at its last checkpoint, or creates an empty store.
@@ -102,7 +105,8 @@ public final class PointStore implements AutoCloseable {
      *     DISK_FULL or IO_FAILED
      */
     public static PointStore open(PointStoreConfig config) {
-        return open(config, () -> new OpenOptions(StoreManifest.readOrCreate(config.directory(), config.sizes(0)), null));
+        return open(
+                config, () -> new OpenOptions(StoreManifest.readOrCreate(config.directory(), config.sizes(0)), null));
     }
 
     /**
@@ -124,7 +128,8 @@ public final class PointStore implements AutoCloseable {
         RowTable rows = null;
         try {
             DiskBudget budget = new DiskBudget(config.budgetBytes(), config.diskSpace());
-            rows = new RowTable(config.directory(), config.layout(), config.payloadExtentBytes(), budget, config.preallocator());
+            rows = new RowTable(
+                    config.directory(), config.layout(), config.payloadExtentBytes(), budget, config.preallocator());
             OpenOptions options = optionsSupplier.get();
             rows.open(options.manifest());
             return new PointStore(config, lock, budget, rows, options);
@@ -318,7 +323,9 @@ public final class PointStore implements AutoCloseable {
     public GraphIndexer newIndexer(GraphConfig graphConfig) {
         requireOpen();
         if (graph != null || graphConfig.dimension() != params.dimension()) {
-            throw new IllegalStateException("a store supports one graph with a matching dimension: hasGraph=" + (graph != null) + " graphDimension=" + graphConfig.dimension() + " storeDimension=" + params.dimension());
+            throw new IllegalStateException(
+                    "a store supports one graph with a matching dimension: hasGraph=" + (graph != null)
+                            + " graphDimension=" + graphConfig.dimension() + " storeDimension=" + params.dimension());
         }
         return GraphIndexer.open(this, () -> {
             VectorGraph vectorGraph = VectorGraph.open(config.directory(), graphConfig, rowVectors, budget);
@@ -396,7 +403,14 @@ public final class PointStore implements AutoCloseable {
         requireOpen();
         StoreManifest.Sizes sizes = config.sizes(rows.segmentsAcquire().length);
         return new StoreManifest(
-                position, sequence, liveCount, stateHash, rows.rowCount(), sizes, rows.oldestSequence(), rows.extentUsed());
+                position,
+                sequence,
+                liveCount,
+                stateHash,
+                rows.rowCount(),
+                sizes,
+                rows.oldestSequence(),
+                rows.extentUsed());
     }
 
     /** Returns the log position of the last checkpoint, or 0 for a new store. Writer thread only. */

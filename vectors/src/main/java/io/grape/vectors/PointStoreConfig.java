@@ -99,7 +99,14 @@ public record PointStoreConfig(
     /** Returns a copy that uses the given source of free disk space. */
     public PointStoreConfig withDiskSpace(DiskSpace newDiskSpace) {
         return new PointStoreConfig(
-                directory, params, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, newDiskSpace, preallocator);
+                directory,
+                params,
+                segmentRows,
+                payloadExtentBytes,
+                budgetBytes,
+                initialIdEntries,
+                newDiskSpace,
+                preallocator);
     }
 
     StoreManifest.Sizes sizes(int segments) {
@@ -108,7 +115,10 @@ public record PointStoreConfig(
 
     SegmentLayout layout() {
         return new SegmentLayout(
-                params.metric().code(), params.dimension(), DistanceKernel.strideBytes(params.dimension()), segmentRows);
+                params.metric().code(),
+                params.dimension(),
+                DistanceKernel.strideBytes(params.dimension()),
+                segmentRows);
     }
 
     private static void require(boolean condition, String name, long value) {

@@ -5,8 +5,8 @@ import io.grape.vectors.id.IdMap;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.query.SearchParameters;
 import io.grape.vectors.segment.ReaderPins;
@@ -62,7 +62,8 @@ public final class Searcher implements AutoCloseable {
         this.store = store;
         this.vectorParams = store.params();
         this.pin = store.pins().newPin();
-        this.query = arena.allocate(DistanceKernel.strideBytes(vectorParams.dimension()), DistanceKernel.ROW_ALIGNMENT_BYTES);
+        this.query = arena.allocate(
+                DistanceKernel.strideBytes(vectorParams.dimension()), DistanceKernel.ROW_ALIGNMENT_BYTES);
         this.queryValues = new float[vectorParams.dimension()];
         this.scorer = new ExactScorer(store.rowVectors(), vectorParams, kernel, query);
     }
@@ -129,7 +130,10 @@ public final class Searcher implements AutoCloseable {
             scorer.scoreAllowedIds(ids, store.rows().segmentsAcquire());
             return;
         }
-        GraphQuery graph = searchParams.isExact() || searchParams.idFilterMode() == SearchParameters.IdFilterMode.ALLOWED ? null : graphQuery();
+        GraphQuery graph =
+                searchParams.isExact() || searchParams.idFilterMode() == SearchParameters.IdFilterMode.ALLOWED
+                        ? null
+                        : graphQuery();
         int indexedRows = graph == null ? 0 : graph.begin();
         long snapshot = store.rows().publishedAcquire();
         Segment[] segments = store.rows().segmentsAcquire();
@@ -138,7 +142,8 @@ public final class Searcher implements AutoCloseable {
         int baseEf = graph == null || indexedRows == 0 ? 0 : baseEf(k, searchParams);
         int ef = graph == null || indexedRows == 0
                 ? 0
-                : expandEfForFilter(expandEfForDeletions(baseEf, graph.nodeCount(), indexedRows), allowed, candidateCount);
+                : expandEfForFilter(
+                        expandEfForDeletions(baseEf, graph.nodeCount(), indexedRows), allowed, candidateCount);
         if (graph == null || ef == 0) {
             scorer.scanAll(segments, snapshot, allowed, candidateCount);
             return;
@@ -146,8 +151,11 @@ public final class Searcher implements AutoCloseable {
         exact = false;
         effectiveEf = ef;
         // Oversample by the number of candidates that the filters are expected to reject.
-        int minCandidates = (int) Math.min(MAX_K, (long) k * ef / baseEf + searchParams.ids().size());
-        int found = scorer.stopIfExpired() ? 0 : graph.search(queryValues, k, minCandidates, ef, scorer, segments, snapshot);
+        int minCandidates = (int)
+                Math.min(MAX_K, (long) k * ef / baseEf + searchParams.ids().size());
+        int found = scorer.stopIfExpired()
+                ? 0
+                : graph.search(queryValues, k, minCandidates, ef, scorer, segments, snapshot);
         // Scan after the graph search, whose results provide the bound for pruning unindexed rows.
         graph.scanUnindexed(indexedRows, ef, scorer, segments, snapshot);
         graph.scanUnreachable(scorer, segments, snapshot);
@@ -192,7 +200,8 @@ public final class Searcher implements AutoCloseable {
         if (allowed == null) {
             return ef;
         }
-        long expandedEf = candidateCount == 0 ? MAX_K + 1 : (ef * store.rows().rowCount() + candidateCount - 1) / candidateCount;
+        long expandedEf =
+                candidateCount == 0 ? MAX_K + 1 : (ef * store.rows().rowCount() + candidateCount - 1) / candidateCount;
         return expandedEf > MAX_K || candidateCount <= expandedEf * SCANNED_ROWS_PER_EF ? 0 : (int) expandedEf;
     }
 

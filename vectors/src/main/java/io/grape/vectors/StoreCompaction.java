@@ -45,7 +45,8 @@ public final class StoreCompaction {
         if (target.rowCount() > 0
                 || !target.params().equals(source.params())
                 || target.rows().oldestSequence() != startSequence(source)) {
-            throw new IllegalArgumentException("cannot compact " + source.directory() + " into " + target.directory() + ": the target must be empty and match the source's dimension, metric and sequence");
+            throw new IllegalArgumentException("cannot compact " + source.directory() + " into " + target.directory()
+                    + ": the target must be empty and match the source's dimension, metric and sequence");
         }
         this.source = source;
         this.target = target;
@@ -131,7 +132,8 @@ public final class StoreCompaction {
         if (target.size() != source.size() || target.stateHash() != source.stateHash()) {
             throw new VectorsException(
                     Reason.CORRUPT_FILE,
-                    "the compacted copy of " + source.directory() + " differs from the source in point count or hash: " + "a row is corrupt; compare this replica with the others");
+                    "the compacted copy of " + source.directory() + " differs from the source in point count or hash: "
+                            + "a row is corrupt; compare this replica with the others");
         }
     }
 }

@@ -9,5 +9,4 @@ import io.grape.vectors.unindexed.UnindexedCodes;
  * @param graph graph over the indexed rows
  * @param unindexedCodes quantized codes of the unindexed rows
  */
-record StoreGraph(VectorGraph graph, UnindexedCodes unindexedCodes) {
-}
+record StoreGraph(VectorGraph graph, UnindexedCodes unindexedCodes) {}

@@ -48,7 +48,8 @@ final class FilterMeasurement {
                 workCount = collection.buildWork(1_000);
             }
             System.out.printf("%d rows, %d dimensions, ef %d%n", rows, dimension, ef);
-            for (double selectivity : new double[] {1, 0.5, 0.3, 0.2, 0.1, 0.07, 0.05, 0.03, 0.02, 0.01, 0.005, 0.001}) {
+            for (double selectivity :
+                    new double[] {1, 0.5, 0.3, 0.2, 0.1, 0.07, 0.05, 0.03, 0.02, 0.01, 0.005, 0.001}) {
                 measure(searcher, selectivity, rows, dimension, ef);
             }
         }
@@ -101,7 +102,12 @@ final class FilterMeasurement {
         }
         System.out.printf(
                 "selectivity %.3f: default %.1f us (graph used in %d of %d), recall@10 %.4f; exact %.1f us%n",
-                selectivity, bestDefaultNs / 1e3 / QUERIES, graphSearches, QUERIES, hits / (double) (K * QUERIES), bestExactNs / 1e3 / QUERIES);
+                selectivity,
+                bestDefaultNs / 1e3 / QUERIES,
+                graphSearches,
+                QUERIES,
+                hits / (double) (K * QUERIES),
+                bestExactNs / 1e3 / QUERIES);
     }
 
     private static UnsafeBuffer clustered(Random random, int dimension) {

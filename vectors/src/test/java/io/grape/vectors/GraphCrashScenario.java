@@ -43,7 +43,11 @@ class GraphCrashScenario {
     void storeAndGraphRecoverAfterKill(String phase, Metric metric) throws Exception {
         long durablePosition = 0;
         for (int crash = 1; crash <= CRASHES; crash++) {
-            durablePosition = runChildAndKill(phase.equals("checkpoint") ? CHECKPOINT_STARTED : CHECKPOINT_FINISHED, 2 + crash, durablePosition, metric);
+            durablePosition = runChildAndKill(
+                    phase.equals("checkpoint") ? CHECKPOINT_STARTED : CHECKPOINT_FINISHED,
+                    2 + crash,
+                    durablePosition,
+                    metric);
             long recoveredPosition = verifyRecovery(crash, metric);
             assertThat(recoveredPosition).isGreaterThanOrEqualTo(durablePosition);
         }
@@ -53,7 +57,8 @@ class GraphCrashScenario {
      * Kills the child after it prints the trigger the given number of times. Returns the last checkpoint position
      * that it reported durable.
      */
-    private long runChildAndKill(String triggerPrefix, int occurrences, long previousPosition, Metric metric) throws IOException, InterruptedException {
+    private long runChildAndKill(String triggerPrefix, int occurrences, long previousPosition, Metric metric)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
@@ -110,7 +115,8 @@ class GraphCrashScenario {
         }
     }
 
-    private static void assertRecall(Searcher approximate, Searcher exact, Map<Long, Long> model, int seed, Metric metric) {
+    private static void assertRecall(
+            Searcher approximate, Searcher exact, Map<Long, Long> model, int seed, Metric metric) {
         // Recall is about 0.99 with graph recovery and about 0.87 without it.
         assertThat(recall(approximate, exact, model, seed, metric)).isGreaterThan(0.95);
     }

@@ -91,7 +91,9 @@ class GraphFilesTest {
                 try (FileChannel channel = FileChannel.open(corruptDir.resolve(name), StandardOpenOption.WRITE)) {
                     channel.truncate(truncatedLength);
                 }
-                assertThat(openAndSearch()).as("%s truncated to %d bytes", name, truncatedLength).isZero();
+                assertThat(openAndSearch())
+                        .as("%s truncated to %d bytes", name, truncatedLength)
+                        .isZero();
             }
             copyIntactStore();
             Files.delete(corruptDir.resolve(name));

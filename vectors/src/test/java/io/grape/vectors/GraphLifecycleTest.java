@@ -145,7 +145,9 @@ class GraphLifecycleTest {
                 GraphIndexer indexer = store.newIndexer(graphConfig());
                 Searcher searcher = store.newSearcher()) {
             assertThat(store.checkpointPosition()).isEqualTo(7);
-            assertThat(indexer.backlog()).as("nodes left unreachable by the rollback").isLessThan(POINTS / 50);
+            assertThat(indexer.backlog())
+                    .as("nodes left unreachable by the rollback")
+                    .isLessThan(POINTS / 50);
             assertThat(recall(store, new Random(15))).isGreaterThan(recallBefore - 0.02);
             float[] last = clustered(random);
             for (int id = POINTS; id < POINTS + 300; id++) {
@@ -179,7 +181,9 @@ class GraphLifecycleTest {
                 GraphIndexer indexer = store.newIndexer(graphConfig())) {
             assertThat(store.size()).isEqualTo(400);
             assertThat(indexer.indexedRows()).isEqualTo(400);
-            assertThat(indexer.backlog()).as("nodes left unreachable by the rollback").isLessThan(400 / 5);
+            assertThat(indexer.backlog())
+                    .as("nodes left unreachable by the rollback")
+                    .isLessThan(400 / 5);
             assertThat(recall(store, new Random(22))).isGreaterThan(0.9);
             for (int id = 400; id < 600; id++) {
                 put(store, id, 2, clustered(random));

@@ -35,7 +35,11 @@ final class GraphMeasurement {
         VectorParams params = new VectorParams(dimension, Metric.valueOf(arguments[4]));
         GraphConfig defaults = GraphConfig.of(dimension);
         GraphConfig config = new GraphConfig(
-                dimension, defaults.nodesPerFile(), Integer.parseInt(arguments[5]), defaults.trainingRows(), defaults.seed());
+                dimension,
+                defaults.nodesPerFile(),
+                Integer.parseInt(arguments[5]),
+                defaults.trainingRows(),
+                defaults.seed());
         FloatBuffer base = map(arguments[0]).asFloatBuffer();
         FloatBuffer queries = map(arguments[1]).asFloatBuffer();
         IntBuffer groundTruth = map(arguments[2]).asIntBuffer();

@@ -113,7 +113,8 @@ class GraphPowerLossScenario {
         return contents;
     }
 
-    private CrashState simulatePowerLoss(Path store, String name, Random random, long position, long lastOperation) throws IOException {
+    private CrashState simulatePowerLoss(Path store, String name, Random random, long position, long lastOperation)
+            throws IOException {
         Path image = Files.createDirectories(directory.resolve(name));
         Map<String, byte[]> current = contents(store, "");
         for (Map.Entry<String, byte[]> file : current.entrySet()) {
@@ -172,7 +173,8 @@ class GraphPowerLossScenario {
                 assertThat(++cycles).isLessThan(100_000);
             }
             assertThat(collection.backlogRows()).isZero();
-            recalls.accept(GraphCrashScenario.recall(approximate, exact, Operations.model(crash.lastOperation()), 2, Metric.EUCLIDEAN));
+            recalls.accept(GraphCrashScenario.recall(
+                    approximate, exact, Operations.model(crash.lastOperation()), 2, Metric.EUCLIDEAN));
             return graphReused;
         }
     }

@@ -127,7 +127,8 @@ class GraphRecoveryTest {
             manifest = store.captureManifest(1);
         }
         GraphConfig defaultEfConfig = new GraphConfig(DIMENSION, 256, 128, 64, 1);
-        try (PointStore store = PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN), manifest, Runnable::run);
+        try (PointStore store =
+                        PointStore.open(config(directory, DIMENSION, Metric.EUCLIDEAN), manifest, Runnable::run);
                 GraphIndexer indexer = store.newIndexer(defaultEfConfig)) {
             assertThat(indexer.indexedRows()).isEqualTo(POINTS);
             GraphSearchTest.drain(indexer);
@@ -177,7 +178,9 @@ class GraphRecoveryTest {
                 GraphIndexer indexer = store.newIndexer(graphConfig())) {
             assertThat(store.size()).isEqualTo(POINTS);
             assertThat(countFound(store)).as("before reindexing").isEqualTo(POINTS);
-            for (long previousBacklog = indexer.backlog(); indexer.buildWork(30) > 0; previousBacklog = indexer.backlog()) {
+            for (long previousBacklog = indexer.backlog();
+                    indexer.buildWork(30) > 0;
+                    previousBacklog = indexer.backlog()) {
                 if (indexer.backlog() != previousBacklog) {
                     assertThat(countFound(store)).as("during reindexing").isEqualTo(POINTS);
                 }

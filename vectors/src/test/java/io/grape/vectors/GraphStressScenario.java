@@ -115,7 +115,10 @@ class GraphStressScenario {
                 searchParams.reset().ef(60).exact(searchType == 1);
                 long filterId = random.nextInt(IDS);
                 if (searchType > 1) {
-                    searchParams.idFilterMode(searchType == 2 ? SearchParameters.IdFilterMode.ALLOWED : SearchParameters.IdFilterMode.DENIED);
+                    searchParams.idFilterMode(
+                            searchType == 2
+                                    ? SearchParameters.IdFilterMode.ALLOWED
+                                    : SearchParameters.IdFilterMode.DENIED);
                     searchParams.ids().add(0, filterId);
                 }
                 searcher.search(buffer(query), 0, searchType == 1 ? IDS : 15, searchParams);
@@ -130,7 +133,9 @@ class GraphStressScenario {
                         assertThat(seen).contains((long) id);
                     }
                 }
-                if (searchType == 2 && versionsBefore[(int) filterId] > 0 && startedVersions.get((int) filterId) == versionsBefore[(int) filterId]) {
+                if (searchType == 2
+                        && versionsBefore[(int) filterId] > 0
+                        && startedVersions.get((int) filterId) == versionsBefore[(int) filterId]) {
                     assertThat(seen).contains(filterId);
                 }
                 rounds++;

@@ -71,7 +71,8 @@ class IdMapGrowthTest {
         }
     }
 
-    private static void applyWrite(PointStore store, Map<Long, Long> versions, long id, long version, boolean isDelete) {
+    private static void applyWrite(
+            PointStore store, Map<Long, Long> versions, long id, long version, boolean isDelete) {
         if (isDelete) {
             store.delete(0, id, version);
             versions.remove(id);

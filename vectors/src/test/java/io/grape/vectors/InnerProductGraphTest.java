@@ -44,13 +44,19 @@ class InnerProductGraphTest {
 
     @Test
     void zeroVectorsDoNotReduceRecall() {
-        assertThat(recall(DIMENSION, id -> id % 10 == 0 ? new float[DIMENSION] : randomVector(DIMENSION), () -> randomVector(DIMENSION)))
+        assertThat(recall(
+                        DIMENSION,
+                        id -> id % 10 == 0 ? new float[DIMENSION] : randomVector(DIMENSION),
+                        () -> randomVector(DIMENSION)))
                 .isGreaterThan(0.93);
     }
 
     @Test
     void hugeOutlierDoesNotReduceRecall() {
-        assertThat(recall(DIMENSION, id -> scaled(randomVector(DIMENSION), id == 3 ? 1e12f : 1), () -> randomVector(DIMENSION)))
+        assertThat(recall(
+                        DIMENSION,
+                        id -> scaled(randomVector(DIMENSION), id == 3 ? 1e12f : 1),
+                        () -> randomVector(DIMENSION)))
                 .isGreaterThan(0.93);
     }
 
@@ -115,7 +121,8 @@ class InnerProductGraphTest {
             for (int i = 0; i < QUERIES; i++) {
                 float[] query = queries.get();
                 exact.search(buffer(query), 0, K);
-                assertThat(approximate.search(buffer(query), 0, K, searchParams)).isEqualTo(K);
+                assertThat(approximate.search(buffer(query), 0, K, searchParams))
+                        .isEqualTo(K);
                 assertThat(approximate.isExact()).isFalse();
                 for (int rank = 0; rank < K; rank++) {
                     hits += approximate.score(rank) >= exact.score(K - 1) ? 1 : 0;

@@ -20,9 +20,7 @@ import java.util.stream.Stream;
 class PointScannerProperty {
     @SeededTest(cases = 40)
     void pagesReturnSnapshotContentsInIdOrder(
-            @Range(min = 0, max = 300) int operations,
-            @Range(min = 1, max = 60) int limit,
-            long seed)
+            @Range(min = 0, max = 300) int operations, @Range(min = 1, max = 60) int limit, long seed)
             throws IOException {
         Path directory = Files.createTempDirectory("store");
         try (PointStore store = PointStore.open(TestVectors.config(directory, 2, Metric.DOT));
@@ -39,7 +37,8 @@ class PointScannerProperty {
             long lastId = 0;
             boolean hasMore = true;
             while (hasMore) {
-                int found = scanner.scan(snapshotSequence == PointScanner.LATEST_SNAPSHOT, 0, lastId, limit, snapshotSequence);
+                int found = scanner.scan(
+                        snapshotSequence == PointScanner.LATEST_SNAPSHOT, 0, lastId, limit, snapshotSequence);
                 assertThat(found).isBetween(expected.isEmpty() ? 0 : 1, limit);
                 for (int i = 0; i < found; i++) {
                     lastId = scanner.idLow(i);
@@ -65,7 +64,8 @@ class PointScannerProperty {
         }
     }
 
-    private static long write(PointStore store, Map<Long, Float> model, Random random, int operations, long startVersion) {
+    private static long write(
+            PointStore store, Map<Long, Float> model, Random random, int operations, long startVersion) {
         long version = startVersion;
         for (int i = 0; i < operations; i++) {
             version++;

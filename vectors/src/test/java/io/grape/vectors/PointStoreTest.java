@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.FileHeader;
 import java.io.IOException;
@@ -118,7 +118,8 @@ class PointStoreTest {
         assertThat(validator.validate(buffer(1, 2), 0, 2, Metric.COSINE)).isEqualTo(VectorValidator.Result.OK);
         assertThat(validator.validate(buffer(0, 0), 0, 2, Metric.DOT)).isEqualTo(VectorValidator.Result.OK);
         assertThat(validator.validate(buffer(0, 0), 0, 2, Metric.COSINE)).isEqualTo(VectorValidator.Result.ZERO_VECTOR);
-        assertThat(validator.validate(buffer(1, Float.NaN), 0, 2, Metric.DOT)).isEqualTo(VectorValidator.Result.NOT_FINITE);
+        assertThat(validator.validate(buffer(1, Float.NaN), 0, 2, Metric.DOT))
+                .isEqualTo(VectorValidator.Result.NOT_FINITE);
         assertThat(validator.validate(buffer(Float.NaN, 1, 2), Float.BYTES, 2, Metric.DOT))
                 .isEqualTo(VectorValidator.Result.OK);
     }
@@ -129,9 +130,11 @@ class PointStoreTest {
         assertRejected(Reason.INVALID_SHAPE, () -> new VectorParams(4097, Metric.DOT));
         VectorParams params = new VectorParams(4096, Metric.DOT);
         assertThat(PointStoreConfig.of(directory, params, 1).segmentRows()).isEqualTo(4096);
-        assertRejected(Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, params, 17, 1 << 20, 1, 64, p -> 0));
+        assertRejected(
+                Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, params, 17, 1 << 20, 1, 64, p -> 0));
         assertRejected(Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, params, 16, 1, 1, 64, p -> 0));
-        assertRejected(Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, params, 16, 1 << 20, 0, 64, p -> 0));
+        assertRejected(
+                Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, params, 16, 1 << 20, 0, 64, p -> 0));
     }
 
     @Test
@@ -244,8 +247,8 @@ class PointStoreTest {
     void payloadFileOfUnalignedSizeCanBeFilledCompletely() {
         PointStoreConfig defaults = config(directory, 3, Metric.DOT);
         int extentBytes = (1 << 17) + 5;
-        PointStoreConfig config =
-                new PointStoreConfig(directory, defaults.params(), 64, extentBytes, 1L << 28, 64, path -> Long.MAX_VALUE);
+        PointStoreConfig config = new PointStoreConfig(
+                directory, defaults.params(), 64, extentBytes, 1L << 28, 64, path -> Long.MAX_VALUE);
         UnsafeBuffer payload = new UnsafeBuffer(new byte[PointStore.MAX_PAYLOAD_BYTES]);
         int remainingBytes = extentBytes - FileHeader.BYTES - payload.capacity();
         try (PointStore store = PointStore.open(config)) {
@@ -290,8 +293,8 @@ class PointStoreTest {
     void fullDiskIsDetectedBeforeFileCreation() {
         PointStoreConfig unconstrained = config(directory, 3, Metric.DOT);
         long[] freeBytes = {Long.MAX_VALUE};
-        PointStoreConfig config =
-                new PointStoreConfig(directory, unconstrained.params(), 64, 1 << 17, 1L << 28, 64, path -> freeBytes[0]);
+        PointStoreConfig config = new PointStoreConfig(
+                directory, unconstrained.params(), 64, 1 << 17, 1L << 28, 64, path -> freeBytes[0]);
         try (PointStore store = PointStore.open(config)) {
             freeBytes[0] = 100;
             assertRejected(Reason.DISK_FULL, () -> put(store, 1, 1, 1, 2, 3));

@@ -31,7 +31,8 @@ class PrewrittenVectorsTest {
         float[] values = TestVectors.random(new Random(dimension), COUNT * dimension);
         UnsafeBuffer vectors = buffer(values);
         try (PointStore batched = PointStore.open(config(directory.resolve("batched"), dimension, Metric.COSINE));
-                PointStore unbatched = PointStore.open(config(directory.resolve("unbatched"), dimension, Metric.COSINE));
+                PointStore unbatched =
+                        PointStore.open(config(directory.resolve("unbatched"), dimension, Metric.COSINE));
                 PointReader reader = batched.newReader()) {
             put(batched, COUNT, 1, Arrays.copyOf(values, dimension));
             put(unbatched, COUNT, 1, Arrays.copyOf(values, dimension));

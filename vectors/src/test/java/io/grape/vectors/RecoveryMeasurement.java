@@ -30,7 +30,8 @@ final class RecoveryMeasurement {
         PointStoreConfig config =
                 PointStoreConfig.of(directory, new VectorParams(dimension, Metric.EUCLIDEAN), 16L << 30);
         GraphConfig defaults = GraphConfig.of(dimension);
-        GraphConfig graph = new GraphConfig(dimension, defaults.nodesPerFile(), 32, defaults.trainingRows(), defaults.seed());
+        GraphConfig graph =
+                new GraphConfig(dimension, defaults.nodesPerFile(), 32, defaults.trainingRows(), defaults.seed());
         if (arguments[0].equals("build")) {
             Files.createDirectories(directory);
             build(config, graph, rows, dimension, Integer.parseInt(arguments[4]));
@@ -63,7 +64,9 @@ final class RecoveryMeasurement {
             try (GraphIndexer indexer = store.newIndexer(graph);
                     Searcher searcher = store.newSearcher()) {
                 long graphOpenedNs = System.nanoTime();
-                System.out.printf("store opened in %.1f ms, graph in %.1f ms%n", elapsedMs(startNs, storeOpenedNs), elapsedMs(storeOpenedNs, graphOpenedNs));
+                System.out.printf(
+                        "store opened in %.1f ms, graph in %.1f ms%n",
+                        elapsedMs(startNs, storeOpenedNs), elapsedMs(storeOpenedNs, graphOpenedNs));
                 System.out.printf("unreachable nodes: %d of %d%n", indexer.backlog(), indexer.indexedRows());
                 search(searcher, dimension);
                 search(searcher, dimension);
@@ -87,7 +90,8 @@ final class RecoveryMeasurement {
         }
         Arrays.sort(latenciesNs);
         System.out.printf(
-                "searches: p50 %.1f us, p99 %.1f us%n", latenciesNs[QUERIES / 2] / 1e3, latenciesNs[QUERIES * 99 / 100] / 1e3);
+                "searches: p50 %.1f us, p99 %.1f us%n",
+                latenciesNs[QUERIES / 2] / 1e3, latenciesNs[QUERIES * 99 / 100] / 1e3);
     }
 
     private static void drain(GraphIndexer indexer) {

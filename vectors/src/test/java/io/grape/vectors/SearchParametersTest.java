@@ -58,7 +58,8 @@ class SearchParametersTest {
         try (PointStore store = populatedStore(Metric.EUCLIDEAN);
                 Searcher searcher = store.newSearcher()) {
             searchParams.reset().scoreLimit(-0.5f);
-            assertThat(searcher.search(buffer(new float[DIMENSION]), 0, K, searchParams)).isZero();
+            assertThat(searcher.search(buffer(new float[DIMENSION]), 0, K, searchParams))
+                    .isZero();
             assertThat(searcher.isExact()).isTrue();
         }
     }
@@ -111,7 +112,11 @@ class SearchParametersTest {
             indexer.buildWork(POINTS - 100);
             float[] query = TestVectors.random(new Random(78), DIMENSION);
             List<Long> deniedIds = expectedIds(store, query, 5, id -> true);
-            searchParams.reset().exact(exact).idFilterMode(SearchParameters.IdFilterMode.DENIED).ef(200);
+            searchParams
+                    .reset()
+                    .exact(exact)
+                    .idFilterMode(SearchParameters.IdFilterMode.DENIED)
+                    .ef(200);
             deniedIds.forEach(id -> searchParams.ids().add(0, id));
             List<Long> found = ids(searcher, searcher.search(buffer(query), 0, K, searchParams));
             List<Long> expected = expectedIds(store, query, K, id -> !deniedIds.contains(id));
@@ -137,7 +142,10 @@ class SearchParametersTest {
             for (int id = 0; id < 250; id++) {
                 store.delete(0, id, 2);
             }
-            searchParams.reset().idFilterMode(SearchParameters.IdFilterMode.DENIED).ef(K);
+            searchParams
+                    .reset()
+                    .idFilterMode(SearchParameters.IdFilterMode.DENIED)
+                    .ef(K);
             for (int id = 1_000; id < 1_060; id++) {
                 searchParams.ids().add(0, id);
             }
@@ -169,7 +177,10 @@ class SearchParametersTest {
                 List<Long> found = ids(
                         searcher,
                         searcher.search(
-                                buffer(vector), 0, K, searchParams.reset().ef(24).rows(rows)));
+                                buffer(vector),
+                                0,
+                                K,
+                                searchParams.reset().ef(24).rows(rows)));
                 assertThat(found).hasSameSizeAs(expected).allMatch(id -> id % stride == 0);
                 if (searcher.isExact()) {
                     assertThat(found).isEqualTo(expected);
@@ -187,7 +198,8 @@ class SearchParametersTest {
     void emptyRowFilterMatchesNothing() {
         try (PointStore store = populatedStore(Metric.EUCLIDEAN);
                 Searcher searcher = store.newSearcher()) {
-            assertThat(searcher.search(buffer(vector(1)), 0, K, searchParams.reset().rows(new RoaringBitmap())))
+            assertThat(searcher.search(
+                            buffer(vector(1)), 0, K, searchParams.reset().rows(new RoaringBitmap())))
                     .isZero();
         }
     }

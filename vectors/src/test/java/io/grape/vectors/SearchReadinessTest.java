@@ -22,7 +22,9 @@ class SearchReadinessTest {
     @Test
     void readyWhenBacklogIsSmall() {
         IndexBuilder builder = new IndexBuilder();
-        assertThat(builder.isReadyForSearches()).as("before the first duty cycle").isFalse();
+        assertThat(builder.isReadyForSearches())
+                .as("before the first duty cycle")
+                .isFalse();
         try (VectorCollection collection = open(100, 10_000)) {
             builder.add(collection);
             builder.doWork();

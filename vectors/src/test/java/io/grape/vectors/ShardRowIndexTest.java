@@ -33,7 +33,8 @@ class ShardRowIndexTest {
     }
 
     /** Returns the ids of the visited points. The index continues to catch up during the iteration. */
-    private static List<Long> collectIds(PointReader reader, ShardRowIndex rowIndex, BitSet selectedLists, Random random) {
+    private static List<Long> collectIds(
+            PointReader reader, ShardRowIndex rowIndex, BitSet selectedLists, Random random) {
         List<Long> visitedIds = new ArrayList<>();
         while (true) {
             IterationResult result = reader.next(1 + random.nextInt(20), filter(selectedLists));

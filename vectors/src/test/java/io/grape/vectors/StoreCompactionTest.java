@@ -35,7 +35,8 @@ class StoreCompactionTest {
 
     private PointStore openTarget(PointStore source, String name) {
         PointStoreConfig config = config(directory.resolve(name), DIMENSION, Metric.EUCLIDEAN);
-        return PointStore.open(config, StoreManifest.empty(config.sizes(0), StoreCompaction.startSequence(source)), Runnable::run);
+        return PointStore.open(
+                config, StoreManifest.empty(config.sizes(0), StoreCompaction.startSequence(source)), Runnable::run);
     }
 
     /** Upserts or deletes a random point and returns its id. */

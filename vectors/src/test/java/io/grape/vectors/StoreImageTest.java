@@ -108,7 +108,8 @@ class StoreImageTest {
             StoreManifest manifest = storeA.captureManifest(1);
             fill(storeA, 20, 40);
             assertThat(read(StoreImage.of(configA.directory(), configA.params(), manifest)))
-                    .isDeepEqualTo(read(StoreImage.of(configB.directory(), configB.params(), storeB.captureManifest(1))));
+                    .isDeepEqualTo(
+                            read(StoreImage.of(configB.directory(), configB.params(), storeB.captureManifest(1))));
         }
     }
 
@@ -180,18 +181,28 @@ class StoreImageTest {
             int unchangedWords = 0;
             for (int file = 0; file < currentFiles.length; file++) {
                 int previousFile = image.previousFileIndex(before, file);
-                for (int offset = 0; previousFile != StoreImage.NEW_FILE && offset < currentFiles[file].length; offset += 8) {
+                for (int offset = 0;
+                        previousFile != StoreImage.NEW_FILE && offset < currentFiles[file].length;
+                        offset += 8) {
                     if (image.isUnchangedSince(before, file, offset, 8)) {
                         unchangedWords++;
-                        assertThat(Arrays.equals(currentFiles[file], offset, offset + 8, originalFiles[previousFile], offset, offset + 8))
+                        assertThat(Arrays.equals(
+                                        currentFiles[file],
+                                        offset,
+                                        offset + 8,
+                                        originalFiles[previousFile],
+                                        offset,
+                                        offset + 8))
                                 .as("file %d, offset %d", file, offset)
                                 .isTrue();
                     }
                 }
             }
             assertThat(unchangedWords * 8L)
-                    .isGreaterThan(
-                            Arrays.stream(originalFiles).mapToLong(file -> file.length).sum() / 2);
+                    .isGreaterThan(Arrays.stream(originalFiles)
+                                    .mapToLong(file -> file.length)
+                                    .sum()
+                            / 2);
         }
     }
 

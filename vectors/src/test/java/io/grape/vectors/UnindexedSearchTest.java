@@ -181,7 +181,9 @@ class UnindexedSearchTest {
                 indexer.buildWork(0);
                 int targetIndex = random.nextInt(written.size());
                 searcher.search(buffer(written.get(targetIndex)), 0, 2, EF);
-                assertThat(searcher.idLow(0)).isEqualTo(INDEXED_ROWS + targetIndex).isNotEqualTo(searcher.idLow(1));
+                assertThat(searcher.idLow(0))
+                        .isEqualTo(INDEXED_ROWS + targetIndex)
+                        .isNotEqualTo(searcher.idLow(1));
                 assertThat(searcher.scannedRows()).as("round %d", round).isLessThan(round < 60 ? ROWS : 200);
             }
         }
@@ -216,7 +218,9 @@ class UnindexedSearchTest {
                 assertThat(searcher.scannedRows()).isLessThan(ROWS / 4);
             }
             assertThat(hits).isGreaterThanOrEqualTo(K * 30 * 98 / 100);
-            assertThat(indexer.buildWork(10)).as("the last node file has free capacity").isPositive();
+            assertThat(indexer.buildWork(10))
+                    .as("the last node file has free capacity")
+                    .isPositive();
         }
     }
 

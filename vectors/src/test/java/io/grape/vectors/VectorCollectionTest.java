@@ -10,8 +10,8 @@ import io.grape.platform.file.DiskSpace;
 import io.grape.vectors.collection.CollectionStats;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.IndexConfig;
-import io.grape.vectors.collection.IndexWorker;
 import io.grape.vectors.collection.IndexState;
+import io.grape.vectors.collection.IndexWorker;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Metric;
@@ -45,13 +45,19 @@ class VectorCollectionTest {
             assertThat(builder.doWork()).isZero();
             assertThat(collection.stats().index()).isEqualTo(IndexState.SMALL);
             assertThat(collection.backlogRows()).isZero();
-            assertThat(collection.unindexedRows()).as("below the indexing threshold").isZero();
+            assertThat(collection.unindexedRows())
+                    .as("below the indexing threshold")
+                    .isZero();
             searcher.search(query(), 0, 5, 50);
             assertThat(searcher.isExact()).isTrue();
 
             fill(collection, 99, 140);
-            assertThat(collection.unindexedRows()).as("the graph has not been created yet").isEqualTo(140);
-            assertThat(collection.isBacklogFull()).as("no backpressure without a graph").isFalse();
+            assertThat(collection.unindexedRows())
+                    .as("the graph has not been created yet")
+                    .isEqualTo(140);
+            assertThat(collection.isBacklogFull())
+                    .as("no backpressure without a graph")
+                    .isFalse();
             assertThat(builder.doWork()).isPositive();
             assertThat(collection.stats().index()).isEqualTo(IndexState.BUILDING);
             assertThat(collection.isBacklogFull()).isTrue();
@@ -150,7 +156,9 @@ class VectorCollectionTest {
             assertThat(collection.buildWork(10)).isZero();
             assertThat(collection.stats().index()).isEqualTo(IndexState.OUT_OF_SPACE);
             assertThat(collection.unindexedRows()).isEqualTo(60);
-            assertThat(collection.isBacklogFull()).as("no backpressure while indexing is out of space").isFalse();
+            assertThat(collection.isBacklogFull())
+                    .as("no backpressure while indexing is out of space")
+                    .isFalse();
             assertThat(searcher.search(query(), 0, 5, 50)).isEqualTo(5);
             assertThat(searcher.isExact()).isTrue();
         }
@@ -199,7 +207,8 @@ class VectorCollectionTest {
         GraphConfig graph = new GraphConfig(DIMENSION, 1 << 10, 40, 16, 1);
         IndexConfig index = new IndexConfig(true, 20, 1 << 20, graph);
         long budget;
-        try (VectorCollection unconstrained = VectorCollection.open(configWithLargeIdMap("unconstrained", 1 << 28), index)) {
+        try (VectorCollection unconstrained =
+                VectorCollection.open(configWithLargeIdMap("unconstrained", 1 << 28), index)) {
             fill(unconstrained, 0, 60);
             assertThat(unconstrained.buildWork(1)).isOne();
             budget = unconstrained.stats().points().fileBytes();
@@ -353,7 +362,8 @@ class VectorCollectionTest {
     }
 
     private VectorCollection open(int minRows, int maxUnindexedRows) {
-        return VectorCollection.open(config(directory, DIMENSION, Metric.EUCLIDEAN), indexConfig(minRows, maxUnindexedRows));
+        return VectorCollection.open(
+                config(directory, DIMENSION, Metric.EUCLIDEAN), indexConfig(minRows, maxUnindexedRows));
     }
 
     private VectorCollection open(StoreManifest manifest) {
@@ -372,7 +382,8 @@ class VectorCollectionTest {
     }
 
     static IndexConfig indexConfig(int dimension, int minRows, int maxUnindexedRows) {
-        return new IndexConfig(true, minRows, (long) maxUnindexedRows * ROW_BYTES, new GraphConfig(dimension, 256, 40, 16, 1));
+        return new IndexConfig(
+                true, minRows, (long) maxUnindexedRows * ROW_BYTES, new GraphConfig(dimension, 256, 40, 16, 1));
     }
 
     static void fill(VectorCollection collection, int from, int to) {

@@ -42,7 +42,6 @@ public final class BalanceBenchmark {
     /** Labels for the per-second rates of the values returned by {@link #readCounters}. */
     private static final List<String> RATE_NAMES = List.of("requests/s", "journal KiB/s", "% of a core");
 
-
     private final BenchCluster cluster;
     private final GrapeClient client;
     private final CollectionInfo collection;
@@ -63,8 +62,8 @@ public final class BalanceBenchmark {
      * @throws IOException if a process or a request fails
      */
     public static Report run(Path directory, int nodes, double seconds) throws IOException {
-        Config spec =
-                new Config(nodes, 0, REPLICAS, 0, "force", BenchCluster.DEFAULT_JVM_OPTIONS, "index:\n  enabled: false\n");
+        Config spec = new Config(
+                nodes, 0, REPLICAS, 0, "force", BenchCluster.DEFAULT_JVM_OPTIONS, "index:\n  enabled: false\n");
         try (BenchCluster cluster = BenchCluster.start(directory, spec);
                 GrapeClient client = cluster.connectWithMaxInFlight(BenchCluster.TIMEOUT)) {
             return new BalanceBenchmark(cluster, client)
@@ -150,7 +149,8 @@ public final class BalanceBenchmark {
     }
 
     private OpenLoop searchLoad(Consistency consistency) {
-        return new OpenLoop(SEARCHES_PER_SECOND, _ -> client.searchAsync(collection, randomVector(), NEIGHBOURS, consistency));
+        return new OpenLoop(
+                SEARCHES_PER_SECOND, _ -> client.searchAsync(collection, randomVector(), NEIGHBOURS, consistency));
     }
 
     private float[] randomVector() {

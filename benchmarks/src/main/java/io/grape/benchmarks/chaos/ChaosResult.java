@@ -35,7 +35,8 @@ public record ChaosResult(
     public void print(PrintWriter out, String command) {
         out.println("seed " + seed + ", " + nodes + " nodes, " + faults.size() + " faults");
         out.println("  " + operations + " operations on contended points, " + responses + " responses in total");
-        out.println("  " + ledgerPoints + " write-once points acknowledged" + (violations.isEmpty() ? ", verified on every replica" : ""));
+        out.println("  " + ledgerPoints + " write-once points acknowledged"
+                + (violations.isEmpty() ? ", verified on every replica" : ""));
         notes.forEach(note -> out.println("  " + note));
         violations.forEach(violation -> out.println("  VIOLATION " + violation));
         out.println(violations.isEmpty() ? "  PASSED" : "  FAILED; rerun with: " + command);

@@ -1,9 +1,9 @@
 package io.grape.benchmarks.chaos;
 
 import io.grape.benchmarks.chaos.network.Network;
-import io.grape.benchmarks.chaos.nodes.Mutant;
 import io.grape.benchmarks.chaos.nodes.ChaosCluster;
 import io.grape.benchmarks.chaos.nodes.DiskMode;
+import io.grape.benchmarks.chaos.nodes.Mutant;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.NodeYaml;
 import io.grape.cli.demo.ClusterMonitor;
@@ -168,10 +168,15 @@ public final class ChaosRun {
         Mutant defect = settings.defect() == null ? null : Mutant.of(settings.defect());
         String commonConfig = SHORT_LOG_CONFIG + (settings.hasSecret() ? createSecret(directory) : "");
         // Limits differ per node, so each new leader has to replicate a change of limits.
-        IntFunction<String> configuration = node -> commonConfig + NodeYaml.limitsFor(settings.groups()) + "  max-clients: "
-                + (100 + node) + "\n  max-collections: " + (10 + node) + "\n";
+        IntFunction<String> configuration = node -> commonConfig + NodeYaml.limitsFor(settings.groups())
+                + "  max-clients: " + (100 + node) + "\n  max-collections: " + (10 + node) + "\n";
         ChaosCluster.Options options = new ChaosCluster.Options(
-                ChaosCluster.FAST_START_JVM_OPTIONS, settings.groups(), configuration, settings.disks(), Network.hasPrivateNamespace(), defect);
+                ChaosCluster.FAST_START_JVM_OPTIONS,
+                settings.groups(),
+                configuration,
+                settings.disks(),
+                Network.hasPrivateNamespace(),
+                defect);
         ChaosResult result;
         try (ChaosCluster cluster = ChaosCluster.start(directory, settings.nodes(), options)) {
             ChaosRun run = new ChaosRun(settings, progress, cluster);
@@ -218,7 +223,10 @@ public final class ChaosRun {
                 clients.stream().mapToInt(client -> client.ledger().size()).sum(),
                 List.of(
                         "disks: " + settings.disks().description(),
-                        "network: " + (cluster.hasNetwork() ? "one namespace per node; " + traffic.summary() : "loopback; only Raft messages are dropped"),
+                        "network: "
+                                + (cluster.hasNetwork()
+                                        ? "one namespace per node; " + traffic.summary()
+                                        : "loopback; only Raft messages are dropped"),
                         "outages: " + recoveryCheck.summary(),
                         (settings.hasSecret() ? "nodes (authenticated): " : "nodes: ") + logs.summary(),
                         "history: " + report.toString().lines().findFirst().orElse("")),
@@ -254,14 +262,17 @@ public final class ChaosRun {
 
     private void startClients() {
         for (int i = 0; i < CLIENTS; i++) {
-            RandomGenerator clientRandom = RandomGeneratorFactory.of("L64X128MixRandom").create(settings.seed() * 31 + i);
-            ChaosClient client =
-                    new ChaosClient(i, cluster.processes().endpoints(), COLLECTION, shared, clientRandom, OPERATIONS_PER_SECOND);
+            RandomGenerator clientRandom =
+                    RandomGeneratorFactory.of("L64X128MixRandom").create(settings.seed() * 31 + i);
+            ChaosClient client = new ChaosClient(
+                    i, cluster.processes().endpoints(), COLLECTION, shared, clientRandom, OPERATIONS_PER_SECOND);
             clients.add(client);
             threads.start("chaos-client-" + i, client);
         }
-        RandomGenerator clientRandom = RandomGeneratorFactory.of("L64X128MixRandom").create(settings.seed() * 31 + CLIENTS);
-        PinnedReader reader = new PinnedReader(CLIENTS, cluster.processes().endpoints(), COLLECTION, shared, clientRandom);
+        RandomGenerator clientRandom =
+                RandomGeneratorFactory.of("L64X128MixRandom").create(settings.seed() * 31 + CLIENTS);
+        PinnedReader reader =
+                new PinnedReader(CLIENTS, cluster.processes().endpoints(), COLLECTION, shared, clientRandom);
         pinnedReader = reader;
         threads.start("chaos-pinned-reader", reader);
     }
@@ -289,7 +300,8 @@ public final class ChaosRun {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(event.durationMs()));
         cluster.heal();
         if (event.kind().breaksStreams()) {
-            recoveryCheck.await(clients.stream().map(ChaosClient::connection).toList())
+            recoveryCheck
+                    .await(clients.stream().map(ChaosClient::connection).toList())
                     .ifPresent(violations::add);
         }
         awaitWrite(System.nanoTime());
@@ -302,7 +314,9 @@ public final class ChaosRun {
     /** Waits for writes to resume, with probability 3/4, so that most faults hit an active cluster. */
     private void awaitWrite(long healedNs) throws IOException {
         boolean shouldWait = random.nextInt(4) > 0;
-        while (shouldWait && shared.lastWriteNs() < healedNs && System.nanoTime() - healedNs < WRITE_RESUME_TIMEOUT.toNanos()) {
+        while (shouldWait
+                && shared.lastWriteNs() < healedNs
+                && System.nanoTime() - healedNs < WRITE_RESUME_TIMEOUT.toNanos()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
             cluster.processes().startAll();
         }
@@ -366,7 +380,9 @@ public final class ChaosRun {
         if (vector == null) {
             violations.add("point " + point.id() + " was acknowledged or read but is missing on node " + node);
         } else if (OwnedShards.indexOf(point.version()) != expected.version() || vector[0] != expected.value()) {
-            violations.add("point " + point.id() + " on node " + node + " has the wrong version or value: found version " + point.version() + ", expected " + expected.version());
+            violations.add(
+                    "point " + point.id() + " on node " + node + " has the wrong version or value: found version "
+                            + point.version() + ", expected " + expected.version());
         }
     }
 

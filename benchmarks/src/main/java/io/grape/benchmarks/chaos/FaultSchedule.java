@@ -47,7 +47,8 @@ final class FaultSchedule {
             return Kind.valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "unknown fault '" + name + "'; expected one of " + Arrays.toString(Kind.values()).toLowerCase(Locale.ROOT),
+                    "unknown fault '" + name + "'; expected one of "
+                            + Arrays.toString(Kind.values()).toLowerCase(Locale.ROOT),
                     e);
         }
     }

@@ -53,7 +53,8 @@ final class FigureEight {
     private final ChaosClient.SharedState shared;
     private final Map<Long, ChaosClient.LedgerEntry> ledger;
 
-    FigureEight(ChaosCluster cluster, GrapeClient client, LargePointWriter largePoints, ChaosClient.SharedState shared) {
+    FigureEight(
+            ChaosCluster cluster, GrapeClient client, LargePointWriter largePoints, ChaosClient.SharedState shared) {
         this.cluster = cluster;
         this.client = client;
         this.monitor = new ClusterMonitor(cluster.processes(), client);
@@ -113,7 +114,8 @@ final class FigureEight {
             cluster.faults(node).dropAppends(false);
             others.stream().filter(peer -> peer != node).forEach(peer -> cluster.setLinkBlocked(node, peer, false));
         }
-        return "leaders " + firstLeader + ", " + secondLeader + (reelectedLeader < 0 ? "" : ", " + firstLeader) + "; " + committedCount + " writes acknowledged or read; node " + firstLeader + " killed";
+        return "leaders " + firstLeader + ", " + secondLeader + (reelectedLeader < 0 ? "" : ", " + firstLeader) + "; "
+                + committedCount + " writes acknowledged or read; node " + firstLeader + " killed";
     }
 
     /**
@@ -121,8 +123,10 @@ final class FigureEight {
      * ledger, because an applied entry is committed and must never be lost.
      */
     private boolean recordVisiblePoints(int node, Map<Long, Integer> points) {
-        long[] ids =
-                points.keySet().stream().limit(SAMPLE_SIZE).mapToLong(Long::longValue).toArray();
+        long[] ids = points.keySet().stream()
+                .limit(SAMPLE_SIZE)
+                .mapToLong(Long::longValue)
+                .toArray();
         try {
             GetResult result = client.node(node)
                     .getAsync(largePoints.collection(), ids, false, Consistency.LOCAL)

@@ -27,7 +27,7 @@ record LargePointWriter(CollectionInfo collection, Map<Long, ChaosClient.LedgerE
         PointBatch batch =
                 new PointBatch(ChaosClient.DIMENSION).add(id, ChaosClient.vector(value), new byte[PAYLOAD_BYTES]);
         return client.upsertAsync(collection, batch)
-                .thenAccept(result ->
-                        ledger.put(id, new ChaosClient.LedgerEntry(result.position().index(), value)));
+                .thenAccept(result -> ledger.put(
+                        id, new ChaosClient.LedgerEntry(result.position().index(), value)));
     }
 }

@@ -27,14 +27,20 @@ final class NetworkFaults {
         if (direction != 1) {
             cluster.network().filter(List.of(node), others, FilterRule.DROP_ALL);
         }
-        return "datagrams " + List.of("from", "to", "from and to").get(direction) + " node " + node + " dropped" + clientSuffix(event);
+        return "datagrams " + List.of("from", "to", "from and to").get(direction) + " node " + node + " dropped"
+                + clientSuffix(event);
     }
 
     /** Rejects datagrams to a node with an ICMP error. The node keeps running and can still send. */
     String firewall(int node, FaultEvent event) throws IOException {
         boolean portClosed = event.variant(2) == 0;
-        cluster.network().filter(otherHosts(node, event), List.of(node), portClosed ? FilterRule.REJECT_PORT_UNREACHABLE : FilterRule.REJECT_HOST_PROHIBITED);
-        return "datagrams to node " + node + " rejected with " + (portClosed ? "port-unreachable" : "host-prohibited") + clientSuffix(event);
+        cluster.network()
+                .filter(
+                        otherHosts(node, event),
+                        List.of(node),
+                        portClosed ? FilterRule.REJECT_PORT_UNREACHABLE : FilterRule.REJECT_HOST_PROHIBITED);
+        return "datagrams to node " + node + " rejected with " + (portClosed ? "port-unreachable" : "host-prohibited")
+                + clientSuffix(event);
     }
 
     /** Makes send calls fail, either by removing the route to a node or by disabling its interface. */

@@ -49,6 +49,7 @@ final class NodeLogChecker {
 
     /** Returns a summary of the recovery paths that the run exercised. */
     String summary() {
-        return checkpointsLoaded + " checkpoints loaded, " + snapshotsInstalled + " snapshots installed, " + diskFullExits + " disk-full exits";
+        return checkpointsLoaded + " checkpoints loaded, " + snapshotsInstalled + " snapshots installed, "
+                + diskFullExits + " disk-full exits";
     }
 }

@@ -31,7 +31,11 @@ final class PinnedReader implements Runnable {
     private volatile boolean stopped;
 
     PinnedReader(
-            int clientId, List<String> endpoints, String collection, ChaosClient.SharedState shared, RandomGenerator random) {
+            int clientId,
+            List<String> endpoints,
+            String collection,
+            ChaosClient.SharedState shared,
+            RandomGenerator random) {
         this.clientId = clientId;
         this.shared = shared;
         this.random = random;

@@ -43,11 +43,13 @@ final class RecoveryCheck {
         long startNs = System.nanoTime();
         List<Integer> shards = List.copyOf(shared.ledgerShards());
         for (int clientIndex = 0; clientIndex < clients.size(); ) {
-            Optional<String> failure = writeAndReadBack(clients.get(clientIndex), shards.get(clientIndex % shards.size()));
+            Optional<String> failure =
+                    writeAndReadBack(clients.get(clientIndex), shards.get(clientIndex % shards.size()));
             if (failure.isEmpty()) {
                 clientIndex++;
             } else if (System.nanoTime() - startNs > TIMEOUT.toNanos()) {
-                return Optional.of("not recovered " + TIMEOUT.toSeconds() + " s after a fault: client " + clientIndex + " " + failure.get());
+                return Optional.of("not recovered " + TIMEOUT.toSeconds() + " s after a fault: client " + clientIndex
+                        + " " + failure.get());
             } else {
                 LockSupport.parkNanos(RETRY_DELAY.toNanos());
                 // A node that ran out of disk space may have exited after healing.
@@ -68,7 +70,8 @@ final class RecoveryCheck {
             for (int node = 1; node <= cluster.size(); node++) {
                 step = "read its write from node " + node;
                 GetResult result = client.node(node)
-                        .getAsync(collection, new long[] {point.getKey()}, false, Consistency.atLeast(List.of(position)))
+                        .getAsync(
+                                collection, new long[] {point.getKey()}, false, Consistency.atLeast(List.of(position)))
                         .join();
                 if (result.presentCount() == 0) {
                     return Optional.of("cannot find its write on node " + node);

@@ -22,7 +22,8 @@ final class TrafficCheck {
         peakBytes = Math.max(peakBytes, bytes);
         return bytes <= MAX_BYTES_PER_FAULT
                 ? Optional.empty()
-                : Optional.of("retransmission storm: " + bytes / MB + " MB sent to nodes during one fault, limit " + MAX_BYTES_PER_FAULT / MB + " MB");
+                : Optional.of("retransmission storm: " + bytes / MB + " MB sent to nodes during one fault, limit "
+                        + MAX_BYTES_PER_FAULT / MB + " MB");
     }
 
     /** Returns a summary of total and peak traffic. */

@@ -24,7 +24,8 @@ import picocli.CommandLine.Spec;
         name = "all",
         mixinStandardHelpOptions = true,
         description = {
-            "Runs every benchmark in sequence. With --quick, runs a smoke test " + "that takes about 15 minutes on two cores.",
+            "Runs every benchmark in sequence. With --quick, runs a smoke test "
+                    + "that takes about 15 minutes on two cores.",
             "A full run takes hours and requires the datasets from bin/fetch-data."
         })
 final class AllCommand implements Callable<Integer> {
@@ -59,14 +60,16 @@ final class AllCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         boolean quick = bench.isQuick();
         Files.createDirectories(directory);
-        Report report = new Report("All benchmarks", List.of(new Column("seconds", 0), Column.lowerIsBetter("failed", 0)))
+        Report report = new Report(
+                        "All benchmarks", List.of(new Column("seconds", 0), Column.lowerIsBetter("failed", 0)))
                 .metadata(MachineInfo.describe(directory))
                 .metadata("form", quick ? "quick (smoke test; results are not representative)" : "full");
         CommandLine commands = spec.parent().commandLine();
         List<String> commonArguments = commonArguments();
         StealTime initialStealTime = StealTime.now();
         int failures = 0;
-        for (Map.Entry<String, List<String>> benchmark : argumentsByBenchmark(quick).entrySet()) {
+        for (Map.Entry<String, List<String>> benchmark :
+                argumentsByBenchmark(quick).entrySet()) {
             if (excluded.contains(benchmark.getKey())) {
                 continue;
             }
@@ -87,8 +90,11 @@ final class AllCommand implements Callable<Integer> {
 
     /** Returns the options to pass on to each benchmark. */
     private List<String> commonArguments() {
-        List<String> commonArguments = new ArrayList<>(
-                List.of("--out", bench.outputDirectory().toString(), "--svg", bench.chartDirectory().toString()));
+        List<String> commonArguments = new ArrayList<>(List.of(
+                "--out",
+                bench.outputDirectory().toString(),
+                "--svg",
+                bench.chartDirectory().toString()));
         if (bench.isQuick()) {
             commonArguments.add("--quick");
         }

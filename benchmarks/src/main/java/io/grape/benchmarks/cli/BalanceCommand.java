@@ -12,17 +12,22 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "balance",
         mixinStandardHelpOptions = true,
-        description =
-                "Compares requests, journal bytes and CPU time across nodes under write and search load.")
+        description = "Compares requests, journal bytes and CPU time across nodes under write and search load.")
 final class BalanceCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private BenchCommand bench;
 
-    @Option(names = "--nodes", defaultValue = "5", description = "Number of nodes, from 3 to 9 (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--nodes",
+            defaultValue = "5",
+            description = "Number of nodes, from 3 to 9 (default: ${DEFAULT-VALUE}).")
     private int nodes;
 
-    @Option(names = "--seconds", defaultValue = "60", description = "Duration of each workload (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--seconds",
+            defaultValue = "60",
+            description = "Duration of each workload (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
@@ -36,7 +41,9 @@ final class BalanceCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Path runDirectory = directory.resolve("balance");
         bench.publishReport(
-                bench.isQuick() ? BalanceBenchmark.run(runDirectory, 3, 0.5) : BalanceBenchmark.run(runDirectory, nodes, seconds),
+                bench.isQuick()
+                        ? BalanceBenchmark.run(runDirectory, 3, 0.5)
+                        : BalanceBenchmark.run(runDirectory, nodes, seconds),
                 "balance");
         return 0;
     }

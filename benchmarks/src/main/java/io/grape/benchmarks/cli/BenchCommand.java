@@ -86,7 +86,8 @@ final class BenchCommand implements Runnable {
                     List<String> patterns)
             throws RunnerException, IOException {
         publishReport(
-                MicroBenchmarks.run(patterns == null ? List.of() : patterns, quick, outputDirectory.resolve("micro-jmh.json")),
+                MicroBenchmarks.run(
+                        patterns == null ? List.of() : patterns, quick, outputDirectory.resolve("micro-jmh.json")),
                 "micro");
         return 0;
     }

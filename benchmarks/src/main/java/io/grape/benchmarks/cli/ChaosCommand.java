@@ -22,7 +22,8 @@ import picocli.CommandLine.Spec;
         name = "chaos",
         mixinStandardHelpOptions = true,
         description = {
-            "Injects faults into real node processes while clients read and write, then checks that" + " no acknowledged write was lost and that the history is linearizable.",
+            "Injects faults into real node processes while clients read and write, then checks that"
+                    + " no acknowledged write was lost and that the history is linearizable.",
             "The seed determines the fault schedule, but not how faults interleave with requests."
         })
 final class ChaosCommand implements Callable<Integer> {
@@ -32,11 +33,17 @@ final class ChaosCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Seed for the fault schedule (default: random, printed at startup).")
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "Seed for the fault schedule (default: random, printed at startup).")
     @Nullable
     private Long seed;
 
-    @Option(names = "--minutes", defaultValue = "1", description = "Duration of fault injection per run (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--minutes",
+            defaultValue = "1",
+            description = "Duration of fault injection per run (default: ${DEFAULT-VALUE}).")
     private double minutes;
 
     @Option(
@@ -74,8 +81,7 @@ final class ChaosCommand implements Callable<Integer> {
 
     @Option(
             names = "--shared-disk",
-            description =
-                    "Do not mount a file system per node. Disk faults then affect only the journal.")
+            description = "Do not mount a file system per node. Disk faults then affect only the journal.")
     private boolean isDiskShared;
 
     @Override
@@ -96,8 +102,8 @@ final class ChaosCommand implements Callable<Integer> {
         for (int run = 0; run < runs; run++) {
             Duration duration = Duration.ofMillis(Math.round(minutes * 60_000));
             out.println("seed " + (firstSeed + run) + (defect == null ? "" : ", injected defect " + defect));
-            ChaosRun.Settings settings =
-                    new ChaosRun.Settings(firstSeed + run, nodes, groups, duration, directory, diskMode, defect, faults);
+            ChaosRun.Settings settings = new ChaosRun.Settings(
+                    firstSeed + run, nodes, groups, duration, directory, diskMode, defect, faults);
             ChaosResult result = ChaosRun.run(settings, out);
             result.print(out, settings.command());
             failedRuns += result.violations().isEmpty() ? 0 : 1;

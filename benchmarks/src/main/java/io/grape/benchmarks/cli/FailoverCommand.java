@@ -28,7 +28,8 @@ final class FailoverCommand implements Callable<Integer> {
     @Option(
             names = "--groups",
             paramLabel = "N",
-            description = "Number of data groups for the failover test (default: one per node). " + "With 32 or more, idle groups hibernate.")
+            description = "Number of data groups for the failover test (default: one per node). "
+                    + "With 32 or more, idle groups hibernate.")
     private int groups;
 
     @Option(
@@ -43,7 +44,10 @@ final class FailoverCommand implements Callable<Integer> {
             description = "Number of entries written while a node is down (default: ${DEFAULT-VALUE}).")
     private int entries;
 
-    @Option(names = "--partitions", defaultValue = "10", description = "Number of two-second network partitions (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--partitions",
+            defaultValue = "10",
+            description = "Number of two-second network partitions (default: ${DEFAULT-VALUE}).")
     private int partitions;
 
     @Option(
@@ -56,11 +60,14 @@ final class FailoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         boolean quick = bench.isQuick();
-        FailoverBenchmark.Settings failoverSettings = new FailoverBenchmark.Settings(quick ? 2 : repetitions, groups, idleSeconds);
-        bench.publishReport(FailoverBenchmark.run(directory.resolve("leaders"), failoverSettings, bench.writer()), "failover");
+        FailoverBenchmark.Settings failoverSettings =
+                new FailoverBenchmark.Settings(quick ? 2 : repetitions, groups, idleSeconds);
+        bench.publishReport(
+                FailoverBenchmark.run(directory.resolve("leaders"), failoverSettings, bench.writer()), "failover");
         CatchUpBenchmark.Settings catchUpSettings =
                 quick ? new CatchUpBenchmark.Settings(2_000, 1) : new CatchUpBenchmark.Settings(entries, partitions);
-        bench.publishReport(CatchUpBenchmark.run(directory.resolve("catch-up"), catchUpSettings, bench.writer()), "catch-up");
+        bench.publishReport(
+                CatchUpBenchmark.run(directory.resolve("catch-up"), catchUpSettings, bench.writer()), "catch-up");
         return 0;
     }
 }

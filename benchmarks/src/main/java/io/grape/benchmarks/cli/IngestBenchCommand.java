@@ -12,8 +12,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "ingest",
         mixinStandardHelpOptions = true,
-        description =
-                "Measures the import rate of a file into one node and into three.",
+        description = "Measures the import rate of a file into one node and into three.",
         footerHeading = "%nExamples:%n",
         footer = {"  grape bench ingest --quick", "  grape bench ingest --points 330000 --rounds 3"})
 final class IngestBenchCommand implements Callable<Integer> {
@@ -21,13 +20,19 @@ final class IngestBenchCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private BenchCommand bench;
 
-    @Option(names = "--points", defaultValue = "330000", description = "Number of points in the file (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--points",
+            defaultValue = "330000",
+            description = "Number of points in the file (default: ${DEFAULT-VALUE}).")
     private int points;
 
     @Option(names = "--dimension", defaultValue = "100", description = "Vector dimension (default: ${DEFAULT-VALUE}).")
     private int dimension;
 
-    @Option(names = "--rounds", defaultValue = "3", description = "Number of rounds per system under test (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--rounds",
+            defaultValue = "3",
+            description = "Number of rounds per system under test (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(

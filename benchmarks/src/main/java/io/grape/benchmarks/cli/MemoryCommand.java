@@ -21,7 +21,10 @@ final class MemoryCommand implements Callable<Integer> {
     @Option(names = "--minutes", defaultValue = "10", description = "Measurement duration (default: ${DEFAULT-VALUE}).")
     private double minutes;
 
-    @Option(names = "--warm-up", defaultValue = "3", description = "Warm-up time in minutes (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--warm-up",
+            defaultValue = "3",
+            description = "Warm-up time in minutes (default: ${DEFAULT-VALUE}).")
     private double warmUpMinutes;
 
     @Option(names = "--writes", defaultValue = "200", description = "Writes per second (default: ${DEFAULT-VALUE}).")
@@ -38,8 +41,7 @@ final class MemoryCommand implements Callable<Integer> {
 
     @Option(
             names = "--profile",
-            description =
-                    "Record an allocation profile to node-PID.jfr in --dir. Profiling adds some allocation.")
+            description = "Record an allocation profile to node-PID.jfr in --dir. Profiling adds some allocation.")
     private boolean profile;
 
     @Option(

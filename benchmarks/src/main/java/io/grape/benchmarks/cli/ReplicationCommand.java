@@ -1,7 +1,7 @@
 package io.grape.benchmarks.cli;
 
-import io.grape.benchmarks.replication.Workload;
 import io.grape.benchmarks.replication.ReplicationBenchmark;
+import io.grape.benchmarks.replication.Workload;
 import io.grape.benchmarks.report.Report;
 import io.grape.transport.Channels;
 import java.io.IOException;
@@ -17,8 +17,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "replication",
         mixinStandardHelpOptions = true,
-        description =
-                "Compares commit latency and throughput on three nodes with other Raft implementations.")
+        description = "Compares commit latency and throughput on three nodes with other Raft implementations.")
 final class ReplicationCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -45,7 +44,8 @@ final class ReplicationCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "50,80",
             paramLabel = "PERCENT",
-            description = "Open-loop rates as percentages of each system's peak closed-loop throughput" + " (default: ${DEFAULT-VALUE}).")
+            description = "Open-loop rates as percentages of each system's peak closed-loop throughput"
+                    + " (default: ${DEFAULT-VALUE}).")
     private List<Integer> loadPercents;
 
     @Option(
@@ -61,7 +61,8 @@ final class ReplicationCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "force,none",
             paramLabel = "NAME",
-            description = "Sync policies: force (fsync on a majority) or none (page cache only) (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Sync policies: force (fsync on a majority) or none (page cache only) (default: ${DEFAULT-VALUE}).")
     private List<String> policies;
 
     @Option(
@@ -78,13 +79,20 @@ final class ReplicationCommand implements Callable<Integer> {
     @Option(
             names = "--groups",
             defaultValue = "1",
-            description = "Number of Grape data groups: 1 matches the other systems' single log; 0 means one per node" + " (default: ${DEFAULT-VALUE}).")
+            description = "Number of Grape data groups: 1 matches the other systems' single log; 0 means one per node"
+                    + " (default: ${DEFAULT-VALUE}).")
     private int groups;
 
-    @Option(names = "--rounds", defaultValue = "4", description = "Number of rounds per system under test (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--rounds",
+            defaultValue = "4",
+            description = "Number of rounds per system under test (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
-    @Option(names = "--seconds", defaultValue = "5", description = "Duration of each measurement (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--seconds",
+            defaultValue = "5",
+            description = "Duration of each measurement (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
@@ -103,8 +111,8 @@ final class ReplicationCommand implements Callable<Integer> {
     @Option(
             names = "--mtu",
             paramLabel = "BYTES",
-            description =
-                    "Maximum datagram size for Grape and Aeron Cluster; use 1408 to model a real network" + " (default: ${DEFAULT-VALUE}, Grape's loopback MTU).")
+            description = "Maximum datagram size for Grape and Aeron Cluster; use 1408 to model a real network"
+                    + " (default: ${DEFAULT-VALUE}, Grape's loopback MTU).")
     private int mtuLength = Channels.LOOPBACK_MTU_LENGTH;
 
     @Option(
@@ -118,15 +126,7 @@ final class ReplicationCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Workload load = bench.isQuick()
                 ? new Workload(List.of(512), List.of(1000), List.of(64), List.of(50), 2, 3, idleStrategy, mtuLength)
-                : new Workload(
-                        sizes,
-                        rates,
-                        windows,
-                        loadPercents,
-                        seconds,
-                        warmUpSeconds,
-                        idleStrategy,
-                        mtuLength);
+                : new Workload(sizes, rates, windows, loadPercents, seconds, warmUpSeconds, idleStrategy, mtuLength);
         for (String policy : policies) {
             Map<String, Report> reports = ReplicationBenchmark.run(
                     directory, policy, noPeers ? List.of() : peers, groups, load, bench.isQuick() ? 1 : rounds);

@@ -1,7 +1,7 @@
 package io.grape.benchmarks.cli;
 
-import io.grape.benchmarks.scaleout.ScaleOutBenchmark;
 import io.grape.benchmarks.report.Report;
+import io.grape.benchmarks.scaleout.ScaleOutBenchmark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,17 +14,23 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "scale-out",
         mixinStandardHelpOptions = true,
-        description =
-                "Scales from three nodes to five and back, killing a node during each change." + " Measures client latency in each phase and the data transfer rate.")
+        description = "Scales from three nodes to five and back, killing a node during each change."
+                + " Measures client latency in each phase and the data transfer rate.")
 final class ScaleOutCommand implements Callable<Integer> {
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private BenchCommand bench;
 
-    @Option(names = "--points", defaultValue = "60000", description = "Number of points to preload (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--points",
+            defaultValue = "60000",
+            description = "Number of points to preload (default: ${DEFAULT-VALUE}).")
     private int points;
 
-    @Option(names = "--searches", defaultValue = "100", description = "Searches per second (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--searches",
+            defaultValue = "100",
+            description = "Searches per second (default: ${DEFAULT-VALUE}).")
     private int searchesPerSecond;
 
     @Option(names = "--writes", defaultValue = "100", description = "Writes per second (default: ${DEFAULT-VALUE}).")

@@ -26,16 +26,28 @@ final class SearchUnderIngestCommand implements Callable<Integer> {
             description = "Dataset: glove-100, minilm-384 or mnist-784 (default: ${DEFAULT-VALUE}).")
     private String datasetName;
 
-    @Option(names = "--rate", defaultValue = "20000", description = "Points ingested per second (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--rate",
+            defaultValue = "20000",
+            description = "Points ingested per second (default: ${DEFAULT-VALUE}).")
     private int pointsPerSecond;
 
-    @Option(names = "--searches", defaultValue = "1000", description = "Searches per second (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--searches",
+            defaultValue = "1000",
+            description = "Searches per second (default: ${DEFAULT-VALUE}).")
     private int searchesPerSecond;
 
-    @Option(names = "--ef", defaultValue = "64", description = "Candidate list size for each search (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--ef",
+            defaultValue = "64",
+            description = "Candidate list size for each search (default: ${DEFAULT-VALUE}).")
     private int ef;
 
-    @Option(names = "--seconds", defaultValue = "10", description = "Duration of each phase (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--seconds",
+            defaultValue = "10",
+            description = "Duration of each phase (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
@@ -62,7 +74,10 @@ final class SearchUnderIngestCommand implements Callable<Integer> {
         SearchUnderIngestBenchmark.Settings settings = bench.isQuick()
                 ? new SearchUnderIngestBenchmark.Settings(5_000, 500, ef, 2, 1)
                 : new SearchUnderIngestBenchmark.Settings(pointsPerSecond, searchesPerSecond, ef, seconds, rounds);
-        bench.publishReport(SearchUnderIngestBenchmark.run(dataset, workDirectory.resolve("search-under-ingest"), settings, bench.writer()), "search-under-ingest");
+        bench.publishReport(
+                SearchUnderIngestBenchmark.run(
+                        dataset, workDirectory.resolve("search-under-ingest"), settings, bench.writer()),
+                "search-under-ingest");
         return 0;
     }
 }

@@ -59,7 +59,8 @@ final class SnapshotInstallCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         SnapshotInstallBenchmark.Settings settings = bench.isQuick()
                 ? new SnapshotInstallBenchmark.Settings(16, payloadBytes, restart, 100, 4, sendMibPerSecond)
-                : new SnapshotInstallBenchmark.Settings(sizeMib, payloadBytes, restart, writesPerSecond, seconds, sendMibPerSecond);
+                : new SnapshotInstallBenchmark.Settings(
+                        sizeMib, payloadBytes, restart, writesPerSecond, seconds, sendMibPerSecond);
         bench.publishReport(SnapshotInstallBenchmark.run(directory, settings), "snapshot-install");
         return 0;
     }

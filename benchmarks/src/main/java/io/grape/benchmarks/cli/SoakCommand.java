@@ -60,9 +60,12 @@ final class SoakCommand implements Callable<Integer> {
                         operationsPerSecond);
         SoakBenchmark.Result result = SoakBenchmark.run(directory, settings, bench.writer());
         bench.publishReport(result.report(), "soak");
-        bench.writer().println(result.isStable() ? "Resource usage is stable" : "RESOURCE GROWTH: see the rows where 'flat' is 0");
         bench.writer()
-                .println(result.hasErrors() ? "UNEXPECTED ERRORS occurred" : "No unexpected errors");
+                .println(
+                        result.isStable()
+                                ? "Resource usage is stable"
+                                : "RESOURCE GROWTH: see the rows where 'flat' is 0");
+        bench.writer().println(result.hasErrors() ? "UNEXPECTED ERRORS occurred" : "No unexpected errors");
         return result.isStable() && !result.hasErrors() ? 0 : 1;
     }
 }

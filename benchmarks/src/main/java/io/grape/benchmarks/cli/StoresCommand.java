@@ -20,7 +20,8 @@ import picocli.CommandLine.ParentCommand;
         name = "stores",
         mixinStandardHelpOptions = true,
         description = {
-            "Compares ingestion, search, and search under write load for Grape (one and three nodes)," + " PostgreSQL with pgvector, and Redis.",
+            "Compares ingestion, search, and search under write load for Grape (one and three nodes),"
+                    + " PostgreSQL with pgvector, and Redis.",
             "PostgreSQL and Redis are skipped if they are not on the PATH."
         })
 @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -33,14 +34,17 @@ final class StoresCommand implements Callable<Integer> {
     @Option(
             names = "--set",
             defaultValue = "glove-100",
-            description =
-                    "Dataset: glove-100, minilm-384, mnist-784, or random-DIMENSION for generated data" + " (default: ${DEFAULT-VALUE}).")
+            description = "Dataset: glove-100, minilm-384, mnist-784, or random-DIMENSION for generated data"
+                    + " (default: ${DEFAULT-VALUE}).")
     private String datasetName;
 
     @Option(names = "--rows", defaultValue = "50000", description = "Points to store (default: ${DEFAULT-VALUE}).")
     private int rows;
 
-    @Option(names = "--seconds", defaultValue = "15", description = "Duration of each workload (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--seconds",
+            defaultValue = "15",
+            description = "Duration of each workload (default: ${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(

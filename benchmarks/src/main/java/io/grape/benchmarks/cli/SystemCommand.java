@@ -28,8 +28,8 @@ final class SystemCommand implements Callable<Integer> {
             names = "--set",
             split = ",",
             defaultValue = "glove-100",
-            description =
-                    "Datasets: glove-100, minilm-384, mnist-784, or random-DIMENSION for generated data" + " (default: ${DEFAULT-VALUE}).")
+            description = "Datasets: glove-100, minilm-384, mnist-784, or random-DIMENSION for generated data"
+                    + " (default: ${DEFAULT-VALUE}).")
     private List<String> datasetNames;
 
     @Option(names = "--rows", defaultValue = "330000", description = "Points to store (default: ${DEFAULT-VALUE}).")
@@ -50,7 +50,10 @@ final class SystemCommand implements Callable<Integer> {
     @Option(names = "--no-peers", description = "Skip Lucene.")
     private boolean noPeers;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "Directory with the files downloaded by bin/fetch-data.")
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "Directory with the files downloaded by bin/fetch-data.")
     private @Nullable Path dataDirectory;
 
     @Option(
@@ -70,8 +73,9 @@ final class SystemCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         boolean quick = bench.isQuick();
-        Path sourceDirectory =
-                dataDirectory == null ? Path.of(System.getProperty("grape.home", ".")).resolve("data/full") : dataDirectory;
+        Path sourceDirectory = dataDirectory == null
+                ? Path.of(System.getProperty("grape.home", ".")).resolve("data/full")
+                : dataDirectory;
         for (String name : quick ? List.of("random-32") : datasetNames) {
             VectorSet dataset = VectorSets.prepare(name, sourceDirectory, workDirectory, quick ? QUICK_ROWS : rows);
             SystemBenchmark.Settings settings = quick

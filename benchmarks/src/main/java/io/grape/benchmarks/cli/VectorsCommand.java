@@ -37,7 +37,10 @@ final class VectorsCommand implements Callable<Integer> {
             description = "Datasets: glove-100, glove-100-dot, minilm-384 or mnist-784 (default: ${DEFAULT-VALUE}).")
     private List<String> datasetNames;
 
-    @Option(names = "--rows", defaultValue = "2147483647", description = "Maximum number of rows per dataset (default: all).")
+    @Option(
+            names = "--rows",
+            defaultValue = "2147483647",
+            description = "Maximum number of rows per dataset (default: all).")
     private int maxRows;
 
     @Option(
@@ -50,7 +53,8 @@ final class VectorsCommand implements Callable<Integer> {
     @Option(
             names = "--phase",
             defaultValue = "ALL",
-            description = "BUILD rebuilds every index; SEARCH uses existing indexes; " + "ALL builds missing indexes and then searches.")
+            description = "BUILD rebuilds every index; SEARCH uses existing indexes; "
+                    + "ALL builds missing indexes and then searches.")
     private Phase phase;
 
     @Option(

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BenchCluster implements AutoCloseable {
     /** The heap and garbage collector options that {@code ./grape} uses. */
-    public static final List<String> DEFAULT_JVM_OPTIONS = List.of("-Xms192m", "-Xmn128m", "-Xmx512m", "-XX:+UseSerialGC");
+    public static final List<String> DEFAULT_JVM_OPTIONS =
+            List.of("-Xms192m", "-Xmn128m", "-Xmx512m", "-XX:+UseSerialGC");
 
     /** Timeout for operations that normally take seconds, with a margin for busy machines. */
     public static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -110,7 +111,8 @@ public final class BenchCluster implements AutoCloseable {
 
     private static LocalCluster create(Path directory, Config config) throws IOException {
         Path home = Directories.recreate(directory.toAbsolutePath());
-        ClusterSpec spec = new ClusterSpec(config.nodes(), home, NodeLaunchCommand.of(config.options()), config.policy());
+        ClusterSpec spec =
+                new ClusterSpec(config.nodes(), home, NodeLaunchCommand.of(config.options()), config.policy());
         LocalCluster cluster = LocalCluster.create(spec, false);
         for (int node = 1; node <= config.nodes(); node++) {
             Path file = configFile(home, node);
@@ -180,10 +182,11 @@ public final class BenchCluster implements AutoCloseable {
             vector[0] = id;
             return vector;
         });
-        }
+    }
 
-        /** Upserts {@code pointCount} points with consecutive ids from 0, in batches. Throws if any is rejected. */
-        public static void load(GrapeClient client, CollectionInfo collection, int pointCount, IntFunction<float[]> vectors) {
+    /** Upserts {@code pointCount} points with consecutive ids from 0, in batches. Throws if any is rejected. */
+    public static void load(
+            GrapeClient client, CollectionInfo collection, int pointCount, IntFunction<float[]> vectors) {
         FirstErrorListener listener = new FirstErrorListener();
         try (BatchIngestor ingestor = new BatchIngestor(client, collection, 128, 32, listener)) {
             for (int id = 0; id < pointCount; id++) {

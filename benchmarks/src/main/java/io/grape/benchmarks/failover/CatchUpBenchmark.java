@@ -82,8 +82,8 @@ public final class CatchUpBenchmark {
      */
     public static Report run(Path directory, Settings settings, PrintWriter progress) throws IOException {
         Path runDirectory = Directories.recreate(directory.toAbsolutePath());
-        try (ChaosCluster cluster =
-                ChaosCluster.start(runDirectory, NODES, ChaosCluster.Options.defaults(BenchCluster.DEFAULT_JVM_OPTIONS, 0))) {
+        try (ChaosCluster cluster = ChaosCluster.start(
+                runDirectory, NODES, ChaosCluster.Options.defaults(BenchCluster.DEFAULT_JVM_OPTIONS, 0))) {
             try (GrapeClient client =
                     ClusterMonitor.connect(cluster.processes(), BenchCluster.TIMEOUT, BenchCluster.TIMEOUT)) {
                 return new CatchUpBenchmark(cluster, client).measure(runDirectory, settings, progress);
@@ -101,7 +101,8 @@ public final class CatchUpBenchmark {
                 .metadata("background load", BACKGROUND_RATE + " background writes/s")
                 .metadata(
                         "seconds",
-                        "time from process start, or the end of the partition, until the node has applied" + " all entries committed at that point");
+                        "time from process start, or the end of the partition, until the node has applied"
+                                + " all entries committed at that point");
         fill(Math.max(1, settings.entries() / 10));
         monitor.awaitConvergence(BenchCluster.TIMEOUT);
         report.addRow("missed " + settings.entries() + " entries while down", measureRestart(settings.entries()));
@@ -151,7 +152,8 @@ public final class CatchUpBenchmark {
         new OpenLoop(BACKGROUND_RATE, number -> write()).run(PARTITION_SECONDS);
         Map<Integer, Long> targetIndexes = commitIndexes(0);
         cluster.heal();
-        double[] results = measureCatchUp(node, targetIndexes, System.nanoTime(), sum(targetIndexes) - initialCommitted, initialSnapshots);
+        double[] results = measureCatchUp(
+                node, targetIndexes, System.nanoTime(), sum(targetIndexes) - initialCommitted, initialSnapshots);
         monitor.awaitConvergence(BenchCluster.TIMEOUT);
         return results;
     }
@@ -175,13 +177,15 @@ public final class CatchUpBenchmark {
     }
 
     /** Background writes use a separate thread, because polling blocks while the node is unresponsive. */
-    private double[] measureCatchUp(int node, Map<Integer, Long> targetIndexes, long startNs, long missedEntries, double initialSnapshots)
+    private double[] measureCatchUp(
+            int node, Map<Integer, Long> targetIndexes, long startNs, long missedEntries, double initialSnapshots)
             throws IOException {
         AtomicReference<Outcome> writeOutcome = new AtomicReference<>(Outcome.EMPTY);
         OpenLoop writes = new OpenLoop(BACKGROUND_RATE, number -> write());
         double[] firstResponseSeconds = {Double.NaN};
         double seconds;
-        try (BackgroundTask _ = BackgroundTask.run("writes", stopSignal -> writeOutcome.set(writes.runUntil(stopSignal::isStopped)))) {
+        try (BackgroundTask _ =
+                BackgroundTask.run("writes", stopSignal -> writeOutcome.set(writes.runUntil(stopSignal::isStopped)))) {
             while (!hasApplied(node, targetIndexes, startNs, firstResponseSeconds)) {
                 if (System.nanoTime() - startNs > BenchCluster.TIMEOUT.toNanos()) {
                     throw new IllegalStateException("node " + node + " did not catch up in " + BenchCluster.TIMEOUT);
@@ -202,7 +206,8 @@ public final class CatchUpBenchmark {
         };
     }
 
-    private boolean hasApplied(int node, Map<Integer, Long> targetIndexes, long startNs, double[] firstResponseSeconds) {
+    private boolean hasApplied(
+            int node, Map<Integer, Long> targetIndexes, long startNs, double[] firstResponseSeconds) {
         boolean allApplied = true;
         for (Map.Entry<Integer, Long> group : targetIndexes.entrySet()) {
             Optional<NodeStatus> status = monitor.status(node, group.getKey());
@@ -231,7 +236,8 @@ public final class CatchUpBenchmark {
             for (int node = 1; node <= NODES; node++) {
                 if (node != excludedNode) {
                     monitor.status(node, groupId)
-                            .ifPresent(status -> commitIndexes.merge(status.groupId(), status.commitIndex(), Math::max));
+                            .ifPresent(
+                                    status -> commitIndexes.merge(status.groupId(), status.commitIndex(), Math::max));
                 }
             }
         }

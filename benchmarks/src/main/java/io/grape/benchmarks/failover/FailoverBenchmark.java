@@ -75,7 +75,8 @@ public final class FailoverBenchmark {
         }
     }
 
-    private record Samples(List<Double> electionMs, List<Double> writeGapMs, long failedWrites, List<Double> injectionMs) {}
+    private record Samples(
+            List<Double> electionMs, List<Double> writeGapMs, long failedWrites, List<Double> injectionMs) {}
 
     private FailoverBenchmark(ChaosCluster cluster, GrapeClient client, PrintWriter progress) {
         this.cluster = cluster;
@@ -93,7 +94,9 @@ public final class FailoverBenchmark {
     public static Report run(Path directory, Settings settings, PrintWriter progress) throws IOException {
         Path runDirectory = Directories.recreate(directory.toAbsolutePath());
         try (ChaosCluster cluster = ChaosCluster.start(
-                runDirectory, NODES, ChaosCluster.Options.defaults(BenchCluster.DEFAULT_JVM_OPTIONS, settings.groups()))) {
+                runDirectory,
+                NODES,
+                ChaosCluster.Options.defaults(BenchCluster.DEFAULT_JVM_OPTIONS, settings.groups()))) {
             try (GrapeClient client =
                     ClusterMonitor.connect(cluster.processes(), BenchCluster.TIMEOUT, BenchCluster.TIMEOUT)) {
                 return new FailoverBenchmark(cluster, client, progress).measure(runDirectory, settings);
@@ -112,12 +115,9 @@ public final class FailoverBenchmark {
                 .metadata(
                         "groups",
                         client.groupIds().size() + ", idle for " + settings.idleSeconds() + " s before each loss")
+                .metadata("election", "time from the fault until another node reports leadership in a higher term")
                 .metadata(
-                        "election",
-                        "time from the fault until another node reports leadership in a higher term")
-                .metadata(
-                        "write gap",
-                        "longest time between two acknowledged writes of one client with default settings")
+                        "write gap", "longest time between two acknowledged writes of one client with default settings")
                 .metadata(
                         "fault injection",
                         "for a kill, time until the process exits; the OS closes its port slightly earlier")
@@ -151,8 +151,8 @@ public final class FailoverBenchmark {
         List<Integer> groups = client.groupIds();
         for (int i = 0; i < settings.repetitions(); i++) {
             int groupId = groups.get(i % groups.size());
-            try (SteadyWriter writer =
-                    new SteadyWriter(cluster.processes().endpoints(), COLLECTION, findPointInGroup(collection, groupId))) {
+            try (SteadyWriter writer = new SteadyWriter(
+                    cluster.processes().endpoints(), COLLECTION, findPointInGroup(collection, groupId))) {
                 Await.until("writes", BenchCluster.TIMEOUT, () -> writer.acknowledged() > 100);
                 NodeStatus leader = findLeader(groupId).orElseThrow();
                 if (settings.idleSeconds() > 0) {
@@ -168,7 +168,10 @@ public final class FailoverBenchmark {
                 injectionMs.add((System.nanoTime() - startNs) / 1e6);
                 electionMs.add(awaitNewLeaderNs(groupId, leader, startNs) / 1e6);
                 long acknowledgedBefore = writer.acknowledged();
-                Await.until("writes to resume", BenchCluster.TIMEOUT, () -> writer.acknowledged() > acknowledgedBefore + 50);
+                Await.until(
+                        "writes to resume",
+                        BenchCluster.TIMEOUT,
+                        () -> writer.acknowledged() > acknowledgedBefore + 50);
                 writeGapMs.add(writer.maxGapNs() / 1e6);
                 failedWrites += writer.failedWrites();
             }

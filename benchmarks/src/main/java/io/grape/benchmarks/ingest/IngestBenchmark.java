@@ -57,8 +57,7 @@ public final class IngestBenchmark {
      * @param rounds number of rounds per cluster size, interleaved
      * @param inFlight maximum number of unacknowledged writes
      */
-    public record Settings(int points, int dimension, int rounds, int inFlight) {
-    }
+    public record Settings(int points, int dimension, int rounds, int inFlight) {}
 
     private IngestBenchmark(Path workDir, Settings settings, PrintWriter progress) {
         this.workDir = workDir;
@@ -125,7 +124,8 @@ public final class IngestBenchmark {
         double cpuMicros = (cpuSeconds(cluster) - cpuBefore) * 1e6 / settings.points();
         long storedPoints = client.collection(COLLECTION).points();
         if (storedPoints != settings.points() || result.points() != settings.points()) {
-            throw new IOException("import is incomplete: collection has " + storedPoints + " points, expected " + settings.points());
+            throw new IOException(
+                    "import is incomplete: collection has " + storedPoints + " points, expected " + settings.points());
         }
         double seconds = result.elapsedNs() / 1e9;
         double rate = settings.points() / seconds;
@@ -173,6 +173,7 @@ public final class IngestBenchmark {
 
     /** Returns the CPU time of the nodes and of this process, which is the client. */
     private static double cpuSeconds(BenchCluster cluster) throws IOException {
-        return cluster.usage().cpuSeconds() + ProcStat.of(ProcessHandle.current().pid()).cpuSeconds();
+        return cluster.usage().cpuSeconds()
+                + ProcStat.of(ProcessHandle.current().pid()).cpuSeconds();
     }
 }

@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
  * @param pauses pauses in chronological order
  */
 record GcLog(List<Pause> pauses) {
-    private static final Pattern PAUSE_LINE = Pattern.compile("\\[(\\d+\\.\\d+)s] GC\\(\\d+\\) Pause (.*) (\\d+\\.\\d+)ms");
+    private static final Pattern PAUSE_LINE =
+            Pattern.compile("\\[(\\d+\\.\\d+)s] GC\\(\\d+\\) Pause (.*) (\\d+\\.\\d+)ms");
 
     /**
      * A stop-the-world pause.

@@ -111,7 +111,8 @@ public final class MemoryBenchmark {
         if (settings.profile()) {
             options.add("-XX:StartFlightRecording=settings=profile,filename=" + workDir.resolve("node-%p.jfr"));
         }
-        try (BenchCluster cluster = BenchCluster.start(workDir.resolve("nodes"), Config.THREE_NODES.withOptions(options))) {
+        try (BenchCluster cluster =
+                BenchCluster.start(workDir.resolve("nodes"), Config.THREE_NODES.withOptions(options))) {
             try (GrapeClient client = cluster.connect(REQUEST_TIMEOUT);
                     GrapeClient searcher = cluster.connect(REQUEST_TIMEOUT)) {
                 return measure(workDir, cluster, client, searcher);
@@ -149,7 +150,8 @@ public final class MemoryBenchmark {
             last = writes.run(settings.minutes() * 60 / SAMPLES);
             failed += last.failed();
             samples.add(sampleNodes(cluster));
-            printProgress(String.format(Locale.ROOT, "Interval %d of %d: write p99 %.2f ms", i + 1, SAMPLES, last.percentileMs(99)));
+            printProgress(String.format(
+                    Locale.ROOT, "Interval %d of %d: write p99 %.2f ms", i + 1, SAMPLES, last.percentileMs(99)));
         }
         double seconds = (System.nanoTime() - startNs) / 1e9;
         stop.set(true);
@@ -185,10 +187,12 @@ public final class MemoryBenchmark {
                 .metadata(MachineInfo.describe(workDir))
                 .metadata(
                         "nodes",
-                        "3 processes on this machine, sync policy force, " + String.join(" ", BenchCluster.DEFAULT_JVM_OPTIONS))
+                        "3 processes on this machine, sync policy force, "
+                                + String.join(" ", BenchCluster.DEFAULT_JVM_OPTIONS))
                 .metadata(
                         "load",
-                        settings.writesPerSecond() + " writes/s over " + settings.points() + " points with " + DIMENSION + " dimensions, and " + settings.searchesPerSecond() + " searches/s, open loop")
+                        settings.writesPerSecond() + " writes/s over " + settings.points() + " points with " + DIMENSION
+                                + " dimensions, and " + settings.searchesPerSecond() + " searches/s, open loop")
                 .metadata(
                         "measured",
                         String.format(
@@ -197,7 +201,9 @@ public final class MemoryBenchmark {
                                 seconds,
                                 settings.warmUpMinutes()))
                 .metadata("not answered", failed + " writes, " + searchResult.failed() + " searches")
-                .metadata("search p99, warm-up included", String.format(Locale.ROOT, "%.2f ms", searchResult.percentileMs(99)))
+                .metadata(
+                        "search p99, warm-up included",
+                        String.format(Locale.ROOT, "%.2f ms", searchResult.percentileMs(99)))
                 .metadata("idle", settings.idleSeconds() + " s, after settling for a third of that time");
     }
 

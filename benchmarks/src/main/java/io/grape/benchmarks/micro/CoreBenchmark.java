@@ -101,7 +101,8 @@ public class CoreBenchmark {
 
     private void flushSingleVoter() {
         singleVoter.endOfBatch(nowNs, outputs[0]);
-        singleVoter.onDurable(singleVoterLog.termAt(singleVoterLog.lastIndex()), singleVoterLog.lastIndex(), nowNs, outputs[0]);
+        singleVoter.onDurable(
+                singleVoterLog.termAt(singleVoterLog.lastIndex()), singleVoterLog.lastIndex(), nowNs, outputs[0]);
         outputs[0].clear();
     }
 

@@ -41,8 +41,8 @@ public final class MicroBenchmarks {
      * @param out output file for JMH's JSON results
      */
     public static Report run(List<String> patterns, boolean quick, Path out) throws RunnerException, IOException {
-        Map<String, String> machine =
-                MachineInfo.describe(Files.createDirectories(out.toAbsolutePath().getParent()));
+        Map<String, String> machine = MachineInfo.describe(
+                Files.createDirectories(out.toAbsolutePath().getParent()));
         return report(measure(patterns, quick, out))
                 .metadata(machine)
                 .metadata("rounds", "the iterations of all forks; JMH's means and errors are in " + out);

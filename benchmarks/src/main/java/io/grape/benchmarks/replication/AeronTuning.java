@@ -19,7 +19,8 @@ final class AeronTuning {
     /** Returns the JVM options for a member or client with the given MTU in bytes. */
     static List<String> jvmOptions(int mtuLength) {
         String mtu = "-D" + Configuration.MTU_LENGTH_PROP_NAME + "=" + mtuLength;
-        return Stream.concat(ReplicationBenchmark.HEAP_OPTIONS.stream(), Stream.of(mtu)).toList();
+        return Stream.concat(ReplicationBenchmark.HEAP_OPTIONS.stream(), Stream.of(mtu))
+                .toList();
     }
 
     /** Returns a media driver context for Aeron Cluster with the same socket buffers and receiver window as Grape. */

@@ -1,8 +1,8 @@
 package io.grape.benchmarks.replication;
 
 import io.grape.benchmarks.cluster.ProcStat;
-import io.grape.benchmarks.replication.TrialResult.CpuUsage;
 import io.grape.benchmarks.replication.LoadGenerator.TrialStats;
+import io.grape.benchmarks.replication.TrialResult.CpuUsage;
 import io.grape.benchmarks.report.StealTime;
 import io.grape.transport.driver.IdleMode;
 import java.io.IOException;
@@ -29,7 +29,8 @@ final class ClientMain {
 
     public static void main(String[] arguments) {
         Workload workload = Workload.parse(Arrays.asList(arguments).subList(3, arguments.length));
-        LoadGenerator generator = new LoadGenerator(IdleMode.of(workload.idleStrategy()).newStrategy());
+        LoadGenerator generator =
+                new LoadGenerator(IdleMode.of(workload.idleStrategy()).newStrategy());
         long[] processIds = LongStream.concat(
                         LongStream.of(ProcessHandle.current().pid()),
                         Stream.of(arguments[2].split(",", -1)).mapToLong(Long::parseLong))
@@ -44,10 +45,17 @@ final class ClientMain {
      *
      * @param cpuTime cumulative CPU seconds of the members and the client
      */
-    static void run(Workload workload, LoadGenerator generator, LogClient client, DoubleSupplier cpuTime, Consumer<String> lines) {
+    static void run(
+            Workload workload,
+            LoadGenerator generator,
+            LogClient client,
+            DoubleSupplier cpuTime,
+            Consumer<String> lines) {
         // Prepare every entry size up front: a new request type after the warm-up would cause deoptimization.
         workload.entrySizes().forEach(client::setEntryBytes);
-        for (double remainingSeconds = workload.warmUpSeconds(); remainingSeconds > 0; remainingSeconds -= WARM_UP_PASS_SECONDS) {
+        for (double remainingSeconds = workload.warmUpSeconds();
+                remainingSeconds > 0;
+                remainingSeconds -= WARM_UP_PASS_SECONDS) {
             warmUpPass(workload, generator, client, Math.min(remainingSeconds, WARM_UP_PASS_SECONDS));
         }
         for (int size : workload.entrySizes()) {
@@ -57,13 +65,15 @@ final class ClientMain {
                 double cpuBefore = cpuTime.getAsDouble();
                 StealTime before = StealTime.now();
                 TrialStats stats = runTrial(generator, client, level, saturation, workload.seconds());
-                CpuUsage cpuUsage = new CpuUsage(
-                        StealTime.now().percentSince(before), cpuTime.getAsDouble() - cpuBefore);
+                CpuUsage cpuUsage =
+                        new CpuUsage(StealTime.now().percentSince(before), cpuTime.getAsDouble() - cpuBefore);
                 saturation = updateSaturation(saturation, level, stats);
-                lines.accept(new TrialResult(size, level, stats.perSecond(), stats.failed(), cpuUsage, stats.latencyNs())
-                        .format());
+                lines.accept(
+                        new TrialResult(size, level, stats.perSecond(), stats.failed(), cpuUsage, stats.latencyNs())
+                                .format());
                 if (stats.failed() > 0) {
-                    lines.accept(stats.failed() + " entries of " + size + " B failed at " + level.label() + "; last error: " + stats.lastError());
+                    lines.accept(stats.failed() + " entries of " + size + " B failed at " + level.label()
+                            + "; last error: " + stats.lastError());
                 }
             }
         }
@@ -77,7 +87,8 @@ final class ClientMain {
         double phaseSeconds = seconds / 2 / workload.entrySizes().size();
         for (int size : workload.entrySizes()) {
             client.setEntryBytes(size);
-            generator.runClosedLoop(client, workload.windows().stream().reduce(WARM_UP_WINDOW, Math::max), phaseSeconds);
+            generator.runClosedLoop(
+                    client, workload.windows().stream().reduce(WARM_UP_WINDOW, Math::max), phaseSeconds);
             double saturation = 0;
             for (LoadLevel level : workload.levels()) {
                 TrialStats stats = runTrial(
@@ -91,11 +102,13 @@ final class ClientMain {
         }
     }
 
-    private static TrialStats runTrial(LoadGenerator generator, LogClient client, LoadLevel level, double saturation, double seconds) {
+    private static TrialStats runTrial(
+            LoadGenerator generator, LogClient client, LoadLevel level, double saturation, double seconds) {
         return switch (level.kind()) {
             case RATE -> generator.runOpenLoop(client, level.amount(), seconds);
             case WINDOW -> generator.runClosedLoop(client, level.amount(), seconds);
-            case SATURATION_PERCENT -> generator.runOpenLoop(client, (int) Math.max(1, saturation * level.amount() / 100), seconds);
+            case SATURATION_PERCENT ->
+                generator.runOpenLoop(client, (int) Math.max(1, saturation * level.amount() / 100), seconds);
         };
     }
 
@@ -106,7 +119,8 @@ final class ClientMain {
 
     private static LogClient connect(String[] arguments, Workload workload, LoadGenerator generator) {
         return switch (arguments[0]) {
-            case GrapeSystem.NAME -> new GrapeLogClient(List.of(arguments[1].split(",", -1)), workload.idleStrategy(), generator);
+            case GrapeSystem.NAME ->
+                new GrapeLogClient(List.of(arguments[1].split(",", -1)), workload.idleStrategy(), generator);
             case AeronSystem.NAME -> new AeronLogClient(arguments[1], workload.idleStrategy(), generator);
             default -> newLibraryClient(RaftLibrary.forOption(arguments[0]).orElseThrow(), arguments[1], generator);
         };

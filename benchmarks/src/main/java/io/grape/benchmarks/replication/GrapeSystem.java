@@ -37,7 +37,11 @@ final class GrapeSystem implements SystemUnderTest {
 
         @Override
         public SystemUnderTest start(Path directory) throws IOException {
-            ClusterSpec spec = new ClusterSpec(ReplicationBenchmark.MEMBERS, directory, NodeLaunchCommand.of(AeronTuning.jvmOptions(mtuLength)), policy);
+            ClusterSpec spec = new ClusterSpec(
+                    ReplicationBenchmark.MEMBERS,
+                    directory,
+                    NodeLaunchCommand.of(AeronTuning.jvmOptions(mtuLength)),
+                    policy);
             LocalCluster cluster = LocalCluster.create(spec, false);
             for (int node = 1; node <= ReplicationBenchmark.MEMBERS; node++) {
                 Path file = directory.resolve("node-" + node).resolve("node.yaml");

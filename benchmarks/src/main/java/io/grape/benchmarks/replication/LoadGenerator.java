@@ -100,7 +100,10 @@ final class LoadGenerator implements LogClient.CommitListener {
                 TrialStats partial = finishTrial(client, startNs);
                 long unsent = count - i;
                 return new TrialStats(
-                        partial.latencyNs(), partial.perSecond(), partial.failed() + unsent, unsent + " entries were never sent");
+                        partial.latencyNs(),
+                        partial.perSecond(),
+                        partial.failed() + unsent,
+                        unsent + " entries were never sent");
             }
         }
         return finishTrial(client, startNs);

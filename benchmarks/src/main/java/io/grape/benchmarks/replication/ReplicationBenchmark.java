@@ -33,6 +33,7 @@ public final class ReplicationBenchmark {
 
     /** All members use the same small heap, because bulk data is stored off-heap. */
     static final List<String> HEAP_OPTIONS = List.of("-Xms192m", "-Xmn128m", "-Xmx512m", "-XX:+UseSerialGC");
+
     private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(2);
     private static final double[] PERCENTILES = {0, 25, 50, 75, 90, 95, 99, 99.5, 99.9, 99.95, 99.99};
     private static final List<Column> COLUMNS = List.of(
@@ -76,7 +77,8 @@ public final class ReplicationBenchmark {
      * @throws IOException if a process fails; the message includes its last output
      */
     public static Map<String, Report> run(
-            Path directory, String policy, List<String> baselines, int groups, Workload workload, int rounds) throws IOException {
+            Path directory, String policy, List<String> baselines, int groups, Workload workload, int rounds)
+            throws IOException {
         List<SystemUnderTest.Launcher> systems = new ArrayList<>();
         systems.add(new GrapeSystem.GrapeLauncher(policy, workload.idleStrategy(), workload.mtuLength(), groups));
         boolean sync = policy.equals("force");
@@ -97,13 +99,15 @@ public final class ReplicationBenchmark {
         return reports;
     }
 
-    private static SystemUnderTest.Launcher baselineLauncher(String name, boolean sync, Workload workload, Path directory) throws IOException {
+    private static SystemUnderTest.Launcher baselineLauncher(
+            String name, boolean sync, Workload workload, Path directory) throws IOException {
         if (name.equals(AeronSystem.NAME)) {
             return new AeronSystem.AeronLauncher(sync ? 1 : 0, workload.idleStrategy(), workload.mtuLength());
         }
         RaftLibrary library = RaftLibrary.forOption(name)
                 .orElseThrow(() -> new IOException("unknown system '" + name + "'; expected one of " + BASELINES));
-        return new RaftLibrarySystem.LibraryLauncher(library, sync, directory.resolveSibling("peer-" + library.directory()));
+        return new RaftLibrarySystem.LibraryLauncher(
+                library, sync, directory.resolveSibling("peer-" + library.directory()));
     }
 
     private static Map<String, String> machine(Path directory) throws IOException {
@@ -127,7 +131,8 @@ public final class ReplicationBenchmark {
                 for (String line : client.outputLines()) {
                     TrialResult.parse(line)
                             .ifPresent(trial -> results.computeIfAbsent(
-                                            new Key(launcher, trial.entryBytes(), trial.level()), key -> new ArrayList<>())
+                                            new Key(launcher, trial.entryBytes(), trial.level()),
+                                            key -> new ArrayList<>())
                                     .add(trial));
                 }
             }
@@ -142,21 +147,27 @@ public final class ReplicationBenchmark {
                 .metadata("idle strategy", workload.idleStrategy() + ", for both members and clients")
                 .metadata(
                         "datagrams",
-                        "up to " + workload.mtuLength() + " B for Grape and Aeron Cluster, with the same socket buffers and window")
+                        "up to " + workload.mtuLength()
+                                + " B for Grape and Aeron Cluster, with the same socket buffers and window")
                 .metadata("rates", "open loop; latency measured from the scheduled send time")
                 .metadata("windows", "closed loop; number of entries in flight")
                 .metadata(
                         "saturation",
                         "a system's highest closed-loop throughput in the round; percentages of it run open loop")
-                .metadata("rounds", rounds + " interleaved, " + workload.seconds() + " s per trial, new processes in each round")
+                .metadata(
+                        "rounds",
+                        rounds + " interleaved, " + workload.seconds() + " s per trial, new processes in each round")
                 .metadata("Grape groups", groups == 0 ? "one per node" : Integer.toString(groups))
                 .metadata(
                         "ours",
                         "upsert of one vector of the entry size, acknowledged after commit and apply; no indexing")
-                .metadata("Aeron Cluster", "message of the entry size, acknowledged with 8 bytes by the clustered service")
+                .metadata(
+                        "Aeron Cluster",
+                        "message of the entry size, acknowledged with 8 bytes by the clustered service")
                 .metadata(
                         "SOFAJRaft, Apache Ratis",
-                        "entry sent over the library's RPC, acknowledged by a no-op state machine;" + " default wait strategies")
+                        "entry sent over the library's RPC, acknowledged by a no-op state machine;"
+                                + " default wait strategies")
                 .metadata("processor time", "user and system time of the three members and the client")
                 .metadata("warm-up", workload.warmUpSeconds() + " s");
         List<LineChart.Series> latencies = new ArrayList<>();

@@ -16,7 +16,8 @@ import org.HdrHistogram.Histogram;
  * @param cpuUsage CPU usage during the trial
  * @param latencyNs latencies of the committed entries
  */
-record TrialResult(int entryBytes, LoadLevel level, double perSecond, long failed, CpuUsage cpuUsage, Histogram latencyNs) {
+record TrialResult(
+        int entryBytes, LoadLevel level, double perSecond, long failed, CpuUsage cpuUsage, Histogram latencyNs) {
     private static final String PREFIX = "CELL";
     private static final int FIELD_COUNT = 9;
 
@@ -67,9 +68,7 @@ record TrialResult(int entryBytes, LoadLevel level, double perSecond, long faile
                     new LoadLevel(LoadLevel.Kind.valueOf(fields[2]), Integer.parseInt(fields[3])),
                     Double.parseDouble(fields[4]),
                     Long.parseLong(fields[5]),
-                    new CpuUsage(
-                            Double.parseDouble(fields[6]),
-                            Double.parseDouble(fields[7])),
+                    new CpuUsage(Double.parseDouble(fields[6]), Double.parseDouble(fields[7])),
                     Histogram.decodeFromCompressedByteBuffer(
                             ByteBuffer.wrap(Base64.getDecoder().decode(fields[8])), 0)));
         } catch (DataFormatException ex) {

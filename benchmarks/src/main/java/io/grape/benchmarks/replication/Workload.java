@@ -38,7 +38,8 @@ public record Workload(
         windows = List.copyOf(windows);
         loadPercents = List.copyOf(loadPercents);
         if (windows.isEmpty() && !loadPercents.isEmpty()) {
-            throw new IllegalArgumentException("load percentages require at least one window to measure saturation throughput");
+            throw new IllegalArgumentException(
+                    "load percentages require at least one window to measure saturation throughput");
         }
     }
 

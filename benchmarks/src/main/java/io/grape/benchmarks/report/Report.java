@@ -57,8 +57,7 @@ public final class Report {
         }
     }
 
-    private record Row(String name, List<Double> values, List<List<Double>> rounds) {
-    }
+    private record Row(String name, List<Double> values, List<List<Double>> rounds) {}
 
     /**
      * Creates an empty report.
@@ -89,7 +88,8 @@ public final class Report {
     /** Adds a row. NaN denotes a missing value. */
     public void addRow(String name, double... values) {
         if (values.length != columns.size()) {
-            throw new IllegalArgumentException("row has " + values.length + " values for " + columns.size() + " columns");
+            throw new IllegalArgumentException(
+                    "row has " + values.length + " values for " + columns.size() + " columns");
         }
         rows.add(new Row(name, DoubleStream.of(values).boxed().toList(), List.of()));
     }
@@ -166,7 +166,11 @@ public final class Report {
             for (int i = 0; i < columns.size(); i++) {
                 line.append(' ')
                         .append(formatValue(row.values().get(i), columns.get(i)))
-                        .append(formatRange(row.rounds().isEmpty() ? List.of() : row.rounds().get(i), columns.get(i)))
+                        .append(formatRange(
+                                row.rounds().isEmpty()
+                                        ? List.of()
+                                        : row.rounds().get(i),
+                                columns.get(i)))
                         .append(" |");
             }
             out.println(line);
@@ -178,7 +182,8 @@ public final class Report {
     private static String formatRange(List<Double> rounds, Column column) {
         return rounds.size() < 2
                 ? ""
-                : " (" + formatValue(Collections.min(rounds), column) + "-" + formatValue(Collections.max(rounds), column) + ")";
+                : " (" + formatValue(Collections.min(rounds), column) + "-"
+                        + formatValue(Collections.max(rounds), column) + ")";
     }
 
     private static String formatValue(double value, Column column) {

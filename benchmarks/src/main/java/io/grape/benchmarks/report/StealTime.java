@@ -25,7 +25,9 @@ public record StealTime(long stealTicks, long totalTicks) {
     /** Reads the current counters. */
     public static StealTime now() {
         try {
-            return Files.isReadable(PROC_STAT) ? parse(Files.readAllLines(PROC_STAT).getFirst()) : new StealTime(0, 0);
+            return Files.isReadable(PROC_STAT)
+                    ? parse(Files.readAllLines(PROC_STAT).getFirst())
+                    : new StealTime(0, 0);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

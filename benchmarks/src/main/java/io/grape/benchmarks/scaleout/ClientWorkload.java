@@ -78,8 +78,7 @@ final class ClientWorkload {
     PhaseResult runUntil(BooleanSupplier shouldStop) {
         AtomicReference<Outcome> writeResult = new AtomicReference<>();
         AtomicBoolean stop = new AtomicBoolean();
-        Thread writer =
-                new Thread(() -> writeResult.set(writes.runUntil(stop::get)), "writes");
+        Thread writer = new Thread(() -> writeResult.set(writes.runUntil(stop::get)), "writes");
         writer.start();
         Outcome searchResult = searches.runUntil(shouldStop);
         stop.set(true);

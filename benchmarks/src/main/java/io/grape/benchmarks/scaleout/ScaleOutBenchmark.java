@@ -4,10 +4,10 @@ import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.BenchCluster.Config;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
-import io.grape.benchmarks.scaleout.ClientWorkload.PhaseResult;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
+import io.grape.benchmarks.scaleout.ClientWorkload.PhaseResult;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
@@ -103,7 +103,8 @@ public final class ScaleOutBenchmark {
                 .metadata(
                         "users",
                         "open loop, latency from the scheduled time; linearizable searches, k 10; single-point writes");
-        this.transferReport = new Report("Scaling from 3 nodes to 5 and back: data transferred", TRANSFER_COLUMNS).metadata(MachineInfo.describe(workDir));
+        this.transferReport = new Report("Scaling from 3 nodes to 5 and back: data transferred", TRANSFER_COLUMNS)
+                .metadata(MachineInfo.describe(workDir));
     }
 
     /**
@@ -134,8 +135,8 @@ public final class ScaleOutBenchmark {
         try (GrapeClient client = cluster.connect(Duration.ofMinutes(1));
                 GrapeClient adminClient = cluster.connect(Duration.ofMinutes(1))) {
             CollectionInfo collection = cluster.createCollection(client, "points", DIMENSION, Metric.EUCLIDEAN);
-            ClientWorkload workload =
-                    new ClientWorkload(client, collection, settings.points(), settings.searchesPerSecond(), settings.writesPerSecond());
+            ClientWorkload workload = new ClientWorkload(
+                    client, collection, settings.points(), settings.searchesPerSecond(), settings.writesPerSecond());
             BenchCluster.load(client, collection, settings.points(), workload::vector);
             cluster.awaitIndexed(TIMEOUT); // indexing would slow down the baseline phase
             var _ = transfers.poll();
@@ -178,7 +179,8 @@ public final class ScaleOutBenchmark {
     /** One step of a resize, reported as its own row. */
     private record Step(String name, Action action) {}
 
-    private void resize(String name, ClientWorkload workload, GrapeClient adminClient, List<Step> steps) throws IOException {
+    private void resize(String name, ClientWorkload workload, GrapeClient adminClient, List<Step> steps)
+            throws IOException {
         PhaseResult total = PhaseResult.EMPTY;
         for (Step step : steps) {
             PhaseResult phaseResult = runStep(step, workload, adminClient);
@@ -380,10 +382,12 @@ public final class ScaleOutBenchmark {
         clientReport.metadata("acknowledged writes lost", missing + " of " + ids.length);
         clientReport.metadata(
                 "final point count",
-                points + "; " + (settings.points() + ids.length) + " acknowledged (unacknowledged writes may also be present)");
+                points + "; " + (settings.points() + ids.length)
+                        + " acknowledged (unacknowledged writes may also be present)");
         if (missing > 0 || points < settings.points() + ids.length) {
             throw new GrapeException(
-                    ErrorCode.DATA_CORRUPT, missing + " acknowledged writes were lost; the collection has " + points + " points");
+                    ErrorCode.DATA_CORRUPT,
+                    missing + " acknowledged writes were lost; the collection has " + points + " points");
         }
     }
 }

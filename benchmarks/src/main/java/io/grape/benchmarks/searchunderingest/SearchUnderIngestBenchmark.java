@@ -73,7 +73,8 @@ public final class SearchUnderIngestBenchmark {
     }
 
     /** Search latencies and ingest rate during a phase, with the indexing backlog and recall at its end. */
-    private record PhaseResult(OpenLoopSearcher.Latencies searches, double pointsPerSecond, double unindexedRows, double recall) {
+    private record PhaseResult(
+            OpenLoopSearcher.Latencies searches, double pointsPerSecond, double unindexedRows, double recall) {
         /** Merges the search latencies and keeps the worse of each other value. */
         PhaseResult plus(PhaseResult other) {
             return new PhaseResult(
@@ -85,7 +86,8 @@ public final class SearchUnderIngestBenchmark {
     }
 
     /** Results of one round. Only the last round has a fully indexed phase. */
-    private record Round(int initialRows, PhaseResult idle, PhaseResult underIngest, Optional<PhaseResult> fullyIndexed) {}
+    private record Round(
+            int initialRows, PhaseResult idle, PhaseResult underIngest, Optional<PhaseResult> fullyIndexed) {}
 
     private SearchUnderIngestBenchmark(
             VectorSet set, Settings settings, VectorCollection collection, PointFeed feed, PrintWriter out) {
@@ -109,7 +111,8 @@ public final class SearchUnderIngestBenchmark {
         if (set.rows() - ingestRows < MIN_PRELOADED_ROWS) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    set.name() + " has " + set.rows() + " rows; ingesting " + ingestRows + " would leave fewer than " + MIN_PRELOADED_ROWS + " to preload; lower --seconds or --rate");
+                    set.name() + " has " + set.rows() + " rows; ingesting " + ingestRows + " would leave fewer than "
+                            + MIN_PRELOADED_ROWS + " to preload; lower --seconds or --rate");
         }
         List<Round> rounds = new ArrayList<>();
         do {
@@ -118,7 +121,8 @@ public final class SearchUnderIngestBenchmark {
         return withRows(newReport(set, settings, directory, rounds.getLast()), settings, rounds);
     }
 
-    private static Round runRound(VectorSet set, Path directory, Settings settings, int preloadedRows, int round, PrintWriter out)
+    private static Round runRound(
+            VectorSet set, Path directory, Settings settings, int preloadedRows, int round, PrintWriter out)
             throws IOException {
         Directories.deleteRecursively(directory);
         VectorParams params = new VectorParams(set.dimension(), set.isAngular() ? Metric.COSINE : Metric.EUCLIDEAN);
@@ -148,15 +152,17 @@ public final class SearchUnderIngestBenchmark {
             double idleRecall = schedule.recall();
             OpenLoopSearcher.Latencies idle = schedule.run(settings.searchesPerSecond(), settings.seconds());
             int initialRows = feed.addedCount();
-            OpenLoopSearcher.Latencies underIngest =
-                    settings.syncsInRound(round) ? searchDuringIngestAndSync(schedule) : searchDuringIngest(schedule, settings.seconds());
+            OpenLoopSearcher.Latencies underIngest = settings.syncsInRound(round)
+                    ? searchDuringIngestAndSync(schedule)
+                    : searchDuringIngest(schedule, settings.seconds());
             double rate = (feed.addedCount() - initialRows) / settings.seconds();
-            PhaseResult ingestPhase = new PhaseResult(underIngest, rate, (double) collection.backlogRows(), schedule.recall());
+            PhaseResult ingestPhase =
+                    new PhaseResult(underIngest, rate, (double) collection.backlogRows(), schedule.recall());
             Optional<PhaseResult> after = Optional.empty();
             if (round + 1 >= settings.rounds()) {
                 awaitIndexed(indexer);
-                after = Optional.of(
-                        new PhaseResult(schedule.run(settings.searchesPerSecond(), settings.seconds()), 0, 0, schedule.recall()));
+                after = Optional.of(new PhaseResult(
+                        schedule.run(settings.searchesPerSecond(), settings.seconds()), 0, 0, schedule.recall()));
             }
             return new Round(initialRows, new PhaseResult(idle, 0, 0, idleRecall), ingestPhase, after);
         }
@@ -166,7 +172,8 @@ public final class SearchUnderIngestBenchmark {
     private OpenLoopSearcher.Latencies searchDuringIngest(OpenLoopSearcher schedule, double seconds) {
         // Cap the row count even if the searches overrun, because the next phase needs the remaining rows.
         int count = Math.min(set.rows(), feed.addedCount() + (int) (settings.pointsPerSecond() * seconds));
-        try (BackgroundTask writer = BackgroundTask.run("ingest", stopSignal -> feed.addAtRate(settings.pointsPerSecond(), count, stopSignal))) {
+        try (BackgroundTask writer = BackgroundTask.run(
+                "ingest", stopSignal -> feed.addAtRate(settings.pointsPerSecond(), count, stopSignal))) {
             OpenLoopSearcher.Latencies result = schedule.run(settings.searchesPerSecond(), seconds);
             writer.throwIfFailed();
             return result;
@@ -176,9 +183,7 @@ public final class SearchUnderIngestBenchmark {
     private OpenLoopSearcher.Latencies searchDuringIngestAndSync(OpenLoopSearcher schedule) {
         CompletableFuture<Void> syncFuture = CompletableFuture.runAsync(
                 this::syncFiles,
-                CompletableFuture.delayedExecutor(
-                        (long) (settings.seconds() * 1_000 / 2),
-                        TimeUnit.MILLISECONDS));
+                CompletableFuture.delayedExecutor((long) (settings.seconds() * 1_000 / 2), TimeUnit.MILLISECONDS));
         OpenLoopSearcher.Latencies result = searchDuringIngest(schedule, settings.seconds());
         syncFuture.join();
         return result;
@@ -221,11 +226,16 @@ public final class SearchUnderIngestBenchmark {
     }
 
     private static Report withRows(Report report, Settings settings, List<Round> rounds) {
-        PhaseResult idle = rounds.stream().map(Round::idle).reduce(PhaseResult::plus).orElseThrow();
-        PhaseResult underIngest = rounds.stream().map(Round::underIngest).reduce(PhaseResult::plus).orElseThrow();
+        PhaseResult idle =
+                rounds.stream().map(Round::idle).reduce(PhaseResult::plus).orElseThrow();
+        PhaseResult underIngest = rounds.stream()
+                .map(Round::underIngest)
+                .reduce(PhaseResult::plus)
+                .orElseThrow();
         report.addRow("idle", rowValues(idle, idle));
         report.addRow("during ingest", rowValues(underIngest, idle));
-        report.addRow("idle, fully indexed", rowValues(rounds.getLast().fullyIndexed().orElseThrow(), idle));
+        report.addRow(
+                "idle, fully indexed", rowValues(rounds.getLast().fullyIndexed().orElseThrow(), idle));
         for (int i = 0; rounds.size() > 1 && i < rounds.size(); i++) {
             Round round = rounds.get(i);
             report.addRow(
@@ -265,7 +275,9 @@ public final class SearchUnderIngestBenchmark {
                                 Column.higherIsBetter("recall@10 at the end", 3)))
                 .metadata(MachineInfo.describe(directory.toAbsolutePath().getParent()))
                 .metadata("vectors", last.initialRows() + " before ingest, " + set.dimension() + " dimensions")
-                .metadata("searches", settings.searchesPerSecond() + " per second from one thread; latency from the scheduled time")
+                .metadata(
+                        "searches",
+                        settings.searchesPerSecond() + " per second from one thread; latency from the scheduled time")
                 .metadata("beam", Integer.toString(settings.ef()))
                 .metadata("rounds", Integer.toString(settings.rounds()))
                 .metadata("threads", "one busy-spinning searcher, one writer, one indexer");

@@ -176,26 +176,27 @@ public final class SnapshotInstallBenchmark {
         measureDrop(report, collection, leader);
         return report.metadata(MachineInfo.describe(workDir))
                 .metadata("nodes", NODES + " processes on this machine, sync policy force")
-                .metadata("writes", settings.writesPerSecond() + "/s, open loop, one point with " + DIMENSION + " dimensions each")
+                .metadata(
+                        "writes",
+                        settings.writesPerSecond() + "/s, open loop, one point with " + DIMENSION + " dimensions each")
                 .metadata(
                         "points",
-                        DIMENSION + " dimensions and " + settings.payloadBytes() + " bytes of payload, all indexed" + " before the follower rejoins")
+                        DIMENSION + " dimensions and " + settings.payloadBytes() + " bytes of payload, all indexed"
+                                + " before the follower rejoins")
                 .metadata("checkpoints", "every " + settings.checkpointEntries() + " entries")
                 .metadata(
                         "snapshot",
                         format(transfer.mib(), "MiB") + " in " + format(transfer.seconds(), "s") + ", limit "
                                 + settings.sendMibPerSecond() + " MiB/s")
-                .metadata(
-                        "install",
-                        format(transfer.mib() / transfer.seconds(), "MiB/s"))
+                .metadata("install", format(transfer.mib() / transfer.seconds(), "MiB/s"))
                 .metadata("p99 during / before", format(during.percentileMs(99) / before.percentileMs(99), ""))
                 .metadata("p99 after / before", format(later.percentileMs(99) / before.percentileMs(99), ""));
     }
 
     /** Measures writes while the leader's checkpoint is copied to the disk that the nodes use. */
     private void measureBackup(Report report, OpenLoop writes, int leader, Path target) {
-        CompletableFuture<?> backup =
-                CompletableFuture.runAsync(() -> LocalBackup.copy(cluster.dataDirectory(leader), target, null, ClusterState::decodeShardTable));
+        CompletableFuture<?> backup = CompletableFuture.runAsync(
+                () -> LocalBackup.copy(cluster.dataDirectory(leader), target, null, ClusterState::decodeShardTable));
         measurePhase(report, "while a backup is taken", leader, () -> writes.runUntil(backup::isDone));
         backup.join();
     }
@@ -305,7 +306,8 @@ public final class SnapshotInstallBenchmark {
                     nextPollNs = nowNs + 100_000_000;
                     seen = findTransfer(follower) != null;
                     if (nowNs - deadlineNs > 0) {
-                        throw new IllegalStateException("timed out waiting for node " + follower + " to install a snapshot; see its log");
+                        throw new IllegalStateException(
+                                "timed out waiting for node " + follower + " to install a snapshot; see its log");
                     }
                 }
                 return seen;

@@ -70,8 +70,8 @@ enum Resource {
     /** Returns a description of the growth limit for reports. */
     static String describeRule() {
         StringBuilder text = new StringBuilder(300);
-        text.append(
-                "after discarding the first quarter of the samples, the median of the last third may exceed" + " the median of the first third by at most 10% plus");
+        text.append("after discarding the first quarter of the samples, the median of the last third may exceed"
+                + " the median of the first third by at most 10% plus");
         for (Resource resource : values()) {
             text.append(String.format(Locale.ROOT, " %.0f (%s)", resource.allowance, resource.label));
         }

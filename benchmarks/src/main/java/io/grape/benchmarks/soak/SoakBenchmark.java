@@ -55,8 +55,8 @@ public final class SoakBenchmark {
         /** Validates the duration and the sample count. */
         public Settings {
             if (samples < Resource.MIN_SAMPLES || minutes <= 0) {
-                throw new IllegalArgumentException(
-                        "a soak test requires a positive duration and at least " + Resource.MIN_SAMPLES + " samples, but got minutes=" + minutes + " samples=" + samples);
+                throw new IllegalArgumentException("a soak test requires a positive duration and at least "
+                        + Resource.MIN_SAMPLES + " samples, but got minutes=" + minutes + " samples=" + samples);
             }
         }
     }
@@ -158,16 +158,22 @@ public final class SoakBenchmark {
     }
 
     private static void parkUntil(long deadlineNs) {
-        for (long remainingNs = deadlineNs - System.nanoTime(); remainingNs > 0; remainingNs = deadlineNs - System.nanoTime()) {
+        for (long remainingNs = deadlineNs - System.nanoTime();
+                remainingNs > 0;
+                remainingNs = deadlineNs - System.nanoTime()) {
             LockSupport.parkNanos(remainingNs);
         }
     }
 
-    private static Result evaluate(List<List<ResourceSample>> samples, SoakLoad load, Path runDirectory, Settings settings)
+    private static Result evaluate(
+            List<List<ResourceSample>> samples, SoakLoad load, Path runDirectory, Settings settings)
             throws IOException {
         Report report = new Report("Soak", COLUMNS)
                 .metadata(MachineInfo.describe(runDirectory))
-                .metadata("load", settings.minutes() + " minutes on " + NODES + " processes, policy force: " + load.operationSummary())
+                .metadata(
+                        "load",
+                        settings.minutes() + " minutes on " + NODES + " processes, policy force: "
+                                + load.operationSummary())
                 .metadata("expected errors", load.errorSummary(true))
                 .metadata("unexpected errors", load.errorSummary(false))
                 .metadata("flat", Resource.describeRule());
@@ -177,8 +183,10 @@ public final class SoakBenchmark {
             for (int node = 0; node < samples.size(); node++) {
                 List<ResourceSample> nodeSamples = samples.get(node);
                 Resource.Trend trend = resource.evaluate(nodeSamples);
-                double[] values =
-                        nodeSamples.stream().mapToDouble(resource::usage).sorted().toArray();
+                double[] values = nodeSamples.stream()
+                        .mapToDouble(resource::usage)
+                        .sorted()
+                        .toArray();
                 report.addRow(
                         resource.label() + ", node " + (node + 1),
                         trend.earlyMedian(),

@@ -205,7 +205,10 @@ final class SoakLoad implements AutoCloseable {
             }
             default -> {
                 collectionClient.searchBatch(
-                        new float[][] {randomVector(random), randomVector(random)}, K, SearchOptions.DEFAULT, Consistency.LOCAL);
+                        new float[][] {randomVector(random), randomVector(random)},
+                        K,
+                        SearchOptions.DEFAULT,
+                        Consistency.LOCAL);
                 yield "batch search";
             }
         };

@@ -138,7 +138,8 @@ final class PostgresStore implements VectorStore {
 
     @Override
     public String settings() {
-        return version + ", one server, fsync and synchronous_commit on, shared_buffers 2 GB, HNSW m 16," + " ef_construction 64, built after the initial load, one transaction per batch";
+        return version + ", one server, fsync and synchronous_commit on, shared_buffers 2 GB, HNSW m 16,"
+                + " ef_construction 64, built after the initial load, one transaction per batch";
     }
 
     @Override

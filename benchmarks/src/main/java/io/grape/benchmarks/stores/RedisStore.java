@@ -66,7 +66,8 @@ final class RedisStore implements VectorStore {
 
     @Override
     public String settings() {
-        return "Redis " + version + ", one server, appendfsync always, default index (int8, M 16, EF 200)," + " one pipeline per batch";
+        return "Redis " + version + ", one server, appendfsync always, default index (int8, M 16, EF 200),"
+                + " one pipeline per batch";
     }
 
     @Override
@@ -107,8 +108,8 @@ final class RedisStore implements VectorStore {
 
         @Override
         public int search(float[] query, int ef, int[] resultIds) {
-            List<String> nearest =
-                    jedis.vsim(KEY, query, new VSimParams().count(resultIds.length).ef(ef));
+            List<String> nearest = jedis.vsim(
+                    KEY, query, new VSimParams().count(resultIds.length).ef(ef));
             for (int i = 0; i < nearest.size(); i++) {
                 resultIds[i] = Integer.parseInt(nearest.get(i));
             }

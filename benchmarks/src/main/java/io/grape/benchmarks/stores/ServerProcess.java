@@ -79,7 +79,8 @@ final class ServerProcess implements AutoCloseable {
 
     private IOException failure(List<String> command) throws IOException {
         List<String> lines = Files.readAllLines(log);
-        return new IOException(command.getFirst() + " failed or timed out; last output:\n" + String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size())));
+        return new IOException(command.getFirst() + " failed or timed out; last output:\n"
+                + String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size())));
     }
 
     long pid() {

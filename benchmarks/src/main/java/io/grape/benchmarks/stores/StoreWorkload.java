@@ -104,7 +104,9 @@ final class StoreWorkload implements AutoCloseable {
     private void write(Session session, AtomicLong next, LongPredicate shouldStop) throws IOException {
         while (!shouldStop.test(next.get())) {
             long firstId = next.getAndAdd(BATCH_SIZE);
-            long end = firstId < corpus.rowCount() ? Math.min(firstId + BATCH_SIZE, corpus.rowCount()) : firstId + BATCH_SIZE;
+            long end = firstId < corpus.rowCount()
+                    ? Math.min(firstId + BATCH_SIZE, corpus.rowCount())
+                    : firstId + BATCH_SIZE;
             float[][] vectors = new float[(int) (end - firstId)][corpus.set().dimension()];
             for (int i = 0; i < vectors.length; i++) {
                 corpus.read((int) ((firstId + i) % corpus.rowCount()), vectors[i]);

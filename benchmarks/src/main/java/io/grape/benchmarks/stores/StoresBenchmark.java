@@ -75,13 +75,19 @@ public final class StoresBenchmark {
                         "Vector stores, " + set.name() + ", " + set.rows() + " points, dimension " + set.dimension(),
                         COLUMNS)
                 .metadata(MachineInfo.describe(workDir))
-                .metadata("durability", "writes wait for fsync; Grape with " + REPLICAS + " replicas waits for fsync on two nodes")
+                .metadata(
+                        "durability",
+                        "writes wait for fsync; Grape with " + REPLICAS + " replicas waits for fsync on two nodes")
                 .metadata(
                         "writes",
-                        StoreWorkload.WRITERS + " sessions, batches of " + StoreWorkload.BATCH_SIZE + ", closed loop; paced: " + THROTTLED_POINTS_PER_SECOND + " points per second from one session")
+                        StoreWorkload.WRITERS + " sessions, batches of " + StoreWorkload.BATCH_SIZE
+                                + ", closed loop; paced: " + THROTTLED_POINTS_PER_SECOND
+                                + " points per second from one session")
                 .metadata(
                         "searches",
-                        "k " + StoreWorkload.K + "; throughput with " + settings.inFlight() + " in flight; open-loop latency at " + settings.rate() + " per second with no writes, paced writes and bulk writes")
+                        "k " + StoreWorkload.K + "; throughput with " + settings.inFlight()
+                                + " in flight; open-loop latency at " + settings.rate()
+                                + " per second with no writes, paced writes and bulk writes")
                 .metadata(
                         "width",
                         "smallest ef that reaches recall " + settings.targetRecall() + "; Grape uses its default");
@@ -147,7 +153,8 @@ public final class StoresBenchmark {
             workload.searchOpenLoop(settings.rate(), settings.seconds() / 4); // let the store settle
             MixedResult idle = searchDuringWrites(workload, shouldStop -> 0);
             printProgress(store.name() + ": searching during writes");
-            MixedResult throttled = searchDuringWrites(workload, shouldStop -> workload.load(THROTTLED_POINTS_PER_SECOND, shouldStop));
+            MixedResult throttled =
+                    searchDuringWrites(workload, shouldStop -> workload.load(THROTTLED_POINTS_PER_SECOND, shouldStop));
             MixedResult bulk = searchDuringWrites(workload, workload::load);
             report.addRow(
                     store.name(),

@@ -13,7 +13,14 @@ import java.util.Optional;
  * @param failed number of failed searches
  * @param recallOrSegments recall for a search result, or segment count for an ingest result
  */
-record LuceneResult(String operation, double perSecond, double p50Ms, double p99Ms, double p999Ms, long failed, double recallOrSegments) {
+record LuceneResult(
+        String operation,
+        double perSecond,
+        double p50Ms,
+        double p99Ms,
+        double p999Ms,
+        long failed,
+        double recallOrSegments) {
     private static final String PREFIX = "LUCENE";
     private static final int FIELD_COUNT = 8;
 

@@ -94,11 +94,13 @@ final class LuceneStore implements AutoCloseable {
     /** Searches, resolves the hits to point ids and returns their number. */
     int search(float[] query, int ef, int[] resultIds) throws IOException {
         IndexSearcher current = requireSearcher();
-        ScoreDoc[] nearest = current.search(new KnnFloatVectorQuery(VECTOR_FIELD, query, ef), resultIds.length).scoreDocs;
+        ScoreDoc[] nearest =
+                current.search(new KnnFloatVectorQuery(VECTOR_FIELD, query, ef), resultIds.length).scoreDocs;
         for (int i = 0; i < nearest.length; i++) {
             LeafReaderContext leaf = current.getIndexReader()
                     .leaves()
-                    .get(ReaderUtil.subIndex(nearest[i].doc, current.getIndexReader().leaves()));
+                    .get(ReaderUtil.subIndex(
+                            nearest[i].doc, current.getIndexReader().leaves()));
             NumericDocValues ids = leaf.reader().getNumericDocValues(NUMERIC_ID_FIELD);
             int leafDoc = nearest[i].doc - leaf.docBase;
             if (ids == null || !ids.advanceExact(leafDoc)) {

@@ -84,11 +84,13 @@ public final class SystemBenchmark {
                         "End to end, " + set.name() + ", " + set.rows() + " points, dimension " + set.dimension(),
                         COLUMNS)
                 .metadata(MachineInfo.describe(workDir))
-                .metadata("ours", "3 processes on this machine, sync policy force, one group per node, heap 512 MiB each")
+                .metadata(
+                        "ours", "3 processes on this machine, sync policy force, one group per node, heap 512 MiB each")
                 .metadata("ingestion", "batches of 128 points, 32 in flight, acknowledged after fsync on a majority")
                 .metadata(
                         "searches",
-                        "k " + ClusterWorkload.K + ", " + settings.inFlight() + " in flight, closed loop, " + settings.seconds() + " s each, default ef");
+                        "k " + ClusterWorkload.K + ", " + settings.inFlight() + " in flight, closed loop, "
+                                + settings.seconds() + " s each, default ef");
         if (settings.lucene()) {
             measureLucene(workDir, report);
         }
@@ -173,7 +175,8 @@ public final class SystemBenchmark {
                     if (result.operation().equals("ingest")) {
                         report.metadata(
                                 "Lucene",
-                                "10.6, HNSW M 16, efConstruction 100, updates by id from one thread, one final commit, " + (int) result.recallOrSegments() + " segments, heap 2 GiB");
+                                "10.6, HNSW M 16, efConstruction 100, updates by id from one thread, one final commit, "
+                                        + (int) result.recallOrSegments() + " segments, heap 2 GiB");
                         addIngestRow(
                                 report,
                                 "Lucene, ingestion, x1, one commit",

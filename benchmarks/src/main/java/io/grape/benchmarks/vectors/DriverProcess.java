@@ -116,7 +116,8 @@ final class DriverProcess implements AutoCloseable {
             }
             skippedLines.add(line);
         }
-        throw new IOException("the " + engine.label() + " driver exited unexpectedly; see " + engine.directory(set).resolve("driver.log") + "; output: " + skippedLines);
+        throw new IOException("the " + engine.label() + " driver exited unexpectedly; see "
+                + engine.directory(set).resolve("driver.log") + "; output: " + skippedLines);
     }
 
     @Override

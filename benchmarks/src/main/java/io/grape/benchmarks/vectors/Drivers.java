@@ -42,7 +42,8 @@ final class Drivers {
                 case "lucene", "jvector" -> javaCommand(baseline);
                 case "hnswlib" -> hnswlibCommand();
                 case "usearch" -> usearchCommand();
-                default -> throw new IllegalArgumentException("unknown engine " + baseline + "; expected one of " + BASELINES);
+                default ->
+                    throw new IllegalArgumentException("unknown engine " + baseline + "; expected one of " + BASELINES);
             };
             if (!driver.isEmpty()) {
                 engines.add(new IndexEngine(baseline, baseline, 1, driver));

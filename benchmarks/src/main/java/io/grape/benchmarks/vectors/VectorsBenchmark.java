@@ -32,7 +32,8 @@ public final class VectorsBenchmark {
      * @param home repository root, used to locate driver sources and downloaded data
      * @param workDir directory for prepared datasets and indexes
      */
-    public record Plan(String set, int maxRows, List<String> baselines, Phase phase, Path home, Path workDir, boolean quick) {}
+    public record Plan(
+            String set, int maxRows, List<String> baselines, Phase phase, Path home, Path workDir, boolean quick) {}
 
     /**
      * Runs the benchmark.
@@ -42,7 +43,8 @@ public final class VectorsBenchmark {
      */
     public static Optional<VectorsResult> run(Plan plan, PrintWriter out) throws IOException {
         Files.createDirectories(plan.workDir());
-        VectorSet set = VectorSets.prepare(plan.set(), plan.home().resolve("data/full"), plan.workDir(), plan.maxRows());
+        VectorSet set =
+                VectorSets.prepare(plan.set(), plan.home().resolve("data/full"), plan.workDir(), plan.maxRows());
         List<IndexEngine> engines = new Drivers(plan.home(), plan.workDir(), out).find(plan.baselines());
         VectorsComparison comparison = new VectorsComparison(set, engines, out, plan.quick());
         if (plan.phase() != Phase.SEARCH) {

@@ -128,7 +128,9 @@ public final class VectorsComparison {
                     lastEfIndex[i] = efIndex;
                 }
             }
-            for (int efIndex = 0; System.nanoTime() - start < warmUpNs; efIndex = efIndex == lastEfIndex[i] ? 0 : efIndex + 1) {
+            for (int efIndex = 0;
+                    System.nanoTime() - start < warmUpNs;
+                    efIndex = efIndex == lastEfIndex[i] ? 0 : efIndex + 1) {
                 drivers.get(i).search(efValues[efIndex]);
             }
         }

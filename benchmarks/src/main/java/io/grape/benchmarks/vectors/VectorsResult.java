@@ -40,7 +40,8 @@ public record VectorsResult(
                 .metadata(MachineInfo.describe(set.directory()))
                 .metadata(
                         "vectors",
-                        set.rows() + " with " + set.dimension() + " dimensions, " + set.metric().name().toLowerCase(Locale.ROOT))
+                        set.rows() + " with " + set.dimension() + " dimensions, "
+                                + set.metric().name().toLowerCase(Locale.ROOT))
                 .metadata("queries", set.queries() + " held out, run sequentially on one thread, k 10");
     }
 

@@ -67,7 +67,8 @@ class FaultScheduleTest {
     void networkFaultsAreUnavailableOnLoopback() {
         RandomGenerator random = new SplittableRandom(6);
 
-        assertThat(Stream.generate(new FaultSchedule(random, List.of(), false)::next).limit(100))
+        assertThat(Stream.generate(new FaultSchedule(random, List.of(), false)::next)
+                        .limit(100))
                 .noneMatch(event -> event.kind().needsNetwork());
         assertThatThrownBy(() -> new FaultSchedule(random, List.of("partition"), false))
                 .hasMessageContaining("loopback");

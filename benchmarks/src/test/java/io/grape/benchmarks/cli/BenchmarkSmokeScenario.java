@@ -32,7 +32,8 @@ class BenchmarkSmokeScenario {
 
     @ConcurrentTest
     void scaleOutMigratesShardsWithoutDataLoss() throws Exception {
-        CommandResult result = bench("scale-out --points 500 --shards 16 --searches 10 --writes 10 --seconds 0.5 --dir DIR");
+        CommandResult result =
+                bench("scale-out --points 500 --shards 16 --searches 10 --writes 10 --seconds 0.5 --dir DIR");
 
         assertThat(result.tableValue("shard rebalance", "shards sealed")).isPositive();
         assertThat(result.output()).containsPattern("writes lost\\W+0 of [1-9]");
@@ -70,7 +71,8 @@ class BenchmarkSmokeScenario {
 
     @ConcurrentTest
     void pausedFollowerInstallsSnapshot() throws Exception {
-        CommandResult result = bench("snapshot-install --size-mib 4 --payload-bytes 16000 --rate 50 --seconds 0.5 --dir DIR");
+        CommandResult result =
+                bench("snapshot-install --size-mib 4 --payload-bytes 16000 --rate 50 --seconds 0.5 --dir DIR");
 
         assertThat(result.output()).containsPattern("snapshot\\W+[1-9][0-9.]* MiB in");
     }
@@ -109,7 +111,8 @@ class BenchmarkSmokeScenario {
     /** Resource usage may still be growing in such a short run, so either result is accepted. */
     @ConcurrentTest
     void soakHasNoUnexpectedErrorsAndExitCodeMatchesResult() throws Exception {
-        CommandResult result = run(ChaosCluster.FAST_START_JVM_OPTIONS, "soak --minutes 0.05 --points 200 --rate 20 --dir DIR")
+        CommandResult result = run(
+                        ChaosCluster.FAST_START_JVM_OPTIONS, "soak --minutes 0.05 --points 200 --rate 20 --dir DIR")
                 .assertValidReports();
 
         assertThat(result.output()).contains("No unexpected errors");
@@ -119,9 +122,8 @@ class BenchmarkSmokeScenario {
 
     @ConcurrentTest
     void indexesAreBuiltAndSearched() throws Exception {
-        CommandResult result = bench(
-                C2_JVM_OPTIONS,
-                "vectors --quick --set random-8 --rows 256 --peers lucene,jvector --work WORK");
+        CommandResult result =
+                bench(C2_JVM_OPTIONS, "vectors --quick --set random-8 --rows 256 --peers lucene,jvector --work WORK");
 
         assertThat(result.output()).containsIgnoringCase("| lucene").containsIgnoringCase("| jvector");
     }
@@ -186,10 +188,12 @@ class BenchmarkSmokeScenario {
     /** @param arguments space-separated arguments; each upper-case word is replaced with a temporary directory */
     private CommandResult run(List<String> options, String arguments) throws Exception {
         Stream<String> words = Stream.of(("bench " + arguments).split(" "))
-                .map(word -> word.matches("[A-Z]+") ? outputDirectory.resolve(word).toString() : word);
+                .map(word ->
+                        word.matches("[A-Z]+") ? outputDirectory.resolve(word).toString() : word);
         return CommandResult.runGrape(
                 options,
-                Stream.concat(words, Stream.of("--out", outputDirectory.toString())).toList(),
+                Stream.concat(words, Stream.of("--out", outputDirectory.toString()))
+                        .toList(),
                 outputDirectory);
     }
 }

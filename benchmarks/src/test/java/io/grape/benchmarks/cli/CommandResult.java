@@ -83,7 +83,8 @@ record CommandResult(int exitCode, String output, Path reportDirectory) {
     /** Returns a value from the first printed table row that starts with {@code row} and has the given column. */
     double tableValue(String row, String column) {
         int columnIndex = -1;
-        for (String line : output.lines().filter(candidate -> candidate.startsWith("| ")).toList()) {
+        for (String line :
+                output.lines().filter(candidate -> candidate.startsWith("| ")).toList()) {
             List<String> cells = Stream.of(line.substring(1).split("\\|", -1))
                     .map(String::strip)
                     .toList();

@@ -33,7 +33,8 @@ class QuickBenchmarksScenario {
     void producesValidReports(String name) throws Exception {
         String excluded = names().filter(candidate -> !candidate.equals(name)).collect(Collectors.joining(","));
 
-        List<String> arguments = List.of("bench", "all", "--quick", "--without", excluded, "--out", outputDirectory.toString());
+        List<String> arguments =
+                List.of("bench", "all", "--quick", "--without", excluded, "--out", outputDirectory.toString());
 
         CommandResult.runGrape(List.of("-Xmx512m", "-XX:+UseSerialGC"), arguments, outputDirectory)
                 .assertSucceeded()

@@ -25,7 +25,8 @@ class LoadGeneratorTest {
     @Test
     void openLoopKeepsFirstErrorAndRecordsNoLatencyForFailures() {
         OpenLoop loop = new OpenLoop(
-                10_000, number -> CompletableFuture.failedFuture(new IllegalStateException("rejected request " + number)));
+                10_000,
+                number -> CompletableFuture.failedFuture(new IllegalStateException("rejected request " + number)));
 
         Outcome outcome = loop.runUntil(() -> polls.incrementAndGet() > 300);
 

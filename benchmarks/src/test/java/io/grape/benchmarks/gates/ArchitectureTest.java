@@ -156,7 +156,8 @@ class ArchitectureTest {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
             String name = type.getPackageName();
-            boolean isProjectPackage = !ModuleDependencies.moduleOf(name).isEmpty() && !name.startsWith(GENERATED_PACKAGE);
+            boolean isProjectPackage =
+                    !ModuleDependencies.moduleOf(name).isEmpty() && !name.startsWith(GENERATED_PACKAGE);
             return isProjectPackage ? SliceIdentifier.of(name) : SliceIdentifier.ignore();
         }
 

@@ -18,11 +18,11 @@ class CodeConventionsTest {
     private static final Repository REPOSITORY = Repository.find();
 
     /** Packages that may write to the console and exit the process. */
-    private static final List<String> CONSOLE_PACKAGES =
-            List.of("io/grape/cli/", "io/grape/benchmarks/");
+    private static final List<String> CONSOLE_PACKAGES = List.of("io/grape/cli/", "io/grape/benchmarks/");
 
     /** Modules that must use an injected clock. */
-    private static final Set<String> INJECTED_CLOCK_MODULES = Set.of("platform", "codecs", "transport", "raft", "shards", "vectors");
+    private static final Set<String> INJECTED_CLOCK_MODULES =
+            Set.of("platform", "codecs", "transport", "raft", "shards", "vectors");
 
     @TempDir
     Path directory;
@@ -67,7 +67,8 @@ class CodeConventionsTest {
     void noForbiddenApiIsUsed() {
         List<String> violations = new ArrayList<>();
         for (String module : REPOSITORY.modules()) {
-            violations.addAll(ForbiddenApis.violations(REPOSITORY.classFiles(module, "test"), ForbiddenApis.EVERYWHERE));
+            violations.addAll(
+                    ForbiddenApis.violations(REPOSITORY.classFiles(module, "test"), ForbiddenApis.EVERYWHERE));
             for (Path classFile : REPOSITORY.classFiles(module, "main")) {
                 Map<String, String> banned = new HashMap<>(ForbiddenApis.EVERYWHERE);
                 String name = REPOSITORY

@@ -55,7 +55,8 @@ class DocsExamplesTest {
             for (String line : Files.readAllLines(page)) {
                 if (!inShellBlock && line.equals("```sh")) {
                     inShellBlock = true;
-                    isSkipped = previousLine.startsWith(SKIP_MARKER) && previousLine.length() > SKIP_MARKER.length() + "-->".length();
+                    isSkipped = previousLine.startsWith(SKIP_MARKER)
+                            && previousLine.length() > SKIP_MARKER.length() + "-->".length();
                 } else if (inShellBlock && line.startsWith("```")) {
                     inShellBlock = false;
                 } else if (inShellBlock && !isSkipped && !line.isBlank()) {
@@ -131,8 +132,8 @@ class DocsExamplesTest {
             createSampleCollection(endpoint);
             // Run ingest commands first, because the others query their data. An import may run more than once.
             List<Example> ordered = new ArrayList<>(examples);
-            ordered.sort((a, b) -> Boolean.compare(
-                    b.line().contains(" ingest "), a.line().contains(" ingest ")));
+            ordered.sort((a, b) ->
+                    Boolean.compare(b.line().contains(" ingest "), a.line().contains(" ingest ")));
             for (Example example : ordered) {
                 StringWriter output = new StringWriter();
                 PrintWriter writer = new PrintWriter(output, true);

@@ -23,7 +23,8 @@ class HelpExamplesTest {
         List<CommandLine> all = new ArrayList<>(List.of(command));
         new HashSet<>(command.getSubcommands().values())
                 .stream()
-                        .filter(subcommand -> !subcommand.getCommandSpec().usageMessage().hidden())
+                        .filter(subcommand ->
+                                !subcommand.getCommandSpec().usageMessage().hidden())
                         .forEach(subcommand -> all.addAll(commands(subcommand)));
         return all;
     }

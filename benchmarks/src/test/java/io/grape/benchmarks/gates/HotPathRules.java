@@ -48,7 +48,9 @@ final class HotPathRules {
         List<String> names = new ArrayList<>();
         for (Path file : classFiles) {
             ClassModel model = ForbiddenApis.parse(file);
-            model.methods().stream().filter(HotPathRules::isAnnotated).forEach(method -> names.add(name(model, method)));
+            model.methods().stream()
+                    .filter(HotPathRules::isAnnotated)
+                    .forEach(method -> names.add(name(model, method)));
         }
         return names;
     }
@@ -96,7 +98,8 @@ final class HotPathRules {
     /** Returns a description of the violation, or null if the instruction is allowed. */
     private static String checkInstruction(CodeElement element) {
         return switch (element) {
-            case NewObjectInstruction allocation -> checkNewObject(allocation.className().asInternalName());
+            case NewObjectInstruction allocation ->
+                checkNewObject(allocation.className().asInternalName());
             case NewPrimitiveArrayInstruction allocation -> "allocates an array of " + allocation.typeKind();
             case NewReferenceArrayInstruction allocation ->
                 "allocates an array of " + allocation.componentType().asInternalName();
@@ -119,7 +122,8 @@ final class HotPathRules {
         int captured = dynamic.typeSymbol().parameterCount();
         return switch (factory) {
             case "StringConcatFactory" -> "concatenates strings";
-            case "LambdaMetafactory" -> captured == 0 ? null : "allocates a lambda that captures " + captured + " values";
+            case "LambdaMetafactory" ->
+                captured == 0 ? null : "allocates a lambda that captures " + captured + " values";
             default -> "links " + factory + " at run time";
         };
     }

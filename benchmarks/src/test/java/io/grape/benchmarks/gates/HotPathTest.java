@@ -81,7 +81,8 @@ class HotPathTest {
     @Test
     void checksCodeAfterAssertion() {
         List<Path> classFiles = compile("@HotPath Object m(int i) { assert i > 0; return new Object(); }");
-        assertThat(HotPathRules.violations(classFiles)).containsExactly("bad.Example.m allocates a new java.lang.Object");
+        assertThat(HotPathRules.violations(classFiles))
+                .containsExactly("bad.Example.m allocates a new java.lang.Object");
     }
 
     private List<Path> compile(String method) {

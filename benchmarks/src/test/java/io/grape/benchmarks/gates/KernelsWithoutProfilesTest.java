@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.grape.benchmarks.process.ChildJvm;
-import io.grape.vectors.graph.simd.CentroidKernel;
-import io.grape.vectors.graph.simd.Int4DotProduct;
-import io.grape.vectors.graph.simd.QuantizationKernel;
-import io.grape.vectors.graph.simd.NeighborCopyKernel;
-import io.grape.vectors.graph.simd.RowDistanceKernel;
-import io.grape.vectors.graph.simd.LowerBoundFilter;
 import io.grape.vectors.graph.simd.BinaryDotProduct;
+import io.grape.vectors.graph.simd.CentroidKernel;
 import io.grape.vectors.graph.simd.HadamardKernel;
+import io.grape.vectors.graph.simd.Int4DotProduct;
+import io.grape.vectors.graph.simd.LowerBoundFilter;
+import io.grape.vectors.graph.simd.NeighborCopyKernel;
+import io.grape.vectors.graph.simd.QuantizationKernel;
+import io.grape.vectors.graph.simd.RowDistanceKernel;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.kernel.FastScan;
 import io.grape.vectors.kernel.Kernels;
@@ -100,7 +100,8 @@ class KernelsWithoutProfilesTest {
                     + RowDistanceKernel.squaredWithScales(address, 1, address, 1, bytes));
             float[] vector = new float[TRANSFORM_LENGTH];
             int[] codes = new int[TRANSFORM_LENGTH];
-            awaitNoAllocation(() -> codes[0] = QuantizationKernel.quantize(vector, QuantizationKernel.loopBound(TRANSFORM_LENGTH), 1, 1, codes));
+            awaitNoAllocation(() -> codes[0] =
+                    QuantizationKernel.quantize(vector, QuantizationKernel.loopBound(TRANSFORM_LENGTH), 1, 1, codes));
             awaitNoAllocation(() -> {
                 for (int level = 0; 1 << level < HadamardKernel.lanes(); level++) {
                     HadamardKernel.lanes(vector, 0, TRANSFORM_LENGTH, level);

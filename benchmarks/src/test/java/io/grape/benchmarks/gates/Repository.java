@@ -82,7 +82,9 @@ final class Repository {
                     .map(result -> result.group(1))
                     .flatMap(module -> {
                         List<String> nested = modules(pom.resolveSibling(module).resolve("pom.xml"));
-                        return nested.isEmpty() ? Stream.of(module) : nested.stream().map(name -> module + "/" + name);
+                        return nested.isEmpty()
+                                ? Stream.of(module)
+                                : nested.stream().map(name -> module + "/" + name);
                     })
                     .toList();
         } catch (IOException e) {

@@ -24,7 +24,9 @@ class RetryAdvicePageTest {
                 .toList();
         assertThat(rows).hasSizeGreaterThan(30).allSatisfy(row -> {
             RetryAdvice advice = RetryAdvice.of(ErrorCode.valueOf(row[NAME_COLUMN]));
-            assertThat(row[RETRY_COLUMN].replace("-", "no")).as(row[NAME_COLUMN]).isEqualTo(label(advice));
+            assertThat(row[RETRY_COLUMN].replace("-", "no"))
+                    .as(row[NAME_COLUMN])
+                    .isEqualTo(label(advice));
         });
     }
 

@@ -62,7 +62,8 @@ final class SourceRules {
             long firstLine = map.getLineNumber(positions.getStartPosition(unit, method));
             long lastLine = map.getLineNumber(positions.getEndPosition(unit, method));
             if (lastLine - firstLine + 1 > MAX_METHOD_LINES) {
-                violations.add(file + ":" + firstLine + ": method " + method.getName() + " has " + (lastLine - firstLine + 1) + " lines; the limit is " + MAX_METHOD_LINES);
+                violations.add(file + ":" + firstLine + ": method " + method.getName() + " has "
+                        + (lastLine - firstLine + 1) + " lines; the limit is " + MAX_METHOD_LINES);
             }
             return super.visitMethod(method, unused);
         }

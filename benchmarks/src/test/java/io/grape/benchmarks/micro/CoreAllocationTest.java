@@ -46,7 +46,9 @@ class CoreAllocationTest {
             }
             minBytes = Math.min(minBytes, threads.getCurrentThreadAllocatedBytes() - before);
         }
-        assertThat(minBytes).as("bytes allocated by 10,000 proposals and 10,000 reads").isZero();
+        assertThat(minBytes)
+                .as("bytes allocated by 10,000 proposals and 10,000 reads")
+                .isZero();
         assertThat(groups[0].commitIndex()).isGreaterThan(30_000);
         assertThat(groups[1].commitIndex()).isEqualTo(groups[0].commitIndex());
     }

@@ -88,8 +88,8 @@ class InjectedStorageBugsScenario {
                 if (in == null) {
                     throw new ClassNotFoundException(name);
                 }
-                boolean isMutated =
-                        replacements.stream().anyMatch(replacement -> replacement.className().equals(name));
+                boolean isMutated = replacements.stream()
+                        .anyMatch(replacement -> replacement.className().equals(name));
                 byte[] bytes = isMutated ? MethodReplacement.transformClass(replacements) : in.readAllBytes();
                 return defineClass(name, bytes, 0, bytes.length);
             } catch (IOException e) {
@@ -107,13 +107,15 @@ class InjectedStorageBugsScenario {
                     .as("pitfall %d without mutation", bug.pitfall)
                     .isEmpty();
             String failure = runPitfallTest(bug.pitfall, List.of(bug.replacement));
-            System.out.printf(Locale.ROOT, "  %2d %-34s %s%n", bug.pitfall, bug, failure.isEmpty() ? "SURVIVES" : failure);
+            System.out.printf(
+                    Locale.ROOT, "  %2d %-34s %s%n", bug.pitfall, bug, failure.isEmpty() ? "SURVIVES" : failure);
             if (failure.isEmpty()) {
                 survivors.add(bug);
             }
         }
         int total = Bug.values().length;
-        System.out.printf("%d of %d injected journal and state machine bugs detected%n", total - survivors.size(), total);
+        System.out.printf(
+                "%d of %d injected journal and state machine bugs detected%n", total - survivors.size(), total);
         assertThat(survivors).isEmpty();
     }
 

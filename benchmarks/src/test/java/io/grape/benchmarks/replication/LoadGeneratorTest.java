@@ -90,7 +90,8 @@ class LoadGeneratorTest {
             @Override
             public boolean offer(long correlationId) {
                 pending.add(correlationId);
-                long secondTrialInFlight = pending.stream().filter(id -> id >= 8).count();
+                long secondTrialInFlight =
+                        pending.stream().filter(id -> id >= 8).count();
                 maxSecondTrialInFlight[0] = Math.max(maxSecondTrialInFlight[0], secondTrialInFlight);
                 return true;
             }
@@ -168,14 +169,16 @@ class LoadGeneratorTest {
                 stats.latencyNs());
 
         assertThat(TrialResult.parse(line.format())).contains(line);
-        assertThat(line.cpuMicrosPerEntry()).as("CPU time per entry over 900 committed entries").isCloseTo(1_000, within(1e-6));
+        assertThat(line.cpuMicrosPerEntry())
+                .as("CPU time per entry over 900 committed entries")
+                .isCloseTo(1_000, within(1e-6));
         assertThat(TrialResult.parse("unrelated log line")).isEmpty();
     }
 
     @Test
     void loadPercentIsRelativeToSaturationAtSameEntrySize() {
-        Workload workload = new Workload(
-                List.of(64, 512), List.of(), List.of(1, 8), List.of(10), 0.02, 0, "yield", 1408);
+        Workload workload =
+                new Workload(List.of(64, 512), List.of(), List.of(1, 8), List.of(10), 0.02, 0, "yield", 1408);
         List<TrialResult> results = new ArrayList<>();
 
         ClientMain.run(
@@ -187,15 +190,16 @@ class LoadGeneratorTest {
 
         assertThat(results).hasSize(6);
         for (List<TrialResult> resultsForSize : List.of(results.subList(0, 3), results.subList(3, 6))) {
-            double best = Math.max(resultsForSize.get(0).perSecond(), resultsForSize.get(1).perSecond());
-            assertThat((double) resultsForSize.get(2).latencyNs().getTotalCount()).isCloseTo(best * 0.1 * 0.02, within(2.0));
+            double best = Math.max(
+                    resultsForSize.get(0).perSecond(), resultsForSize.get(1).perSecond());
+            assertThat((double) resultsForSize.get(2).latencyNs().getTotalCount())
+                    .isCloseTo(best * 0.1 * 0.02, within(2.0));
         }
     }
 
     @Test
     void workloadRoundTripsThroughArguments() {
-        Workload workload =
-                new Workload(List.of(64, 512), List.of(), List.of(1), List.of(80), 0.5, 2, "yield", 1408);
+        Workload workload = new Workload(List.of(64, 512), List.of(), List.of(1), List.of(80), 0.5, 2, "yield", 1408);
 
         assertThat(Workload.parse(workload.toArguments())).isEqualTo(workload);
         assertThat(workload.totalSeconds()).isEqualTo(4);

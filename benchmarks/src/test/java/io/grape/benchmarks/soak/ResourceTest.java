@@ -20,7 +20,8 @@ class ResourceTest {
         List<ResourceSample> samples = heapSamples(40, i -> i < 10 ? i * 8 : 80 + i % 3 * 4);
         assertThat(Resource.HEAP_MIB.evaluate(samples).isStable()).isTrue();
         assertThat(Resource.values())
-                .allSatisfy(resource -> assertThat(resource.evaluate(samples).isStable()).isTrue());
+                .allSatisfy(resource ->
+                        assertThat(resource.evaluate(samples).isStable()).isTrue());
     }
 
     @Test
@@ -28,7 +29,8 @@ class ResourceTest {
         Resource.Trend trend = Resource.HEAP_MIB.evaluate(heapSamples(40, i -> 50 + i));
         assertThat(trend.isStable()).isFalse();
         assertThat(trend.lateMedian()).isGreaterThan(trend.earlyMedian());
-        assertThat(Resource.HEAP_MIB.evaluate(heapSamples(8, i -> 20 + 10 * i)).isStable()).isFalse();
+        assertThat(Resource.HEAP_MIB.evaluate(heapSamples(8, i -> 20 + 10 * i)).isStable())
+                .isFalse();
     }
 
     @Test
@@ -41,6 +43,7 @@ class ResourceTest {
     void parsesProcStatusFields() {
         assertThat(NodeProbe.statusField("Name:\tjava\nRssAnon:\t  2048 kB\nThreads:\t31\n", "RssAnon"))
                 .isEqualTo(2048);
-        assertThatThrownBy(() -> NodeProbe.statusField("Name:\tjava\n", "Threads")).hasMessageContaining("Threads");
+        assertThatThrownBy(() -> NodeProbe.statusField("Name:\tjava\n", "Threads"))
+                .hasMessageContaining("Threads");
     }
 }

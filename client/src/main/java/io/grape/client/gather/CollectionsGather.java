@@ -34,7 +34,8 @@ public final class CollectionsGather extends Gather {
         for (CollectionsReplyDecoder.CollectionsDecoder entry : reply.collections()) {
             int id = entry.collectionId();
             if (part == 0) {
-                definitions.add(new Definition(id, entry.dimension(), entry.metric(), entry.elementType(), entry.name()));
+                definitions.add(
+                        new Definition(id, entry.dimension(), entry.metric(), entry.elementType(), entry.name()));
             } else {
                 pointsById.merge(id, entry.points(), Long::sum);
                 entry.skipName();

@@ -28,7 +28,8 @@ public abstract class CoveringGather extends Gather {
     public static @Nullable String mismatch(ShardCoverage coverage, ShardTable table, int groupId) {
         return coverage.equals(ShardCoverage.of(table, groupId))
                 ? null
-                : "group " + groupId + " served different shards than it owns in shard table epoch " + table.epoch() + "; retry the request";
+                : "group " + groupId + " served different shards than it owns in shard table epoch " + table.epoch()
+                        + "; retry the request";
     }
 
     /** Records the shards covered by the reply from {@link #groupId}. */
@@ -52,7 +53,8 @@ public abstract class CoveringGather extends Gather {
         }
         target.onError(
                 ErrorCode.NOT_OWNER,
-                "replies covered " + covered.count() + " of " + table.shardCount() + " shards, but not each exactly once, because shards are migrating; retry the request");
+                "replies covered " + covered.count() + " of " + table.shardCount()
+                        + " shards, but not each exactly once, because shards are migrating; retry the request");
         return false;
     }
 }

@@ -125,7 +125,9 @@ public abstract class Gather {
         if (hasCancelledPart) {
             target.onCancelled();
         } else if (firstErrorCode != ErrorCode.OK) {
-            String message = failedParts == parts ? firstErrorMessage : firstErrorMessage + partialSuccessSuffix(parts - failedParts, parts);
+            String message = failedParts == parts
+                    ? firstErrorMessage
+                    : firstErrorMessage + partialSuccessSuffix(parts - failedParts, parts);
             target.onError(firstErrorCode, message);
         } else {
             finish();

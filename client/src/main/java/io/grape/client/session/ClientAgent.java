@@ -76,7 +76,8 @@ final class ClientAgent implements Agent {
             nextTickNs = nowNs + TICK_NS;
             requests.tick(nowNs);
             if (network.isFailed()) {
-                requests.failAll(ErrorCode.IO_FAILURE, "the connection to the media driver was lost; create a new client");
+                requests.failAll(
+                        ErrorCode.IO_FAILURE, "the connection to the media driver was lost; create a new client");
             }
         }
         updateIdleState(nowNs);

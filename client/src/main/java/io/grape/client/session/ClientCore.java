@@ -72,15 +72,12 @@ public final class ClientCore implements AutoCloseable {
         sessions = new SessionPool(config, network, correlationIds, view, leaders);
         requests = new RequestTracker(config, pool, sessions, correlationIds, window, slotRouter);
         replies = new ReplyAdapter(sessions, requests);
-        agent = new ClientAgent(
-                network,
-                clock,
-                submissions, retryQueue, pool,
-                sessions,
-                requests,
-                replies,
-                view);
-        runner = new AgentRunner(idle, failure -> LOG.error("Error on the client polling thread: {}", failure.getMessage(), failure), null, agent);
+        agent = new ClientAgent(network, clock, submissions, retryQueue, pool, sessions, requests, replies, view);
+        runner = new AgentRunner(
+                idle,
+                failure -> LOG.error("Error on the client polling thread: {}", failure.getMessage(), failure),
+                null,
+                agent);
     }
 
     /** Starts the polling thread. */
@@ -117,7 +114,8 @@ public final class ClientCore implements AutoCloseable {
         } catch (TimeoutException timeout) {
             throw new GrapeException(
                     ErrorCode.TIMED_OUT,
-                    "no node responded at " + config.endpoints() + "; check that the nodes are running and that UDP traffic is allowed in both directions",
+                    "no node responded at " + config.endpoints()
+                            + "; check that the nodes are running and that UDP traffic is allowed in both directions",
                     timeout);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -171,7 +169,8 @@ public final class ClientCore implements AutoCloseable {
     private GrapeException backPressure() {
         return new GrapeException(
                 ErrorCode.BACK_PRESSURE,
-                "all " + config.maxInFlight() + " request slots are in use, so nothing was sent; retry later or increase maxInFlight");
+                "all " + config.maxInFlight()
+                        + " request slots are in use, so nothing was sent; retry later or increase maxInFlight");
     }
 
     private void checkOpen() {
@@ -389,6 +388,8 @@ public final class ClientCore implements AutoCloseable {
         if (idle instanceof WakeableIdleStrategy wakeable) {
             wakeable.disableDeepIdle();
         }
-        runner.close(CLOSE_RETRY_MS, thread -> LOG.warn("Client polling thread has not stopped: state={}", thread.getState()));
+        runner.close(
+                CLOSE_RETRY_MS,
+                thread -> LOG.warn("Client polling thread has not stopped: state={}", thread.getState()));
     }
 }

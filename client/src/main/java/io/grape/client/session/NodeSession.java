@@ -215,7 +215,13 @@ final class NodeSession {
 
     private void transitionTo(State next, String reason) {
         if (next != state) {
-            LOG.debug("Session state changed: endpoint={} nodeId={} from={} to={} reason={}", endpoint, nodeId, state, next, reason);
+            LOG.debug(
+                    "Session state changed: endpoint={} nodeId={} from={} to={} reason={}",
+                    endpoint,
+                    nodeId,
+                    state,
+                    next,
+                    reason);
             state = next;
         }
     }

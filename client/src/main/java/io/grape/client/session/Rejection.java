@@ -12,4 +12,5 @@ import io.grape.codecs.sbe.ErrorCode;
  * @param leaderNodeId the leader according to the node, or -1
  * @param message human-readable description
  */
-record Rejection(long sessionId, long correlationId, ErrorCode code, int retryAfterMs, int leaderNodeId, String message) {}
+record Rejection(
+        long sessionId, long correlationId, ErrorCode code, int retryAfterMs, int leaderNodeId, String message) {}

@@ -214,7 +214,10 @@ final class RequestTracker implements SessionPool.Listener {
             return false;
         }
         if (slot.isWrite && group != slot.groupId) {
-            RequestFields.putLong(slot.buffer, RequestField.KNOWN_INDEX, knownIndexes.index(group)); // Safe: no attempt was applied in the new group.
+            RequestFields.putLong(
+                    slot.buffer,
+                    RequestField.KNOWN_INDEX,
+                    knownIndexes.index(group)); // Safe: no attempt was applied in the new group.
         }
         correlationIds.assign(slot); // Ignore late rejections from the previous group.
         slot.groupId = group;
@@ -305,15 +308,21 @@ final class RequestTracker implements SessionPool.Listener {
         applyRetryAction(action, slot, slot.session, rejection);
     }
 
-    private void applyRetryAction(RetryPolicy.Action action, RequestSlot slot, NodeSession session, Rejection rejection) {
+    private void applyRetryAction(
+            RetryPolicy.Action action, RequestSlot slot, NodeSession session, Rejection rejection) {
         switch (action) {
             case FAIL -> {
-                boolean isOutcomeUnknown = slot.isWrite && slot.isUncertain && !RetryPolicy.isDeterministic(rejection.code());
+                boolean isOutcomeUnknown =
+                        slot.isWrite && slot.isUncertain && !RetryPolicy.isDeterministic(rejection.code());
                 fail(slot, rejection.code(), rejectionMessage(rejection, isOutcomeUnknown));
             }
-            case RETRY_LATER -> scheduleResend(slot, nowNs + RetryPolicy.backoffNs(rejection, slot.backoffs++, slot.isWrite), false);
+            case RETRY_LATER ->
+                scheduleResend(slot, nowNs + RetryPolicy.backoffNs(rejection, slot.backoffs++, slot.isWrite), false);
             case FOLLOW_LEADER -> {
-                scheduleResend(slot, nowNs + RetryPolicy.redirectDelayNs(slot.redirects++), rejection.code() == ErrorCode.LEADERSHIP_LOST);
+                scheduleResend(
+                        slot,
+                        nowNs + RetryPolicy.redirectDelayNs(slot.redirects++),
+                        rejection.code() == ErrorCode.LEADERSHIP_LOST);
                 sessions.onNotLeader(session, slot.groupId, rejection.leaderNodeId());
             }
             case FAIL_OVER -> {
@@ -446,7 +455,8 @@ final class RequestTracker implements SessionPool.Listener {
     }
 
     private static String tooLongMessage(RequestSlot slot, int limit) {
-        return "request is " + slot.length + " bytes long, but the maximum is " + limit + "; split it into smaller requests";
+        return "request is " + slot.length + " bytes long, but the maximum is " + limit
+                + "; split it into smaller requests";
     }
 
     private static String timeoutMessage(RequestSlot slot) {
@@ -478,6 +488,8 @@ final class RequestTracker implements SessionPool.Listener {
     }
 
     private static String sequenceMessage(WriteWindow window) {
-        return "sequence must be greater than the last sequence (" + window.lastSequence() + ") and at most " + WriteWindow.LENGTH + " above the acknowledged sequence (" + window.reportedThrough() + "); nothing was sent";
+        return "sequence must be greater than the last sequence (" + window.lastSequence() + ") and at most "
+                + WriteWindow.LENGTH + " above the acknowledged sequence (" + window.reportedThrough()
+                + "); nothing was sent";
     }
 }

@@ -53,7 +53,9 @@ final class RetryPolicy {
             int doublings = isWrite ? MAX_MIGRATING_WRITE_DOUBLINGS : MAX_BACKOFF_DOUBLINGS;
             return Math.min(retryAfterNs, INITIAL_MIGRATION_BACKOFF_NS << Math.min(backoffs, doublings));
         }
-        return rejection.code() == ErrorCode.BACK_PRESSURE ? retryAfterNs << Math.min(backoffs, MAX_BACKOFF_DOUBLINGS) : retryAfterNs;
+        return rejection.code() == ErrorCode.BACK_PRESSURE
+                ? retryAfterNs << Math.min(backoffs, MAX_BACKOFF_DOUBLINGS)
+                : retryAfterNs;
     }
 
     static Action actionFor(ErrorCode code, int retryAfterMs) {

@@ -30,10 +30,12 @@ public record SessionConfig(
             throw new IllegalArgumentException("at least one endpoint is required");
         }
         if (maxInFlight < 1 || maxInFlight > WriteWindow.LENGTH) {
-            throw new IllegalArgumentException("maxInFlight must be between 1 and " + WriteWindow.LENGTH + ", but was " + maxInFlight);
+            throw new IllegalArgumentException(
+                    "maxInFlight must be between 1 and " + WriteWindow.LENGTH + ", but was " + maxInFlight);
         }
         if (attemptTimeoutNs < 1 || firstSequence < 1) {
-            throw new IllegalArgumentException("attemptTimeoutNs and firstSequence must be positive, but were " + attemptTimeoutNs + " and " + firstSequence);
+            throw new IllegalArgumentException("attemptTimeoutNs and firstSequence must be positive, but were "
+                    + attemptTimeoutNs + " and " + firstSequence);
         }
     }
 

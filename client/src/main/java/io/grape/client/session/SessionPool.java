@@ -241,8 +241,8 @@ final class SessionPool {
         members.forEachInt((nodeId, endpoint) -> {
             NodeSession existing = byNode(nodeId);
             // Wait for an IPC session to recover instead of falling back to UDP.
-            boolean hasUsableSession =
-                    existing != null && (existing.isOpen() || existing.endpoint().equals(ClientNetwork.IPC_ENDPOINT));
+            boolean hasUsableSession = existing != null
+                    && (existing.isOpen() || existing.endpoint().equals(ClientNetwork.IPC_ENDPOINT));
             if (!hasUsableSession && byEndpoint(endpoint) == null && sessions.size() < MAX_SESSIONS) {
                 open(endpoint, nowNs);
             }
@@ -297,7 +297,9 @@ final class SessionPool {
 
     private void notifyLeaderChanged(int groupId) {
         LOG.debug(
-                "Leader changed: group={} nodeId={}", groupId, leaders.tracker(groupId).nodeId());
+                "Leader changed: group={} nodeId={}",
+                groupId,
+                leaders.tracker(groupId).nodeId());
         if (listener != null) {
             listener.onLeaderChanged(groupId);
         }

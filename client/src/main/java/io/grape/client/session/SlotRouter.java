@@ -22,7 +22,6 @@ public final class SlotRouter {
     /** Returned instead of a group id when a request must be split before it can be sent. */
     public static final int MULTIPLE_GROUPS = -1;
 
-
     /** After this many rejections from the listed owner, the cause is assumed not to be a stale shard table. */
     private static final int MAX_OWNER_REJECTIONS = 20;
 

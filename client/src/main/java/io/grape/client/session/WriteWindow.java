@@ -38,7 +38,8 @@ final class WriteWindow {
     /** Assigns the next sequence number to a write. */
     void assign(RequestSlot slot) {
         if (!hasCapacity()) {
-            throw new IllegalStateException("write window is full: next=" + next + " acknowledgedThrough=" + acknowledgedThrough);
+            throw new IllegalStateException(
+                    "write window is full: next=" + next + " acknowledgedThrough=" + acknowledgedThrough);
         }
         slot.sequence = next;
         pending[(int) (next & MASK)] = slot;

@@ -72,7 +72,8 @@ class GatherTest {
         return text.toString();
     }
 
-    private static byte[] searchReply(int group, ShardCoverage coverage, long[] ids, float[] scores, int... sealedShards) {
+    private static byte[] searchReply(
+            int group, ShardCoverage coverage, long[] ids, float[] scores, int... sealedShards) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         SearchReplyEncoder reply = new SearchReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -104,7 +105,9 @@ class GatherTest {
     void mergesTopKAcrossGroups() {
         SearchGather gather = new SearchGather(target, TABLE, 2, 3, true, true);
         int template = SearchReplyDecoder.TEMPLATE_ID;
-        deliver(gather, 0, template, searchReply(1, ShardCoverage.of(TABLE, 1), new long[] {1, 3, 5}, new float[] {1, 3, 5}));
+        deliver(gather, 0, template, searchReply(1, ShardCoverage.of(TABLE, 1), new long[] {1, 3, 5}, new float[] {
+            1, 3, 5
+        }));
         deliver(gather, 1, template, searchReply(2, ShardCoverage.of(TABLE, 2), new long[] {2, 4}, new float[] {2, 4}));
         assertThat(events).containsExactly("part 1:41", "part 2:42", "hits 1@1.0 2@2.0 3@3.0 of 200");
     }
@@ -154,9 +157,14 @@ class GatherTest {
         ShardTable newer = TABLE.withOwner(0, 2);
         SearchGather gather = new SearchGather(target, TABLE, 2, 3, true, true);
         int template = SearchReplyDecoder.TEMPLATE_ID;
-        byte[] sourceReply = searchReply(1, ShardCoverage.of(TABLE, 1), new long[] {1, 7, 3}, new float[] {1, 2, 3}, 0, 4);
+        byte[] sourceReply =
+                searchReply(1, ShardCoverage.of(TABLE, 1), new long[] {1, 7, 3}, new float[] {1, 2, 3}, 0, 4);
         deliver(gather, 0, template, sourceReply);
-        deliver(gather, 1, template, searchReply(2, ShardCoverage.of(newer, 2), new long[] {7, 4}, new float[] {2, 4}, 0));
+        deliver(
+                gather,
+                1,
+                template,
+                searchReply(2, ShardCoverage.of(newer, 2), new long[] {7, 4}, new float[] {2, 4}, 0));
         assertThat(events).last().isEqualTo("hits 1@1.0 7@2.0 3@3.0 of 200");
     }
 

@@ -125,7 +125,9 @@ class AllocationTest {
         ClientAgent agent = new ClientAgent(
                 network,
                 () -> nowNs,
-                submissions, new RetryQueue(), pool,
+                submissions,
+                new RetryQueue(),
+                pool,
                 sessions,
                 requests,
                 new ReplyAdapter(sessions, requests),

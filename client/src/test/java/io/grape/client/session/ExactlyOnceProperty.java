@@ -22,8 +22,7 @@ class ExactlyOnceProperty {
     private static final long LONG_TIMEOUT_NS = 60_000 * MS;
 
     @SeededTest(cases = 60)
-    void requestsCompleteOnceAndSuccessfulWritesCommitOnce(
-            long seed, @Range(min = 1, max = 64) int maxInFlight) {
+    void requestsCompleteOnceAndSuccessfulWritesCommitOnce(long seed, @Range(min = 1, max = 64) int maxInFlight) {
         SimulatedCluster cluster = new SimulatedCluster(seed);
         SimulatedClient client = new SimulatedClient(cluster, maxInFlight, false);
         RandomGenerator random = cluster.random();

@@ -134,8 +134,8 @@ class KnownIndexTest {
         client.sessions.onTable(table);
         client.sessions.onLeaderHint(owner, cluster.leader, cluster.term);
         cluster.contents.clear();
-        Rejection rejection =
-                new Rejection(slot.attemptSessionId, slot.correlationId, ErrorCode.NOT_OWNER, 5, -1, "rejected: NOT_OWNER");
+        Rejection rejection = new Rejection(
+                slot.attemptSessionId, slot.correlationId, ErrorCode.NOT_OWNER, 5, -1, "rejected: NOT_OWNER");
         client.requests.onRejection(rejection, cluster.nowNs);
         client.run(20 * MS);
         assertThat(slot.groupId).isEqualTo(owner);
@@ -181,6 +181,7 @@ class KnownIndexTest {
 
     private void reject(RequestSlot slot, ErrorCode code) {
         client.requests.onRejection(
-                new Rejection(slot.attemptSessionId, slot.correlationId, code, 5, -1, "rejected: " + code), cluster.nowNs);
+                new Rejection(slot.attemptSessionId, slot.correlationId, code, 5, -1, "rejected: " + code),
+                cluster.nowNs);
     }
 }

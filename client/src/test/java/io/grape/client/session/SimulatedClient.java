@@ -87,13 +87,7 @@ final class SimulatedClient {
         requests = new RequestTracker(config, pool, sessions, ids, window, new SlotRouter());
         replies = new ReplyAdapter(sessions, requests);
         agent = new ClientAgent(
-                cluster,
-                () -> cluster.nowNs,
-                submissions, new RetryQueue(), pool,
-                sessions,
-                requests,
-                replies,
-                view);
+                cluster, () -> cluster.nowNs, submissions, new RetryQueue(), pool, sessions, requests, replies, view);
     }
 
     /** Submits a write, or returns null if no slot is free. */

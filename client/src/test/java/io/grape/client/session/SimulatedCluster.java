@@ -196,7 +196,8 @@ final class SimulatedCluster implements ClientNetwork {
             case SessionCloseDecoder.TEMPLATE_ID -> sessions.get(nodeId).remove(request.sessionId());
             case RouteQueryDecoder.TEMPLATE_ID -> {}
             case StatusDecoder.TEMPLATE_ID ->
-                transmit(CLIENT, ReplyFrames.status(request.sessionId(), request.correlationId(), nodeId, leader, term));
+                transmit(
+                        CLIENT, ReplyFrames.status(request.sessionId(), request.correlationId(), nodeId, leader, term));
             default -> {
                 received.add(request);
                 onRequest(nodeId, request);
@@ -254,7 +255,12 @@ final class SimulatedCluster implements ClientNetwork {
         transmit(
                 CLIENT,
                 ReplyFrames.error(
-                        request.sessionId(), request.correlationId(), code, retryAfterMs, leaderNodeId, "rejected: " + code));
+                        request.sessionId(),
+                        request.correlationId(),
+                        code,
+                        retryAfterMs,
+                        leaderNodeId,
+                        "rejected: " + code));
     }
 
     /** Sends an arbitrary frame to the client. */

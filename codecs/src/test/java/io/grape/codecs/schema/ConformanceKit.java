@@ -243,26 +243,23 @@ public final class ConformanceKit {
                     .low(0);
             return scroll.limit();
         });
-        toClient(
-                "scrolled",
-                "The last page: one point with version 9. Get uses the same reply message.",
-                buffer -> {
-                    GetReplyEncoder reply = new GetReplyEncoder();
-                    reply.wrapAndApplyHeader(buffer, 0, header)
-                            .sessionId(SESSION)
-                            .correlationId(7)
-                            .groupId(1)
-                            .index(10)
-                            .dimension(2)
-                            .readSnapshot(3)
-                            .more(0);
-                    GetReplyEncoder.PointsEncoder points = reply.pointsCount(1);
-                    points.next().version(9).payloadLength(1);
-                    points.id().high(0).low(7);
-                    reply.putVectors(floats(0.5f, -2), 0, 8);
-                    reply.putPayloads("p".getBytes(UTF_8), 0, 1);
-                    return reply.limit();
-                });
+        toClient("scrolled", "The last page: one point with version 9. Get uses the same reply message.", buffer -> {
+            GetReplyEncoder reply = new GetReplyEncoder();
+            reply.wrapAndApplyHeader(buffer, 0, header)
+                    .sessionId(SESSION)
+                    .correlationId(7)
+                    .groupId(1)
+                    .index(10)
+                    .dimension(2)
+                    .readSnapshot(3)
+                    .more(0);
+            GetReplyEncoder.PointsEncoder points = reply.pointsCount(1);
+            points.next().version(9).payloadLength(1);
+            points.id().high(0).low(7);
+            reply.putVectors(floats(0.5f, -2), 0, 8);
+            reply.putPayloads("p".getBytes(UTF_8), 0, 1);
+            return reply.limit();
+        });
     }
 
     private void addErrorAndCloseFrames() {

@@ -118,8 +118,9 @@ final class AotCacheCommand implements Callable<Integer> {
     }
 
     private static void runWorkload(GrapeClient client, boolean isFirstRun) {
-        CollectionInfo collection =
-                isFirstRun ? client.createCollection("points", DIMENSION, Metric.EUCLIDEAN) : client.collection("points");
+        CollectionInfo collection = isFirstRun
+                ? client.createCollection("points", DIMENSION, Metric.EUCLIDEAN)
+                : client.collection("points");
         float[] vector = new float[DIMENSION];
         for (int first = 0; isFirstRun && first < POINTS; first += BATCH_SIZE) {
             PointBatch batch = new PointBatch(DIMENSION);
@@ -163,7 +164,9 @@ final class AotCacheCommand implements Callable<Integer> {
                             && !client.shards().rebalance().isRunning());
             client.admin().removeNode(joining.nodeId());
             Await.until(
-                    "the new node to be removed", TIMEOUT, () -> !client.admin().placement().hasNode(joining.nodeId()));
+                    "the new node to be removed",
+                    TIMEOUT,
+                    () -> !client.admin().placement().hasNode(joining.nodeId()));
         }
     }
 

@@ -16,13 +16,20 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "backup",
         mixinStandardHelpOptions = true,
-        description = {"Backs up a node's latest checkpoints.", "Every block is verified as it is copied. The node can keep running."})
+        description = {
+            "Backs up a node's latest checkpoints.",
+            "Every block is verified as it is copied. The node can keep running."
+        })
 final class BackupCommand implements Callable<Integer> {
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
 
-    @Option(names = "--data", required = true, paramLabel = "DIR", description = "Data directory of the node to back up")
+    @Option(
+            names = "--data",
+            required = true,
+            paramLabel = "DIR",
+            description = "Data directory of the node to back up")
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private Path data;
 
@@ -38,7 +45,8 @@ final class BackupCommand implements Callable<Integer> {
         if (!missingGroups.isEmpty()) {
             spec.commandLine()
                     .getOut()
-                    .println("WARNING: partial backup. This node does not host groups " + missingGroups + ", so their points are not included.");
+                    .println("WARNING: partial backup. This node does not host groups " + missingGroups
+                            + ", so their points are not included.");
         }
         return ExitCode.OK;
     }
@@ -56,6 +64,7 @@ final class BackupCommand implements Callable<Integer> {
         String positions = groups.stream()
                 .map(group -> group.groupId() + ":" + group.index())
                 .collect(Collectors.joining(" "));
-        return collections + (collections == 1 ? " collection, " : " collections, ") + points + " points (" + bytes / (1 << 20) + " MiB; group:index " + positions + ")";
+        return collections + (collections == 1 ? " collection, " : " collections, ") + points + " points ("
+                + bytes / (1 << 20) + " MiB; group:index " + positions + ")";
     }
 }

@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Prints a collection's change feed, one write per line.",
-            "Writes are read from the Raft log and are ordered within each group. " + "Fails with COMPACTED if the starting index is no longer in the log."
+            "Writes are read from the Raft log and are ordered within each group. "
+                    + "Fails with COMPACTED if the starting index is no longer in the log."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -55,7 +56,10 @@ final class ChangesCommand implements Callable<Integer> {
     @Option(names = "--from", paramLabel = "INDEX", description = "Log index to start from. Default: ${DEFAULT-VALUE}")
     private long from = 1;
 
-    @Option(names = "--limit", paramLabel = "WRITES", description = "Maximum number of writes to print. Default: no limit")
+    @Option(
+            names = "--limit",
+            paramLabel = "WRITES",
+            description = "Maximum number of writes to print. Default: no limit")
     private long limit = Long.MAX_VALUE;
 
     @Option(names = "--follow", description = "Keep printing new writes until interrupted or --limit is reached")

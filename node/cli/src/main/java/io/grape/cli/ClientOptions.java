@@ -22,7 +22,8 @@ final class ClientOptions {
             split = ",",
             paramLabel = "HOST:PORT",
             defaultValue = "localhost:9410",
-            description = "Comma-separated node addresses; other nodes are discovered automatically. " + "Default: ${DEFAULT-VALUE}")
+            description = "Comma-separated node addresses; other nodes are discovered automatically. "
+                    + "Default: ${DEFAULT-VALUE}")
     private List<String> endpoints = List.of();
 
     @Option(
@@ -35,7 +36,8 @@ final class ClientOptions {
     @Option(
             names = "--api-key-file",
             paramLabel = "FILE",
-            description = "Read the API key from the first line of this file. Default: the environment variable " + API_KEY_ENV_VAR)
+            description = "Read the API key from the first line of this file. Default: the environment variable "
+                    + API_KEY_ENV_VAR)
     private @Nullable Path keyFile;
 
     @Option(
@@ -50,7 +52,8 @@ final class ClientOptions {
             try {
                 key = Files.readString(keyFile).lines().findFirst().orElse("");
             } catch (IOException ex) {
-                throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "cannot read API key file " + keyFile + ": " + ex, ex);
+                throw new GrapeException(
+                        ErrorCode.INVALID_CONFIGURATION, "cannot read API key file " + keyFile + ": " + ex, ex);
             }
         }
         return key == null ? new byte[0] : key.strip().getBytes(StandardCharsets.US_ASCII);

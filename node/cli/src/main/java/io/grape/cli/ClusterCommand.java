@@ -45,7 +45,10 @@ final class ClusterCommand implements Runnable {
 
     /** The {@code --directory} option shared by the subcommands. */
     static final class DirectoryOption {
-        @Option(names = "--directory", paramLabel = "DIR", description = "Cluster directory. Default: ~/.grape/cluster (.grape/cluster in a source checkout)")
+        @Option(
+                names = "--directory",
+                paramLabel = "DIR",
+                description = "Cluster directory. Default: ~/.grape/cluster (.grape/cluster in a source checkout)")
         private @Nullable Path directory;
 
         Path path() {
@@ -58,22 +61,35 @@ final class ClusterCommand implements Runnable {
         throw new ParameterException(spec.commandLine(), "Missing subcommand: start, stop or status");
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Starts a local cluster in the background and waits for a leader.")
+    @Command(
+            mixinStandardHelpOptions = true,
+            description = "Starts a local cluster in the background and waits for a leader.")
     int start(
             @Mixin DirectoryOption directoryOption,
-            @Option(names = "--nodes", defaultValue = "3", description = "Number of nodes, 1 to 9. Default: ${DEFAULT-VALUE}") int nodes,
-            @Option(names = "--sync", defaultValue = "force", description = "Journal fsync policy: force, async or none. Default: ${DEFAULT-VALUE}") String syncPolicy)
+            @Option(
+                            names = "--nodes",
+                            defaultValue = "3",
+                            description = "Number of nodes, 1 to 9. Default: ${DEFAULT-VALUE}")
+                    int nodes,
+            @Option(
+                            names = "--sync",
+                            defaultValue = "force",
+                            description = "Journal fsync policy: force, async or none. Default: ${DEFAULT-VALUE}")
+                    String syncPolicy)
             throws IOException {
         Path directory = Files.createDirectories(directoryOption.path());
         Optional<ClusterRecord> existing = ClusterRecord.read(directory);
         if (existing.isPresent() && !existing.get().running().isEmpty()) {
             throw new GrapeException(
-                    ErrorCode.DATA_LOCKED, "the cluster in " + directory + " " + alreadyRunningMessage(existing.get(), directory));
+                    ErrorCode.DATA_LOCKED,
+                    "the cluster in " + directory + " " + alreadyRunningMessage(existing.get(), directory));
         }
         if (existing.isPresent() && existing.get().members().size() != nodes) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "the cluster in " + directory + " was created with " + existing.get().members().size() + " nodes, but --nodes is " + nodes + "; use the original node count or a different --directory");
+                    "the cluster in " + directory + " was created with "
+                            + existing.get().members().size() + " nodes, but --nodes is " + nodes
+                            + "; use the original node count or a different --directory");
         }
         ClusterSpec clusterSpec = new ClusterSpec(nodes, directory, GrapeCli.class.getName(), syncPolicy, JVM_OPTIONS);
         try (LocalCluster cluster = LocalCluster.create(clusterSpec, true)) {
@@ -133,7 +149,8 @@ final class ClusterCommand implements Runnable {
         int killed = cluster.stop(STOP_TIMEOUT);
         spec.commandLine()
                 .getOut()
-                .println("Stopped " + running + (running == 1 ? " node" : " nodes") + (killed > 0 ? " (" + killed + " timed out and required SIGKILL)" : ""));
+                .println("Stopped " + running + (running == 1 ? " node" : " nodes")
+                        + (killed > 0 ? " (" + killed + " timed out and required SIGKILL)" : ""));
         return killed == 0 ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
@@ -142,7 +159,8 @@ final class ClusterCommand implements Runnable {
         ClusterRecord cluster = requireCluster(directoryOption.path());
         int running = cluster.running().size();
         if (running == 0) {
-            throw new GrapeException(ErrorCode.TIMED_OUT, "the local cluster is not running; start it with 'grape cluster start'");
+            throw new GrapeException(
+                    ErrorCode.TIMED_OUT, "the local cluster is not running; start it with 'grape cluster start'");
         }
         ClientConfig config =
                 ClientConfig.builder().endpoints(cluster.endpoints()).build();

@@ -123,14 +123,16 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
                 .map(Node::nodeId)
                 .toList();
         List<Group> groups = new ArrayList<>();
-        members.forEach((groupId, ids) -> groups.add(
-                new Group(groupId, ids, replicas(client, groupId, ids, reachableNodeIds, nodes), shardsOf(table, groupId))));
+        members.forEach((groupId, ids) -> groups.add(new Group(
+                groupId, ids, replicas(client, groupId, ids, reachableNodeIds, nodes), shardsOf(table, groupId))));
         return new ClusterReport(nodes, groups, table.shardCount());
     }
 
     private static CompletableFuture<NodeStatus> requestStatus(GrapeClient client, int nodeId) {
         try {
-            return client.node(nodeId).statusAsync(METADATA_GROUP_ID).orTimeout(STATUS_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return client.node(nodeId)
+                    .statusAsync(METADATA_GROUP_ID)
+                    .orTimeout(STATUS_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (GrapeException unreachable) {
             return CompletableFuture.failedFuture(unreachable);
         }
@@ -235,10 +237,16 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
 
     /** Prints a summary line, a table of groups and a table of nodes. */
     void print(PrintWriter out, Ansi ansi) {
-        long groupsWithLeader = groups.stream().filter(group -> group.leaderNodeId() >= 0).count();
-        out.println(ansi.string("@|bold," + health() + " " + health() + "|@  " + nodeStatuses().size() + " of " + nodes.size() + " nodes up, " + (leaderNodeId() < 0 ? "no metadata leader" : "metadata leader is node " + leaderNodeId()) + ", " + groupsWithLeader + " of " + groups.size() + " groups have a leader, " + shards + " shards, " + String.format(Locale.ROOT, "%,d", points()) + " points, max lag " + maxLag() + " entries"));
+        long groupsWithLeader =
+                groups.stream().filter(group -> group.leaderNodeId() >= 0).count();
+        out.println(ansi.string("@|bold," + health() + " " + health() + "|@  "
+                + nodeStatuses().size() + " of " + nodes.size() + " nodes up, "
+                + (leaderNodeId() < 0 ? "no metadata leader" : "metadata leader is node " + leaderNodeId()) + ", "
+                + groupsWithLeader + " of " + groups.size() + " groups have a leader, " + shards + " shards, "
+                + String.format(Locale.ROOT, "%,d", points()) + " points, max lag " + maxLag() + " entries"));
         out.println();
-        out.printf(GROUP_ROW_FORMAT, "group", "leader", "term", "shards", "points", "commit", "lag", "health", "replicas");
+        out.printf(
+                GROUP_ROW_FORMAT, "group", "leader", "term", "shards", "points", "commit", "lag", "health", "replicas");
         for (Group group : groups) {
             print(out, ansi, group);
         }

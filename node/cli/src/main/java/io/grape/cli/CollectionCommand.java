@@ -39,7 +39,8 @@ final class CollectionCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "Missing subcommand: create, list, describe, count, scroll, changes, rename or drop");
+                spec.commandLine(),
+                "Missing subcommand: create, list, describe, count, scroll, changes, rename or drop");
     }
 
     @Command(
@@ -48,9 +49,14 @@ final class CollectionCommand implements Runnable {
             footerHeading = "%nExamples:%n",
             footer = "  grape collection create words --dimension 100 --metric cosine")
     int create(
-            @Parameters(paramLabel = "NAME", description = "Collection name: 1 to 128 characters from a-z, 0-9, _ and -") String name,
-            @Option(names = "--dimension", required = true, description = "Number of dimensions per vector") int dimension,
-            @Option(names = "--metric", required = true, description = "Distance metric: dot, cosine or euclidean") MetricName metric,
+            @Parameters(
+                            paramLabel = "NAME",
+                            description = "Collection name: 1 to 128 characters from a-z, 0-9, _ and -")
+                    String name,
+            @Option(names = "--dimension", required = true, description = "Number of dimensions per vector")
+                    int dimension,
+            @Option(names = "--metric", required = true, description = "Distance metric: dot, cosine or euclidean")
+                    MetricName metric,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
         return show(options, output, client -> List.of(client.createCollection(name, dimension, metric.metric)), false);
@@ -88,7 +94,8 @@ final class CollectionCommand implements Runnable {
                             names = "--consistency",
                             defaultValue = "linearizable",
                             converter = ConsistencyConverter.class,
-                            description = "Read consistency: linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
+                            description =
+                                    "Read consistency: linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
                     Consistency consistency,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
@@ -124,7 +131,8 @@ final class CollectionCommand implements Runnable {
             footer = "  grape collection rename words vocabulary")
     int rename(
             @Parameters(paramLabel = "NAME", description = "Current name") String name,
-            @Parameters(paramLabel = "NEW", description = "New name: 1 to 128 characters from a-z, 0-9, _ and -") String newName,
+            @Parameters(paramLabel = "NEW", description = "New name: 1 to 128 characters from a-z, 0-9, _ and -")
+                    String newName,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
         return show(
@@ -145,7 +153,8 @@ final class CollectionCommand implements Runnable {
                     boolean confirmed,
             @Mixin ClientOptions options) {
         if (!confirmed) {
-            throw new ParameterException(spec.commandLine(), "Dropping a collection cannot be undone; pass --yes to confirm");
+            throw new ParameterException(
+                    spec.commandLine(), "Dropping a collection cannot be undone; pass --yes to confirm");
         }
         int exitCode = withClient(options, client -> client.dropCollection(name));
         spec.commandLine().getOut().println("Dropped collection " + name);

@@ -16,7 +16,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "delete",
         mixinStandardHelpOptions = true,
-        description = {"Deletes points by id.", "Ids that do not exist are ignored. The deletion is atomic within each Raft group."},
+        description = {
+            "Deletes points by id.",
+            "Ids that do not exist are ignored. The deletion is atomic within each Raft group."
+        },
         footerHeading = "%nExamples:%n",
         footer = "  grape delete --collection words 17 18 19")
 final class DeleteCommand implements Callable<Integer> {
@@ -36,7 +39,11 @@ final class DeleteCommand implements Callable<Integer> {
             description = "Collection name")
     private String collectionName = "";
 
-    @Parameters(arity = "1..*", paramLabel = "ID", description = "Point ids: unsigned integers or UUIDs", converter = PointIdConverter.class)
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "ID",
+            description = "Point ids: unsigned integers or UUIDs",
+            converter = PointIdConverter.class)
     private UUID[] ids = {};
 
     @Override

@@ -22,7 +22,9 @@ import picocli.CommandLine.Spec;
         name = "demo",
         mixinStandardHelpOptions = true,
         description = {
-            "Demonstrates search and failover on a local cluster.", "Starts a cluster, loads 20,000 word vectors, runs searches, kills the leader under write load, " + "and verifies that every node has every acknowledged write."
+            "Demonstrates search and failover on a local cluster.",
+            "Starts a cluster, loads 20,000 word vectors, runs searches, kills the leader under write load, "
+                    + "and verifies that every node has every acknowledged write."
         })
 final class DemoCommand implements Callable<Integer> {
     @Spec
@@ -38,7 +40,10 @@ final class DemoCommand implements Callable<Integer> {
     @Option(names = "--keep", description = "Leave the cluster running and print how to connect to it")
     private boolean keep;
 
-    @Option(names = "--sync", defaultValue = "force", description = "Journal fsync policy: force, async or none. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--sync",
+            defaultValue = "force",
+            description = "Journal fsync policy: force, async or none. Default: ${DEFAULT-VALUE}")
     private String syncPolicy = "force";
 
     @Option(names = "--words", paramLabel = "FILE", description = "Vector file to load instead of data/glove-20k.gvec")
@@ -47,7 +52,8 @@ final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Directory for node data and logs. Default: a new directory under ~/.grape (.grape in a source checkout)")
+            description =
+                    "Directory for node data and logs. Default: a new directory under ~/.grape (.grape in a source checkout)")
     private @Nullable Path directory;
 
     @Override
@@ -62,7 +68,8 @@ final class DemoCommand implements Callable<Integer> {
                 wordFile != null ? wordFile : home.resolve("data/glove-20k.gvec"),
                 directory != null
                         ? directory.toAbsolutePath()
-                        : GrapeHome.workDirectory().resolve("demo-" + ProcessHandle.current().pid()),
+                        : GrapeHome.workDirectory()
+                                .resolve("demo-" + ProcessHandle.current().pid()),
                 syncPolicy,
                 GrapeCli.class.getName(),
                 keep,

@@ -33,15 +33,19 @@ final class DrainCommand extends ReplicaPlacementCommand {
         }
         boolean done = awaitWithProgress(
                 client,
-                placement ->
-                        ReplicaProgress.remainingReplicas(placement, nodeId) == 0 && ReplicaProgress.isParked(placement, nodeId),
-                placement -> ReplicaProgress.remainingReplicas(placement, nodeId) + ReplicaProgress.remainingShards(placement, nodeId));
+                placement -> ReplicaProgress.remainingReplicas(placement, nodeId) == 0
+                        && ReplicaProgress.isParked(placement, nodeId),
+                placement -> ReplicaProgress.remainingReplicas(placement, nodeId)
+                        + ReplicaProgress.remainingShards(placement, nodeId));
         return done
                 ? report(
                         ExitCode.OK,
                         "Node " + nodeId + " is drained. Run 'grape node remove " + nodeId + "', then stop the node.")
                 : report(
                         ExitCode.UNAVAILABLE,
-                        "Timed out waiting for node " + nodeId + " to drain. The drain continues unless rebalancing is paused. Remaining groups:" + ReplicaProgress.describePendingGroups(client.admin().placement(), nodeId));
+                        "Timed out waiting for node " + nodeId
+                                + " to drain. The drain continues unless rebalancing is paused. Remaining groups:"
+                                + ReplicaProgress.describePendingGroups(
+                                        client.admin().placement(), nodeId));
     }
 }

@@ -55,7 +55,11 @@ final class GetCommand implements Callable<Integer> {
             description = "Read consistency: linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
     private Consistency consistency = Consistency.LINEARIZABLE;
 
-    @Parameters(arity = "1..*", paramLabel = "ID", description = "Point ids: unsigned integers or UUIDs", converter = PointIdConverter.class)
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "ID",
+            description = "Point ids: unsigned integers or UUIDs",
+            converter = PointIdConverter.class)
     private UUID[] ids = {};
 
     @Override

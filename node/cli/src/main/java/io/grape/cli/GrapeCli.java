@@ -105,7 +105,8 @@ public final class GrapeCli implements Runnable {
 
     private static int serve(Path configuration, PrintWriter out, PrintWriter err) {
         try {
-            return NodeRunner.run(NodeConfigFile.load(configuration, System.getenv()), BootstrapPolicy.ALL_MEMBERS, out);
+            return NodeRunner.run(
+                    NodeConfigFile.load(configuration, System.getenv()), BootstrapPolicy.ALL_MEMBERS, out);
         } catch (Exception ex) {
             return reportError(ex, err);
         }
@@ -142,8 +143,8 @@ public final class GrapeCli implements Runnable {
                 yield ExitCode.FAULT;
             }
             default -> {
-                err.println(
-                        "grape: " + ErrorCode.INTERNAL + ": unexpected error; please report this bug and include the stack trace below");
+                err.println("grape: " + ErrorCode.INTERNAL
+                        + ": unexpected error; please report this bug and include the stack trace below");
                 LOG.error("Command failed", failure);
                 yield ExitCode.INTERNAL_ERROR;
             }

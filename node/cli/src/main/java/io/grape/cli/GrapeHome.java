@@ -13,6 +13,8 @@ final class GrapeHome {
 
     /** Returns the directory for the files of the demo and local clusters. The installation itself may be read-only. */
     static Path workDirectory() {
-        return Path.of(System.getProperty("grape.work.dir", ".grape")).toAbsolutePath().normalize();
+        return Path.of(System.getProperty("grape.work.dir", ".grape"))
+                .toAbsolutePath()
+                .normalize();
     }
 }

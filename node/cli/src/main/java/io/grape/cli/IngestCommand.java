@@ -39,8 +39,10 @@ import tools.jackson.core.json.JsonFactory;
         name = "ingest",
         mixinStandardHelpOptions = true,
         description = {
-            "Imports vectors from a file into a collection.", "Supported formats: .fvecs, .bvecs, .ivecs, .npy, .csv, .tsv, .jsonl, .parquet, .gvec and .hdf5.",
-            "If an import is interrupted, run the same command again to resume it " + "without losing or duplicating rows."
+            "Imports vectors from a file into a collection.",
+            "Supported formats: .fvecs, .bvecs, .ivecs, .npy, .csv, .tsv, .jsonl, .parquet, .gvec and .hdf5.",
+            "If an import is interrupted, run the same command again to resume it "
+                    + "without losing or duplicating rows."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -86,7 +88,9 @@ final class IngestCommand implements Callable<Integer> {
 
     /** Options for parsing the input file. */
     static final class InputOptions {
-        @Option(names = "--format", description = "File format: ${COMPLETION-CANDIDATES}. Default: detected from content and extension")
+        @Option(
+                names = "--format",
+                description = "File format: ${COMPLETION-CANDIDATES}. Default: detected from content and extension")
         private @Nullable InputFormat format;
 
         @Option(
@@ -99,14 +103,15 @@ final class IngestCommand implements Callable<Integer> {
         @Option(
                 names = "--vector-column",
                 paramLabel = "NAME",
-                description =
-                        "Column or field that contains the vector. " + "Default: 'vector' for JSONL and Parquet, all remaining columns for CSV")
+                description = "Column or field that contains the vector. "
+                        + "Default: 'vector' for JSONL and Parquet, all remaining columns for CSV")
         private @Nullable String vectorColumn;
 
         @Option(
                 names = "--payload-column",
                 paramLabel = "NAME",
-                description = "Column or field that contains the payload. " + "Default: 'payload' for JSONL and Parquet, none for CSV")
+                description = "Column or field that contains the payload. "
+                        + "Default: 'payload' for JSONL and Parquet, none for CSV")
         private @Nullable String payloadColumn;
 
         @Option(
@@ -128,27 +133,30 @@ final class IngestCommand implements Callable<Integer> {
                 names = "--batch",
                 paramLabel = "POINTS",
                 defaultValue = "1024",
-                description =
-                        "Maximum points per write, subject to the server's message size limit. " + "Default: ${DEFAULT-VALUE}")
+                description = "Maximum points per write, subject to the server's message size limit. "
+                        + "Default: ${DEFAULT-VALUE}")
         private int batch = 1024;
 
         @Option(
                 names = "--in-flight",
                 paramLabel = "WRITES",
                 defaultValue = "16",
-                description =
-                        "Maximum concurrent writes, 1 to 128; at least one per Raft group is used. " + "Default: ${DEFAULT-VALUE}")
+                description = "Maximum concurrent writes, 1 to 128; at least one per Raft group is used. "
+                        + "Default: ${DEFAULT-VALUE}")
         private int inFlight = 16;
 
-        @Option(names = "--max-rate", paramLabel = "POINTS", description = "Maximum points per second. Default: no limit")
+        @Option(
+                names = "--max-rate",
+                paramLabel = "POINTS",
+                description = "Maximum points per second. Default: no limit")
         private @Nullable Double maxRate;
 
         @Option(
                 names = "--max-search-p99",
                 paramLabel = "TIME",
                 converter = DurationConverter.class,
-                description =
-                        "Run probe searches and throttle the import when their p99 latency exceeds this value, " + "such as 500us, 2ms or 1s")
+                description = "Run probe searches and throttle the import when their p99 latency exceeds this value, "
+                        + "such as 500us, 2ms or 1s")
         private @Nullable Duration maxSearchP99;
 
         @Option(
@@ -191,7 +199,8 @@ final class IngestCommand implements Callable<Integer> {
         public Duration convert(String text) {
             Matcher matcher = PATTERN.matcher(text);
             if (!matcher.matches()) {
-                throw new TypeConversionException("expected a duration such as 500us, 2ms or 1s, but got '" + text + "'");
+                throw new TypeConversionException(
+                        "expected a duration such as 500us, 2ms or 1s, but got '" + text + "'");
             }
             double unitNs = switch (matcher.group(2)) {
                 case "us" -> 1e3;
@@ -263,9 +272,7 @@ final class IngestCommand implements Callable<Integer> {
         }
         if (result.lastP99Ns() > 0) {
             text.append(String.format(
-                    Locale.ROOT,
-                    "%nSearch p99 latency in the last second: %.2f ms",
-                    result.lastP99Ns() / 1e6));
+                    Locale.ROOT, "%nSearch p99 latency in the last second: %.2f ms", result.lastP99Ns() / 1e6));
         }
         if (result.rejected() > 0) {
             text.append(String.format(

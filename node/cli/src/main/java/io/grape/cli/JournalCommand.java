@@ -15,7 +15,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "journal",
         mixinStandardHelpOptions = true,
-        description = {"Inspects and verifies a node's journal (write-ahead log).", "Read-only, and safe to use while the node is running."})
+        description = {
+            "Inspects and verifies a node's journal (write-ahead log).",
+            "Read-only, and safe to use while the node is running."
+        })
 final class JournalCommand implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -26,7 +29,9 @@ final class JournalCommand implements Runnable {
         throw new ParameterException(spec.commandLine(), "Missing subcommand: inspect or verify");
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Lists the journal's segments and groups, and any problems found.")
+    @Command(
+            mixinStandardHelpOptions = true,
+            description = "Lists the journal's segments and groups, and any problems found.")
     int inspect(@Parameters(paramLabel = "PATH", description = "Node data directory or journal directory") Path path)
             throws IOException {
         print(JournalInspector.inspect(resolveJournalDirectory(path)));

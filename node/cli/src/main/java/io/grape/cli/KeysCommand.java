@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Manages client API keys.",
-            "Keys are stored in the file configured by security.keys-file; copy it to every node. " + "A running node reloads the file within two seconds of a change."
+            "Keys are stored in the file configured by security.keys-file; copy it to every node. "
+                    + "A running node reloads the file within two seconds of a change."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -49,17 +50,25 @@ final class KeysCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Generates an API key and prints it. Only a hash is stored, so it cannot be shown again.")
     int add(
-            @Parameters(paramLabel = "NAME", description = "Key name: 1 to 32 characters from a-z, 0-9 and -") String name,
+            @Parameters(paramLabel = "NAME", description = "Key name: 1 to 32 characters from a-z, 0-9 and -")
+                    String name,
             @Option(names = "--role", required = true, description = "Role to grant: read, write or admin") Role role,
-            @Option(names = "--file", required = true, paramLabel = "FILE", description = "API key file; created if it does not exist") Path file)
+            @Option(
+                            names = "--file",
+                            required = true,
+                            paramLabel = "FILE",
+                            description = "API key file; created if it does not exist")
+                    Path file)
             throws IOException {
         List<ApiKey> keys = new ArrayList<>(Files.exists(file) ? KeyFile.read(file) : List.of());
         if (!ApiKey.isValidName(name)) {
-            throw new ParameterException(spec.commandLine(), "Invalid key name '" + name + "': use 1 to 32 characters from a-z, 0-9 and -");
+            throw new ParameterException(
+                    spec.commandLine(), "Invalid key name '" + name + "': use 1 to 32 characters from a-z, 0-9 and -");
         }
         if (keys.stream().anyMatch(key -> key.name().equals(name))) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "key '" + name + "' already exists in " + file + "; remove it first or choose another name");
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "key '" + name + "' already exists in " + file + "; remove it first or choose another name");
         }
         ApiKey.Generated generated = ApiKey.generate(name, role, new SecureRandom());
         keys.add(generated.key());
@@ -95,7 +104,9 @@ final class KeysCommand implements Runnable {
         return ExitCode.OK;
     }
 
-    @Command(mixinStandardHelpOptions = true, description = "Revokes a key. Sessions that use it are closed within two seconds.")
+    @Command(
+            mixinStandardHelpOptions = true,
+            description = "Revokes a key. Sessions that use it are closed within two seconds.")
     int remove(
             @Parameters(paramLabel = "NAME", description = "Key name") String name,
             @Option(names = "--file", required = true, paramLabel = "FILE", description = "API key file") Path file)

@@ -10,7 +10,8 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = {
             "Moves one replica of a Raft group to another node.",
-            "The new replica catches up as a learner and is promoted to voter before the old one is removed. " + "The group is then pinned to its nodes for as long as they remain in the cluster."
+            "The new replica catches up as a learner and is promoted to voter before the old one is removed. "
+                    + "The group is then pinned to its nodes for as long as they remain in the cluster."
         })
 final class MoveReplicaCommand extends ReplicaPlacementCommand {
     @Parameters(index = "0", paramLabel = "GROUP", description = "Data group id")
@@ -34,6 +35,8 @@ final class MoveReplicaCommand extends ReplicaPlacementCommand {
         String route = " from node " + sourceNodeId + " to node " + targetNodeId;
         return done
                 ? report(ExitCode.OK, "Moved replica of group " + groupId + route)
-                : report(incompleteExitCode(), "Moving replica of group " + groupId + route + ". Check progress with 'grape node list'.");
+                : report(
+                        incompleteExitCode(),
+                        "Moving replica of group " + groupId + route + ". Check progress with 'grape node list'.");
     }
 }

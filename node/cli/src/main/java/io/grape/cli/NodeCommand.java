@@ -37,16 +37,20 @@ final class NodeCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = {
                 "Adds a node to the cluster.",
-                "In the new node's cluster.members, list the initial members and the node itself with 'joining: true'. " + "Once it has caught up, it is assigned replicas and a new Raft group."
+                "In the new node's cluster.members, list the initial members and the node itself with 'joining: true'. "
+                        + "Once it has caught up, it is assigned replicas and a new Raft group."
             })
     int add(
             @Mixin ClientOptions options,
             @Parameters(paramLabel = "ID", description = "Id of the new node; ids cannot be reused") int nodeId,
-            @Parameters(paramLabel = "HOST:PORT", description = "Address that the new node listens on") String endpoint) {
+            @Parameters(paramLabel = "HOST:PORT", description = "Address that the new node listens on")
+                    String endpoint) {
         try (GrapeClient client = options.connect()) {
             client.admin().addNode(nodeId, endpoint);
         }
-        spec.commandLine().getOut().println("Node " + nodeId + " is joining at " + endpoint + ". Check progress with 'grape node list'.");
+        spec.commandLine()
+                .getOut()
+                .println("Node " + nodeId + " is joining at " + endpoint + ". Check progress with 'grape node list'.");
         return ExitCode.OK;
     }
 
@@ -68,7 +72,9 @@ final class NodeCommand implements Runnable {
                 client.admin().removeNode(nodeId);
             }
             boolean removed = ReplicaProgress.awaitRemoved(client, nodeId, REMOVAL_TIMEOUT_SECONDS);
-            String outcome = removed ? " was removed and can now be stopped." : " is still being removed. Stop it once it no longer appears in 'grape node list'.";
+            String outcome = removed
+                    ? " was removed and can now be stopped."
+                    : " is still being removed. Stop it once it no longer appears in 'grape node list'.";
             spec.commandLine().getOut().println("Node " + nodeId + outcome);
             return removed ? ExitCode.OK : ExitCode.UNAVAILABLE;
         }

@@ -46,7 +46,8 @@ final class NodeRunner {
         String members = config.members().stream()
                 .map(member -> member.nodeId() + "=" + member.endpoint())
                 .collect(Collectors.joining(", "));
-        out.println("node      " + config.nodeId() + " (pid " + ProcessHandle.current().pid() + ")");
+        out.println("node      " + config.nodeId() + " (pid "
+                + ProcessHandle.current().pid() + ")");
         out.println("endpoint  " + config.endpoint() + " (UDP)");
         out.println("http      " + (http == null ? "none" : http));
         out.println("members   " + members);

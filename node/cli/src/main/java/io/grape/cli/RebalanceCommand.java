@@ -76,8 +76,10 @@ final class RebalanceCommand {
     @Command(
             name = "plan",
             mixinStandardHelpOptions = true,
-            description =
-                    {"Previews a rebalance without moving any shards.", "Shows which shards would move and why, the imbalance before and after, and its lower bound."})
+            description = {
+                "Previews a rebalance without moving any shards.",
+                "Shows which shards would move and why, the imbalance before and after, and its lower bound."
+            })
     static final class Plan extends PlanSubcommand {
         @Override
         Rebalance execute(ShardAdmin shards) {
@@ -108,7 +110,10 @@ final class RebalanceCommand {
         void print(PrintWriter out, Rebalance rebalance, ShardAdmin shards) {
             RebalanceReport.printPlan(out, rebalance);
             if (rebalance.isRunning()) {
-                out.printf(Locale.ROOT, "Started rebalance run %d. Check progress with 'grape rebalance status'.%n", rebalance.runId());
+                out.printf(
+                        Locale.ROOT,
+                        "Started rebalance run %d. Check progress with 'grape rebalance status'.%n",
+                        rebalance.runId());
             }
         }
     }
@@ -156,7 +161,12 @@ final class RebalanceCommand {
                     shardCount += table.groupOf(shard) == group.groupId() ? 1 : 0;
                 }
                 if (group.groupId() != METADATA_GROUP_ID) {
-                    out.printf(Locale.ROOT, "%5d  %6d  %6d%n", group.groupId(), shardCount, table.leaderOf(group.groupId()));
+                    out.printf(
+                            Locale.ROOT,
+                            "%5d  %6d  %6d%n",
+                            group.groupId(),
+                            shardCount,
+                            table.leaderOf(group.groupId()));
                 }
             }
             RebalanceReport.printStatus(out, rebalance);
@@ -164,7 +174,10 @@ final class RebalanceCommand {
     }
 
     /** Moves one shard. */
-    @Command(name = "move", mixinStandardHelpOptions = true, description = "Starts migrating one shard to another group.")
+    @Command(
+            name = "move",
+            mixinStandardHelpOptions = true,
+            description = "Starts migrating one shard to another group.")
     static final class Move implements Callable<Integer> {
         @Spec
         @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -185,7 +198,11 @@ final class RebalanceCommand {
                 client.shards().move(shard, groupId);
             }
             PrintWriter out = spec.commandLine().getOut();
-            out.printf(Locale.ROOT, "Migrating shard %d to group %d. Check progress with 'grape rebalance status'.%n", shard, groupId);
+            out.printf(
+                    Locale.ROOT,
+                    "Migrating shard %d to group %d. Check progress with 'grape rebalance status'.%n",
+                    shard,
+                    groupId);
             out.flush();
             return ExitCode.OK;
         }

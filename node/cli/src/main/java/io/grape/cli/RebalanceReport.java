@@ -29,7 +29,9 @@ final class RebalanceReport {
     private static void printOmittedCount(PrintWriter out, Rebalance plan) {
         if (plan.moves().size() > MAX_LINES) {
             out.printf(
-                    Locale.ROOT, "... and %d more (use --json to list all)%n", plan.moves().size() - MAX_LINES);
+                    Locale.ROOT,
+                    "... and %d more (use --json to list all)%n",
+                    plan.moves().size() - MAX_LINES);
         }
     }
 
@@ -73,12 +75,14 @@ final class RebalanceReport {
                 aborted,
                 run.etaMs() < 0 ? "" : ", about " + formatDuration(Duration.ofMillis(run.etaMs())) + " left");
         if (run.underReplicated() > 0) {
-            out.printf(Locale.ROOT, "%d groups are under-replicated; new migrations are on hold%n", run.underReplicated());
+            out.printf(
+                    Locale.ROOT, "%d groups are under-replicated; new migrations are on hold%n", run.underReplicated());
         }
         run.moves().stream()
                 .filter(move -> move.state() == MoveState.RUNNING)
                 .limit(MAX_LINES)
-                .forEach(move -> out.printf("  %s %s%n", progressBar(move.bytesDone(), move.bytes()), formatMove(move)));
+                .forEach(
+                        move -> out.printf("  %s %s%n", progressBar(move.bytesDone(), move.bytes()), formatMove(move)));
     }
 
     static String progressBar(long done, long total) {

@@ -29,11 +29,16 @@ final class ReplaceCommand extends ReplicaPlacementCommand {
         if (!done) {
             return report(
                     incompleteExitCode(),
-                    "Replacing node " + failedNodeId + ". When 'grape node list' shows no replicas on it, run 'grape node remove " + failedNodeId + "'.");
+                    "Replacing node " + failedNodeId
+                            + ". When 'grape node list' shows no replicas on it, run 'grape node remove " + failedNodeId
+                            + "'.");
         }
         client.admin().removeNode(failedNodeId);
         return ReplicaProgress.awaitRemoved(client, failedNodeId, waitSeconds())
                 ? report(ExitCode.OK, "Replaced node " + failedNodeId + " with node " + replacementNodeId)
-                : report(ExitCode.UNAVAILABLE, "Node " + failedNodeId + " hosts no more replicas, but its removal from the metadata group is still pending.");
+                : report(
+                        ExitCode.UNAVAILABLE,
+                        "Node " + failedNodeId
+                                + " hosts no more replicas, but its removal from the metadata group is still pending.");
     }
 }

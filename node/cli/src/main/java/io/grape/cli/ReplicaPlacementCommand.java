@@ -46,8 +46,10 @@ abstract class ReplicaPlacementCommand implements Callable<Integer> {
      *
      * @return false on timeout, or if waiting is disabled
      */
-    final boolean awaitWithProgress(GrapeClient client, Predicate<ReplicaPlacement> done, ToIntFunction<ReplicaPlacement> remainingWork) {
-        return waitSeconds() > 0 && ReplicaProgress.awaitWithProgress(out(), client, waitSeconds(), done, remainingWork);
+    final boolean awaitWithProgress(
+            GrapeClient client, Predicate<ReplicaPlacement> done, ToIntFunction<ReplicaPlacement> remainingWork) {
+        return waitSeconds() > 0
+                && ReplicaProgress.awaitWithProgress(out(), client, waitSeconds(), done, remainingWork);
     }
 
     /** Prints a message and returns {@code code}. */

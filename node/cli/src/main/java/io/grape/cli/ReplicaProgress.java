@@ -83,7 +83,8 @@ final class ReplicaProgress {
         if (!groupIds.isEmpty()) {
             throw new GrapeException(
                     ErrorCode.NODE_NOT_EMPTY,
-                    "node " + nodeId + " still hosts replicas of groups " + groupIds + "; run 'grape node drain " + nodeId + "' first, or use --force if the node has failed permanently");
+                    "node " + nodeId + " still hosts replicas of groups " + groupIds + "; run 'grape node drain "
+                            + nodeId + "' first, or use --force if the node has failed permanently");
         }
     }
 

@@ -19,7 +19,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Restores a data directory from a backup.",
-            "Every block is verified. The restored directory has no journal, and the node gets a new storage id. " + "Restore all members of the cluster, or a single one with --force-new-cluster. " + "Never restore one member into a cluster that has kept running."
+            "Every block is verified. The restored directory has no journal, and the node gets a new storage id. "
+                    + "Restore all members of the cluster, or a single one with --force-new-cluster. "
+                    + "Never restore one member into a cluster that has kept running."
         })
 final class RestoreCommand implements Callable<Integer> {
     @Spec
@@ -53,7 +55,9 @@ final class RestoreCommand implements Callable<Integer> {
                 summaries.stream().mapToInt(LocalBackup.Summary::groupId).max().orElse(0);
         if (soleNodeId != null && groups > 1) {
             // A single node defaults to one data group, so the other groups would never elect a leader.
-            spec.commandLine().getOut().println("Set 'cluster.groups: " + groups + "' in the node's configuration before starting it.");
+            spec.commandLine()
+                    .getOut()
+                    .println("Set 'cluster.groups: " + groups + "' in the node's configuration before starting it.");
         }
         return ExitCode.OK;
     }

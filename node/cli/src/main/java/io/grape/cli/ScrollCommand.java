@@ -21,7 +21,8 @@ import tools.jackson.core.JsonGenerator;
         mixinStandardHelpOptions = true,
         description = {
             "Lists the points in a collection, one per line.",
-            "Each Raft group is read from a consistent snapshot in ascending id order. " + "With --json, the output is JSON Lines."
+            "Each Raft group is read from a consistent snapshot in ascending id order. "
+                    + "With --json, the output is JSON Lines."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -44,7 +45,10 @@ final class ScrollCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "Collection name")
     private String name = "";
 
-    @Option(names = "--limit", paramLabel = "POINTS", description = "Maximum number of points to print. Default: no limit")
+    @Option(
+            names = "--limit",
+            paramLabel = "POINTS",
+            description = "Maximum number of points to print. Default: no limit")
     private long limit = Long.MAX_VALUE;
 
     @Option(names = "--vectors", description = "Include vectors in the output")

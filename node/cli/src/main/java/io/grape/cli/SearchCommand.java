@@ -66,8 +66,8 @@ final class SearchCommand implements Callable<Integer> {
     @Option(
             names = "--ef",
             defaultValue = "0",
-            description =
-                    "Candidate list size for graph search; higher values improve recall but are slower. " + "Default: chosen by the server")
+            description = "Candidate list size for graph search; higher values improve recall but are slower. "
+                    + "Default: chosen by the server")
     private int ef;
 
     @Option(names = "--exact", description = "Run an exact search over all points instead of using the graph index")
@@ -103,7 +103,11 @@ final class SearchCommand implements Callable<Integer> {
 
     /** Source of the query vector. Exactly one option is required. */
     static final class Query {
-        @Option(names = "--vector", split = ",", paramLabel = "X", description = "Query vector, as comma-separated numbers")
+        @Option(
+                names = "--vector",
+                split = ",",
+                paramLabel = "X",
+                description = "Query vector, as comma-separated numbers")
         private float @Nullable [] vector;
 
         @Option(
@@ -120,7 +124,10 @@ final class SearchCommand implements Callable<Integer> {
             CollectionInfo collection = client.collection(collectionName);
             float[] vector = queryVector(client, collection);
             if (vector == null) {
-                spec.commandLine().getErr().println("grape: point " + formatId(query.id) + " not found in collection '" + collectionName + "'");
+                spec.commandLine()
+                        .getErr()
+                        .println("grape: point " + formatId(query.id) + " not found in collection '" + collectionName
+                                + "'");
                 return ExitCode.CHECK_FAILED;
             }
             SearchResult result = client.search(collection, vector, k, consistency, searchOptions());

@@ -19,7 +19,9 @@ import picocli.CommandLine.Spec;
         name = ServeCommand.NAME,
         mixinStandardHelpOptions = true,
         description = {
-            "Runs a Grape node.", "Without --config, starts a single-node cluster on the loopback interface. " + "Stop it with Ctrl-C or SIGTERM."
+            "Runs a Grape node.",
+            "Without --config, starts a single-node cluster on the loopback interface. "
+                    + "Stop it with Ctrl-C or SIGTERM."
         })
 final class ServeCommand implements Callable<Integer> {
     static final String NAME = "serve";
@@ -37,22 +39,29 @@ final class ServeCommand implements Callable<Integer> {
             description = "Data directory, when running without --config. Default: ./grape-data")
     private @Nullable Path dataDirectory;
 
-    @Option(names = "--port", description = "UDP port, when running without --config. Default: " + NodeConfig.DEFAULT_PORT)
+    @Option(
+            names = "--port",
+            description = "UDP port, when running without --config. Default: " + NodeConfig.DEFAULT_PORT)
     private @Nullable Integer port;
 
     @Option(
             names = "--unsafe-bootstrap-with-quorum",
             description = {
-                "Bootstrap a new cluster without waiting for all initial members. " + "DANGER: acknowledged writes are lost if a missing member, or this node with a previous " + "data directory, was ever part of the cluster. Use it once, on a majority of the members, " + "and only if the missing members are permanently gone"
+                "Bootstrap a new cluster without waiting for all initial members. "
+                        + "DANGER: acknowledged writes are lost if a missing member, or this node with a previous "
+                        + "data directory, was ever part of the cluster. Use it once, on a majority of the members, "
+                        + "and only if the missing members are permanently gone"
             })
     private boolean bootstrapWithQuorum;
 
-    @Option(
-            names = "--print-config",
-            description = "Print the effective configuration and exit")
+    @Option(names = "--print-config", description = "Print the effective configuration and exit")
     private boolean printConfig;
 
-    @Option(names = "--parent-pid", paramLabel = "PID", hidden = true, description = "Exit when the process with this id exits")
+    @Option(
+            names = "--parent-pid",
+            paramLabel = "PID",
+            hidden = true,
+            description = "Exit when the process with this id exits")
     private @Nullable Long parentPid;
 
     @Override
@@ -76,7 +85,8 @@ final class ServeCommand implements Callable<Integer> {
         }
         if (dataDirectory != null || port != null) {
             throw new ParameterException(
-                    spec.commandLine(), "--data and --port cannot be used with --config; set them in the configuration file");
+                    spec.commandLine(),
+                    "--data and --port cannot be used with --config; set them in the configuration file");
         }
         return NodeConfigFile.load(configFile, System.getenv());
     }
@@ -85,7 +95,9 @@ final class ServeCommand implements Callable<Integer> {
         if (bootstrapWithQuorum) {
             spec.commandLine()
                     .getErr()
-                    .println("WARNING: --unsafe-bootstrap-with-quorum lets this node vote before it has contacted all members. " + "Data previously stored by this node or by a missing member will be lost.");
+                    .println(
+                            "WARNING: --unsafe-bootstrap-with-quorum lets this node vote before it has contacted all members. "
+                                    + "Data previously stored by this node or by a missing member will be lost.");
         }
         return bootstrapWithQuorum ? BootstrapPolicy.UNSAFE_QUORUM : BootstrapPolicy.ALL_MEMBERS;
     }

@@ -14,7 +14,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
-        description = {"Shows the health of the cluster, its groups and its nodes.", "Health is green if all replicas are up, yellow if every Raft group has a quorum, and red otherwise."},
+        description = {
+            "Shows the health of the cluster, its groups and its nodes.",
+            "Health is green if all replicas are up, yellow if every Raft group has a quorum, and red otherwise."
+        },
         footerHeading = "%nExamples:%n",
         footer = {
             "  grape status --endpoints localhost:9410",

@@ -30,10 +30,17 @@ final class TopCommand implements Callable<Integer> {
     @Mixin
     private final ClientOptions options = new ClientOptions();
 
-    @Option(names = "--interval", paramLabel = "SECONDS", defaultValue = "2", description = "Refresh interval. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--interval",
+            paramLabel = "SECONDS",
+            defaultValue = "2",
+            description = "Refresh interval. Default: ${DEFAULT-VALUE}")
     private double intervalSeconds;
 
-    @Option(names = "--iterations", defaultValue = "0", description = "Number of refreshes; 0 runs until interrupted. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--iterations",
+            defaultValue = "0",
+            description = "Number of refreshes; 0 runs until interrupted. Default: ${DEFAULT-VALUE}")
     private int iterations;
 
     @Override

@@ -11,7 +11,8 @@ final class WaitOptions {
             names = "--wait",
             paramLabel = "SECONDS",
             defaultValue = "3600",
-            description = "Maximum time to wait; the operation then continues in the background. " + "Default: ${DEFAULT-VALUE}")
+            description = "Maximum time to wait; the operation then continues in the background. "
+                    + "Default: ${DEFAULT-VALUE}")
     private int seconds;
 
     /** Returns the wait timeout in seconds, or 0 if waiting is disabled. */

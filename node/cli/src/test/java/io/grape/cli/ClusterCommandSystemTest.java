@@ -59,7 +59,8 @@ class ClusterCommandSystemTest {
         assertThat(run("cluster", "start", "--nodes", "2", "--directory", directory.toString()))
                 .isEqualTo(ExitCode.FAULT);
         assertThat(err.toString())
-                .contains("node 2 is down, restart it with: grape serve --config " + directory.resolve("node-2/node.yaml"))
+                .contains("node 2 is down, restart it with: grape serve --config "
+                        + directory.resolve("node-2/node.yaml"))
                 .doesNotContain("node 1 is down");
     }
 

@@ -3,10 +3,10 @@ package io.grape.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.ClusterMonitor;
-import io.grape.cli.demo.WriteVerifier;
 import io.grape.cli.demo.Repository;
 import io.grape.cli.demo.WordVectors;
 import io.grape.cli.demo.WriteStream;
+import io.grape.cli.demo.WriteVerifier;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
@@ -69,7 +69,8 @@ final class CrashTestCluster implements AutoCloseable {
         try {
             processes.startAll();
             GrapeClient client = ClusterMonitor.connect(processes, timeout, requestTimeout);
-            return new CrashTestCluster(Repository.words(1000), processes, client, collection, timeout, reproductionHint);
+            return new CrashTestCluster(
+                    Repository.words(1000), processes, client, collection, timeout, reproductionHint);
         } catch (IOException | RuntimeException | Error ex) {
             processes.close();
             throw ex;
@@ -114,7 +115,9 @@ final class CrashTestCluster implements AutoCloseable {
         for (int nodeId = 1; nodeId <= NODES; nodeId++) {
             WriteVerifier.Result result = new WriteVerifier(words).check(client.node(nodeId), collection, acknowledged);
             assertThat(result.checked()).isEqualTo(acknowledged.cardinality());
-            assertThat(result.missing()).as("lost on node %d%s", nodeId, reproductionHint).isEmpty();
+            assertThat(result.missing())
+                    .as("lost on node %d%s", nodeId, reproductionHint)
+                    .isEmpty();
             assertThat(result.mismatched())
                     .as("mismatched on node %d%s", nodeId, reproductionHint)
                     .isEmpty();

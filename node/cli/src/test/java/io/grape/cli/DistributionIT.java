@@ -83,7 +83,10 @@ class DistributionIT {
 
     private static List<String> fileNames(Path root) throws IOException {
         try (Stream<Path> files = Files.walk(root)) {
-            return files.skip(1).map(file -> root.relativize(file).toString()).sorted().toList();
+            return files.skip(1)
+                    .map(file -> root.relativize(file).toString())
+                    .sorted()
+                    .toList();
         }
     }
 

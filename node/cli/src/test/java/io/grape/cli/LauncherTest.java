@@ -43,8 +43,7 @@ class LauncherTest {
         Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.3\"\n");
         executable(jdk.resolve("bin/javac"), "");
         executable(
-                jdk.resolve("bin/java"),
-                "for argument; do echo \"<$argument>\"; done\nexit " + JAVA_EXIT_CODE + "\n");
+                jdk.resolve("bin/java"), "for argument; do echo \"<$argument>\"; done\nexit " + JAVA_EXIT_CODE + "\n");
     }
 
     @ParameterizedTest

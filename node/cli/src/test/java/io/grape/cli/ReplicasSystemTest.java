@@ -222,7 +222,8 @@ class ReplicasSystemTest {
                 add(4);
                 assertThat(run("node", "replace", "2", "4")).contains("Replaced node 2 with node 4");
                 ReplicaPlacement finalPlacement = client.admin().placement();
-                assertThat(finalPlacement.groups()).allMatch(group -> group.replicas().size() == 3);
+                assertThat(finalPlacement.groups())
+                        .allMatch(group -> group.replicas().size() == 3);
                 assertThat(finalPlacement.groupsOf(2)).isEmpty();
                 assertThat(run(ExitCode.CONFIGURATION, "node", "drain", "9")).contains("no node of the cluster");
                 assertThat(run(ExitCode.CONFIGURATION, "node", "move-replica", "7", "0", "1"))
@@ -262,7 +263,8 @@ class ReplicasSystemTest {
                     .findFirst()
                     .orElseThrow();
             move(group, sourceNode, targetNode);
-            Path replicaDirectory = directory.resolve("n" + sourceNode).resolve("collections").resolve("" + group.groupId());
+            Path replicaDirectory =
+                    directory.resolve("n" + sourceNode).resolve("collections").resolve("" + group.groupId());
             assertThat(files(replicaDirectory)).as("while the node runs").isNotEmpty();
             stop(sourceNode);
             launch(sourceNode);

@@ -33,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("fuzz")
 class TextFuzzTest {
     private static final int ITERATIONS = 400 * Integer.getInteger("grape.fuzz.factor", 1);
-    private static final Set<ErrorCode> ALLOWED_ERRORS = EnumSet.of(ErrorCode.INVALID_CONFIGURATION, ErrorCode.DATA_CORRUPT);
+    private static final Set<ErrorCode> ALLOWED_ERRORS =
+            EnumSet.of(ErrorCode.INVALID_CONFIGURATION, ErrorCode.DATA_CORRUPT);
     private static final List<String> EDGE_CASE_TOKENS = List.of(
             "null",
             "~",

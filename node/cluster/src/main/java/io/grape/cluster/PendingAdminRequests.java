@@ -21,7 +21,8 @@ public final class PendingAdminRequests<S> {
 
     private final ArrayDeque<PendingRequest<S>> pending = new ArrayDeque<>();
 
-    private record PendingRequest<S>(Requester requester, Predicate<S> isApplied, Runnable onApplied, long proposedNs) {}
+    private record PendingRequest<S>(
+            Requester requester, Predicate<S> isApplied, Runnable onApplied, long proposedNs) {}
 
     /**
      * The recipient of a response.

@@ -95,7 +95,10 @@ public final class DataDirectory implements AutoCloseable {
             }
         } catch (IOException ex) {
             throw new FaultException(
-                    FaultException.Severity.FAIL_NODE, ErrorCode.IO_FAILURE, "cannot open data directory " + path + ": " + ex, ex);
+                    FaultException.Severity.FAIL_NODE,
+                    ErrorCode.IO_FAILURE,
+                    "cannot open data directory " + path + ": " + ex,
+                    ex);
         }
     }
 
@@ -117,26 +120,35 @@ public final class DataDirectory implements AutoCloseable {
             if (format > FORMAT) {
                 throw new GrapeException(
                         ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                        path + " has format version " + format + ", but this release supports up to " + FORMAT + ": upgrade Grape, or use a different data directory");
+                        path + " has format version " + format + ", but this release supports up to " + FORMAT
+                                + ": upgrade Grape, or use a different data directory");
             }
             if (format < FORMAT) {
                 throw new GrapeException(
                         ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                        path + " has the obsolete single-group format " + format + ", but this release requires format " + FORMAT + ": ingest the points again into an empty directory, or keep using the older release." + " No data was modified");
+                        path + " has the obsolete single-group format " + format + ", but this release requires format "
+                                + FORMAT
+                                + ": ingest the points again into an empty directory, or keep using the older release."
+                                + " No data was modified");
             }
             long owner = parseLong(file, identity, "node");
             if (owner != nodeId) {
                 throw new GrapeException(
                         ErrorCode.DATA_OWNED_BY_OTHER_NODE,
-                        path + " belongs to node " + owner + ", not to node " + nodeId + ": check node.id and data.directory");
+                        path + " belongs to node " + owner + ", not to node " + nodeId
+                                + ": check node.id and data.directory");
             }
             incarnation = parseLong(file, identity, "incarnation") + 1;
             storageId = parseLong(file, identity, "disk");
-            ClusterParams stored = new ClusterParams((int) parseLong(file, identity, "shards"), (int) parseLong(file, identity, "groups"));
+            ClusterParams stored = new ClusterParams(
+                    (int) parseLong(file, identity, "shards"), (int) parseLong(file, identity, "groups"));
             if (!stored.equals(clusterParams)) {
                 throw new GrapeException(
                         ErrorCode.INVALID_CONFIGURATION,
-                        path + " was created with " + stored.shards() + " shards and " + stored.groups() + " groups, but the configuration has " + clusterParams.shards() + " and " + clusterParams.groups() + ": set cluster.shards and cluster.groups to the original values");
+                        path + " was created with " + stored.shards() + " shards and " + stored.groups()
+                                + " groups, but the configuration has " + clusterParams.shards() + " and "
+                                + clusterParams.groups()
+                                + ": set cluster.shards and cluster.groups to the original values");
             }
         }
         storageId = storageId == 0 ? generateStorageId() : storageId;
@@ -168,14 +180,17 @@ public final class DataDirectory implements AutoCloseable {
             if (!expected.equals(found)) {
                 throw new GrapeException(
                         ErrorCode.DATA_CORRUPT,
-                        file + " is corrupt at offset " + crcOffset + ": expected checksum " + expected + ", found " + found + "; restore the file, or move the directory aside and rebuild the node from its peers");
+                        file + " is corrupt at offset " + crcOffset + ": expected checksum " + expected + ", found "
+                                + found
+                                + "; restore the file, or move the directory aside and rebuild the node from its peers");
             }
         }
         for (String line : text.split("\n", -1)) {
             int separator = line.indexOf('=');
             if (separator > 0) {
                 identity.put(
-                        line.substring(0, separator), line.substring(separator + 1).trim());
+                        line.substring(0, separator),
+                        line.substring(separator + 1).trim());
             }
         }
         return identity;
@@ -186,7 +201,8 @@ public final class DataDirectory implements AutoCloseable {
         if (value == null || !value.matches("\\d{1,18}")) {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT,
-                    file + " has no valid integer for '" + key + "' (found: " + value + "); restore the file, or move the directory aside and rebuild the node from its peers");
+                    file + " has no valid integer for '" + key + "' (found: " + value
+                            + "); restore the file, or move the directory aside and rebuild the node from its peers");
         }
         return Long.parseLong(value);
     }
@@ -232,7 +248,10 @@ public final class DataDirectory implements AutoCloseable {
             lock.close();
         } catch (IOException ex) {
             throw new FaultException(
-                    FaultException.Severity.RETRY, ErrorCode.IO_FAILURE, "cannot unlock data directory " + path + ": " + ex, ex);
+                    FaultException.Severity.RETRY,
+                    ErrorCode.IO_FAILURE,
+                    "cannot unlock data directory " + path + ": " + ex,
+                    ex);
         }
     }
 }

@@ -44,7 +44,8 @@ record DiskFullClassifier(Path directory, LongSupplier freeBytes) {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 code,
-                "the disk containing " + directory + " is full: free disk space and restart the node (" + failure.getMessage() + (failure.getCause() == null ? "" : "; " + failure.getCause()) + ")",
+                "the disk containing " + directory + " is full: free disk space and restart the node ("
+                        + failure.getMessage() + (failure.getCause() == null ? "" : "; " + failure.getCause()) + ")",
                 failure);
     }
 }

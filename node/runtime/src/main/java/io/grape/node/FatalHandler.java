@@ -45,7 +45,9 @@ final class FatalHandler implements ErrorHandler {
             failure = diskFullClassifier.toFault(ErrorCode.STORAGE_FULL, failure);
         }
         if (firstFailure.compareAndSet(null, failure)) {
-            String code = failure instanceof GrapeException grapeException ? grapeException.code().name() : "INTERNAL";
+            String code = failure instanceof GrapeException grapeException
+                    ? grapeException.code().name()
+                    : "INTERNAL";
             LOG.error("Fatal error, stopping node: code={} text={}", code, failure.getMessage(), failure);
         }
         stopped.countDown();

@@ -71,7 +71,8 @@ public final class GrapeNode implements AutoCloseable {
             NodeTelemetry telemetry = new NodeTelemetry(config, node.fatalHandler, version());
             node.telemetry = telemetry;
             node.resources.push(telemetry);
-            node.builder = NodeBuilder.start(config, bootstrapPolicy, environment, node.fatalHandler, node.resources, telemetry);
+            node.builder = NodeBuilder.start(
+                    config, bootstrapPolicy, environment, node.fatalHandler, node.resources, telemetry);
         } catch (RuntimeException | Error ex) {
             // Clean up after an Error too: an embedding process that lacks the required JVM flags keeps running.
             node.closeAfterFailure(ex);
@@ -192,7 +193,8 @@ public final class GrapeNode implements AutoCloseable {
             } catch (Exception | Error ex) {
                 RuntimeException failure = ex instanceof RuntimeException unchecked
                         ? unchecked
-                        : new GrapeException(ErrorCode.IO_FAILURE, "failed to close a resource during shutdown: " + ex, ex);
+                        : new GrapeException(
+                                ErrorCode.IO_FAILURE, "failed to close a resource during shutdown: " + ex, ex);
                 if (firstFailure == null) {
                     firstFailure = failure;
                 } else {

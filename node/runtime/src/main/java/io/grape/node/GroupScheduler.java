@@ -58,7 +58,8 @@ final class GroupScheduler implements Agent {
      * @param ready the slots that have urgent work
      * @param clock monotonic clock
      */
-    static GroupScheduler ofGroups(String name, List<Agent> agents, IntPredicate isUrgent, ReadySlots ready, NanoClock clock) {
+    static GroupScheduler ofGroups(
+            String name, List<Agent> agents, IntPredicate isUrgent, ReadySlots ready, NanoClock clock) {
         return new GroupScheduler(name, agents.toArray(Agent[]::new), isUrgent, ready, clock);
     }
 

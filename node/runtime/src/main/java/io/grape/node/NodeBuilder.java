@@ -7,12 +7,12 @@ import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataMembershipReconciler;
 import io.grape.cluster.monitor.ClusterMonitor;
 import io.grape.cluster.monitor.MonitorComponents;
-import io.grape.cluster.placement.StorageIdentityCheck;
 import io.grape.cluster.placement.MetadataProposer;
 import io.grape.cluster.placement.PlacementController;
-import io.grape.cluster.placement.PlacementRequestHandler;
 import io.grape.cluster.placement.PlacementPolicy;
+import io.grape.cluster.placement.PlacementRequestHandler;
 import io.grape.cluster.placement.ReplicaReconciler;
+import io.grape.cluster.placement.StorageIdentityCheck;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
@@ -29,29 +29,29 @@ import io.grape.raft.core.RaftLimits;
 import io.grape.raft.core.SnapshotStore;
 import io.grape.raft.core.identity.Incarnation;
 import io.grape.raft.core.membership.Membership;
-import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
+import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.journal.SyncPolicy;
 import io.grape.raft.pipeline.ConsensusAgent;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.GroupTable;
-import io.grape.raft.pipeline.ShutdownLeaderTransfer;
 import io.grape.raft.pipeline.InboundRing;
 import io.grape.raft.pipeline.JournalMaintenance;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.raft.pipeline.PipelineConfig;
 import io.grape.raft.pipeline.PipelinePorts;
-import io.grape.server.PeerDiscovery;
+import io.grape.raft.pipeline.ShutdownLeaderTransfer;
 import io.grape.server.ClusterNodes;
+import io.grape.server.PeerDiscovery;
 import io.grape.server.PeerLink;
 import io.grape.server.RequestReplies;
 import io.grape.server.ingress.ChangeReader;
 import io.grape.server.ingress.InboundAgent;
 import io.grape.server.ingress.Ingress;
-import io.grape.server.ingress.LogChangeReader;
 import io.grape.server.ingress.IngressContext;
+import io.grape.server.ingress.LogChangeReader;
 import io.grape.server.metrics.ForegroundLatency;
 import io.grape.server.metrics.GroupView;
 import io.grape.server.metrics.IngressMetrics;
@@ -70,11 +70,11 @@ import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.replicas.GroupReplicas;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.CollectionStores;
+import io.grape.store.checkpoint.CheckpointMembership;
 import io.grape.store.checkpoint.CheckpointResources;
 import io.grape.store.checkpoint.GroupCheckpoints;
-import io.grape.store.checkpoint.RemovedReplicaCleaner;
 import io.grape.store.checkpoint.MissingLogCheck;
-import io.grape.store.checkpoint.CheckpointMembership;
+import io.grape.store.checkpoint.RemovedReplicaCleaner;
 import io.grape.store.checkpoint.SnapshotSendLimiter;
 import io.grape.store.digest.GroupDigests;
 import io.grape.store.group.HostedGroup;
@@ -82,12 +82,12 @@ import io.grape.store.group.HostedGroups;
 import io.grape.store.query.NodeIdentity;
 import io.grape.store.query.QueryAgent;
 import io.grape.store.query.QueryContext;
-import io.grape.store.state.WorkloadMonitor;
-import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.NodeBudget;
+import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StoreFactory;
+import io.grape.store.state.WorkloadMonitor;
 import io.grape.transport.NodeTransport;
 import io.grape.transport.TransportConfig;
 import io.grape.transport.auth.ClusterSecret;
@@ -163,7 +163,8 @@ final class NodeBuilder {
         this.fatalHandler = fatalHandler;
         this.resources = resources;
         // Every group's log starts from the initial table, regardless of later changes in the metadata group.
-        this.initialTable = InitialShardTable.of(config.groups().shards(), config.groupCount(), config.initialMembers());
+        this.initialTable =
+                InitialShardTable.of(config.groups().shards(), config.groupCount(), config.initialMembers());
         this.router = new ShardRouter(initialTable);
         this.checkpointResources = register(checkpointResources());
         this.status = build();
@@ -193,8 +194,8 @@ final class NodeBuilder {
     private GroupStatus build() {
         DataDirectory data = openDataDirectory();
         // The transport does not depend on storage, so open it in parallel with recovery.
-        TransportOpener transportOpener = register(TransportOpener.start(
-                "grape-" + config.nodeId() + "-open-streams", this::openTransport));
+        TransportOpener transportOpener =
+                register(TransportOpener.start("grape-" + config.nodeId() + "-open-streams", this::openTransport));
         CollectionStores stores = startStores(data, telemetry.budget());
         Journal journal = register(openJournal(data, environment.files()));
         // Sync the journal just before it closes, so that a clean shutdown is durable under every sync policy.
@@ -209,7 +210,9 @@ final class NodeBuilder {
         JournalSyncAgent syncAgent = new JournalSyncAgent(journal, clock::nanoTime, telemetry.syncListener());
         ClusterNodes nodes = clusterNodes(replicas.getFirst());
         GroupTable table = GroupTable.of(
-                journal, rafts(replicas), replicas.stream().map(Replica::appliedIndex).toList());
+                journal,
+                rafts(replicas),
+                replicas.stream().map(Replica::appliedIndex).toList());
         PeerDiscovery addresses = PeerDiscovery.of(config.nodeId(), nodes, table, clock.nanoTime());
         PeerLink link = new PeerLink(transport, inbound.maxLength(), addresses, clock);
         PipelinePorts ports = new PipelinePorts(link, new RequestReplies(replies(registry), queries), clock);
@@ -225,11 +228,18 @@ final class NodeBuilder {
         ClusterState cluster = clusterState(replicas.getFirst());
         Proposer local = Proposer.into(inbound);
         AdminRequests admin = new PlacementRequestHandler(
-                groups.metadata(), replicas.getFirst().raft(), cluster, local, placementPolicy(), clock, replies(registry));
+                groups.metadata(),
+                replicas.getFirst().raft(),
+                cluster,
+                local,
+                placementPolicy(),
+                clock,
+                replies(registry));
         InboundAgent ingress = new Ingress(transport, inbound, sessions, replies(registry), groups, clock, scope)
                 .createAgent(admin, MigrationLimits.DEFAULT, link);
         link.setChunkHandler(ingress::onChunk);
-        ProgressTimer progress = telemetry.createProgressTimer(views(replicas, table), table.visited(), groups::isMember);
+        ProgressTimer progress =
+                telemetry.createProgressTimer(views(replicas, table), table.visited(), groups::isMember);
         NodeThreads nodeThreads = createThreads(transport, consensus, journal, syncAgent);
         nodeThreads.wakeQueryWhen(() -> queries.size() > 0);
         startBackgroundThreads(stores, monitoring, replicas.size());
@@ -249,7 +259,8 @@ final class NodeBuilder {
         pipeline.add(new WorkloadSampler(workload, journal::writtenPosition, query::searchCount, clock));
         startAgent(NodeThreads.composite("pipeline", pipeline), nodeThreads.pipeline());
         resources.push(() -> transferLeadership(consensus.shutdownTransfer()));
-        telemetry.onStarted(List.of(new JournalView(0, journal.counters(), consensus.counters(), telemetry.syncLatency())),
+        telemetry.onStarted(
+                List.of(new JournalView(0, journal.counters(), consensus.counters(), telemetry.syncLatency())),
                 ingressMetrics(registry, sessions, ingress, transport),
                 new NodeShardView(groups, cluster, monitoring.monitor()));
         return consensus.status();
@@ -270,16 +281,25 @@ final class NodeBuilder {
     private void startBackgroundThreads(CollectionStores stores, MonitorComponents monitor, int groupCount) {
         stores.indexAgents().forEach(builder -> startAgent(builder, NodeThreads.index(groupCount)));
         startAgent(
-                NodeThreads.composite(monitor.agent().roleName(), List.of(monitor.agent(), telemetry.budget().disk())),
+                NodeThreads.composite(
+                        monitor.agent().roleName(),
+                        List.of(monitor.agent(), telemetry.budget().disk())),
                 NodeThreads.monitor(monitor.agent()::isScanning, groupCount));
     }
 
     private MonitorComponents createMonitoring(HostedGroups groups, GroupTable table) {
-        MonitorComponents.Sources monitorSources = new MonitorComponents.Sources(groups, table::leaderChanges, digests, new ForegroundLatency(telemetry.requests()), threads::get);
-        return MonitorComponents.of(config.nodeId(), config.timing().heartbeatMs(), config.operation().balance(), monitorSources, clock);
+        MonitorComponents.Sources monitorSources = new MonitorComponents.Sources(
+                groups, table::leaderChanges, digests, new ForegroundLatency(telemetry.requests()), threads::get);
+        return MonitorComponents.of(
+                config.nodeId(),
+                config.timing().heartbeatMs(),
+                config.operation().balance(),
+                monitorSources,
+                clock);
     }
 
-    private NodeThreads createThreads(NodeTransport transport, ConsensusAgent consensus, Journal journal, JournalSyncAgent syncAgent) {
+    private NodeThreads createThreads(
+            NodeTransport transport, ConsensusAgent consensus, Journal journal, JournalSyncAgent syncAgent) {
         NodeThreads nodeThreads = new NodeThreads(config.aeron().idle(), transport, config.syncPolicy());
         nodeThreads.wakeSyncWhen(() -> isSyncRequired() && journal.writtenPosition() > syncAgent.durablePosition());
         nodeThreads.sleepWhen(consensus::allIdle, consensus.sleepNs());
@@ -304,7 +324,9 @@ final class NodeBuilder {
                 new ReplyPublisher(registry, groupId, () -> router.table().epoch(), applyRecorder),
                 StateLimits.INITIAL.maxClients(),
                 StateLimits.INITIAL.maxCollections(),
-                isMetadata ? new ClusterState(router) : MonitorComponents.createOwnedShards(groupId, initialTable, digests)));
+                isMetadata
+                        ? new ClusterState(router)
+                        : MonitorComponents.createOwnedShards(groupId, initialTable, digests)));
     }
 
     private static List<GroupView> views(List<Replica> replicas, GroupTable table) {
@@ -385,7 +407,8 @@ final class NodeBuilder {
         LogChangeReader.Page page = new LogChangeReader.Page();
         for (int groupId = 0; groupId < replicas.size(); groupId++) {
             Replica replica = replicas.get(groupId);
-            changes.add(new LogChangeReader(journal.group(groupId), replica.state().effects(), replica.appliedIndex()::get, page));
+            changes.add(new LogChangeReader(
+                    journal.group(groupId), replica.state().effects(), replica.appliedIndex()::get, page));
         }
         return new IngressContext(
                 config.limits(),
@@ -419,20 +442,17 @@ final class NodeBuilder {
                 journal.group(groupId),
                 Membership.ofVoters(config.voters(groupId)),
                 config.checkpointPolicy(groupId),
-                        checkpointResources,
-                        journal.isForRepair(),
-                        clock,
-                        fatalHandler::stop,
-                        step -> NodeTelemetry.recordCheckpointStep(groupId, step),
-                        "grape-" + config.nodeId() + "-checkpoint-" + groupId);
+                checkpointResources,
+                journal.isForRepair(),
+                clock,
+                fatalHandler::stop,
+                step -> NodeTelemetry.recordCheckpointStep(groupId, step),
+                "grape-" + config.nodeId() + "-checkpoint-" + groupId);
     }
 
     private QueryContext queryContext(HostedGroups groups) {
         return new QueryContext(
-                identity(),
-                groups,
-                config.limits(),
-                config.limits().maxMessageLength());
+                identity(), groups, config.limits(), config.limits().maxMessageLength());
     }
 
     /** Only the {@code syncAgent} policy waits for fsync. The others treat written data as durable. */
@@ -570,7 +590,8 @@ final class NodeBuilder {
 
     private CheckpointResources checkpointResources() {
         CheckpointSettings settings = config.journal().checkpoint();
-        SnapshotSendLimiter sendLimits = new SnapshotSendLimiter((long) settings.sendMibPerSecond() << 20, settings.sendStreams());
+        SnapshotSendLimiter sendLimits =
+                new SnapshotSendLimiter((long) settings.sendMibPerSecond() << 20, settings.sendStreams());
         return new CheckpointResources(sendLimits, "grape-" + config.nodeId());
     }
 
@@ -627,7 +648,13 @@ final class NodeBuilder {
     }
 
     /** Creates the agents that reconcile membership and replica placement on the pipeline thread. */
-    private List<Agent> placementAgents(List<RaftGroup> rafts, HostedGroup metadata, ClusterState cluster, Proposer local, ConsensusAgent consensus, PeerSender peers) {
+    private List<Agent> placementAgents(
+            List<RaftGroup> rafts,
+            HostedGroup metadata,
+            ClusterState cluster,
+            Proposer local,
+            ConsensusAgent consensus,
+            PeerSender peers) {
         RaftGroup metadataRaft = rafts.getFirst();
         Proposer metadataProposer = new MetadataProposer(metadataRaft, local, peers);
         return List.of(

@@ -16,5 +16,6 @@ import org.agrona.concurrent.SystemNanoClock;
  */
 public record NodeEnvironment(LinkFaults linkFaults, FileOps files, NanoClock clock) {
     /** The real file system and clock, with no injected faults. */
-    public static final NodeEnvironment DEFAULT = new NodeEnvironment(LinkFaults.NONE, new PlatformFiles(), SystemNanoClock.INSTANCE);
+    public static final NodeEnvironment DEFAULT =
+            new NodeEnvironment(LinkFaults.NONE, new PlatformFiles(), SystemNanoClock.INSTANCE);
 }

@@ -3,8 +3,8 @@ package io.grape.node;
 import io.grape.codecs.FaultException;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.SecuritySettings;
-import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.journal.Journal;
+import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.pipeline.ReadySlots;
 import io.grape.server.events.Events;
 import io.grape.server.http.HttpEndpoint;
@@ -18,9 +18,9 @@ import io.grape.server.metrics.IngressMetrics;
 import io.grape.server.metrics.JournalMetrics;
 import io.grape.server.metrics.JournalView;
 import io.grape.server.metrics.LatencyRecorder;
+import io.grape.server.metrics.MetricRegistrar;
 import io.grape.server.metrics.NodeMetrics;
 import io.grape.server.metrics.ProgressTimer;
-import io.grape.server.metrics.MetricRegistrar;
 import io.grape.server.metrics.RequestMetrics;
 import io.grape.server.metrics.ShardMetrics;
 import io.grape.server.metrics.ShardView;
@@ -76,7 +76,8 @@ final class NodeTelemetry implements AutoCloseable {
         SecuritySettings security = config.operation().security();
         Path keysFile = security.httpRequiresAuth() && settings.enabled() ? security.keysFile() : null;
         authenticator = keysFile == null ? null : KeyAuthenticator.open(keysFile);
-        HttpEndpoint.Context context = new HttpEndpoint.Context(config.nodeId(), health, registry, () -> shards, authenticator);
+        HttpEndpoint.Context context =
+                new HttpEndpoint.Context(config.nodeId(), health, registry, () -> shards, authenticator);
         try {
             endpoint = settings.enabled() ? HttpEndpoint.open(settings, config.port(), context) : null;
         } catch (RuntimeException ex) {

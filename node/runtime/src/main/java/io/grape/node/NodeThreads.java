@@ -68,7 +68,8 @@ final class NodeThreads {
         boolean syncsEveryBatch = policy == SyncPolicy.FORCE;
         this.pipeline = transport.pollerIdle(mode);
         // A short timeout makes every park more expensive, so only threads with timed work use one.
-        this.sync = new WakeableIdleStrategy(mode, policy == SyncPolicy.ASYNC ? WakeableIdleStrategy.SIGNALLED_PARK_NS : PARK_NS);
+        this.sync = new WakeableIdleStrategy(
+                mode, policy == SyncPolicy.ASYNC ? WakeableIdleStrategy.SIGNALLED_PARK_NS : PARK_NS);
         this.apply = new WakeableIdleStrategy(mode, PARK_NS);
         this.query = new WakeableIdleStrategy(mode, PARK_NS);
         if (syncsEveryBatch) {
@@ -171,7 +172,9 @@ final class NodeThreads {
     static void validateAffinity(AeronSettings settings) {
         List<Integer> allowed = settings.processors().isEmpty() ? List.of() : CpuAffinity.allowedCpus();
         if (!allowed.containsAll(settings.processors().values())) {
-            String reason = allowed.isEmpty() ? "this system does not support CPU affinity" : "this process may only use processors " + allowed;
+            String reason = allowed.isEmpty()
+                    ? "this system does not support CPU affinity"
+                    : "this process may only use processors " + allowed;
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     "threads.processors: " + new TreeMap<>(settings.processors()) + ", but " + reason);
@@ -181,7 +184,8 @@ final class NodeThreads {
     /** Creates the thread of an agent, bound to a processor if {@code threads.processors} names one for its role. */
     static Thread newThread(NodeConfig config, Agent agent, Runnable work) {
         String name = "grape-" + config.nodeId() + "-" + agent.roleName();
-        Integer processor = config.aeron().processors().get(agent instanceof JournalSyncAgent ? "sync" : agent.roleName());
+        Integer processor =
+                config.aeron().processors().get(agent instanceof JournalSyncAgent ? "sync" : agent.roleName());
         return Thread.ofPlatform().daemon().name(name).unstarted(() -> {
             if (processor != null && !CpuAffinity.bind(processor)) {
                 LOG.warn("Could not set CPU affinity: thread={} processor={}", name, processor);
@@ -208,6 +212,8 @@ final class NodeThreads {
         if (idle instanceof WakeableIdleStrategy wakeable) {
             wakeable.disableDeepIdle();
         }
-        runner.close(STOP_TIMEOUT_MS, thread -> LOG.warn("Timed out waiting for thread to stop: thread={}", thread.getName()));
+        runner.close(
+                STOP_TIMEOUT_MS,
+                thread -> LOG.warn("Timed out waiting for thread to stop: thread={}", thread.getName()));
     }
 }

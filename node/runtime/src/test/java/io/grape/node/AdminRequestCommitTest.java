@@ -47,7 +47,8 @@ class AdminRequestCommitTest {
             assertThat(adminClient.shards().pause().isPaused()).isTrue();
             assertThat(adminClient.shards().resume().isPaused()).isFalse();
 
-            assertFailsWithout(followers(leader), nodes, client -> client.shards().pause());
+            assertFailsWithout(
+                    followers(leader), nodes, client -> client.shards().pause());
         }
     }
 

@@ -9,14 +9,17 @@ class ApplyNotifierTest {
     private long publications;
     private long leaderPublications;
     private long reads;
-    private final ApplyNotifier notifier = new ApplyNotifier(() -> publications, () -> leaderPublications, () -> reads, () -> nowNs);
+    private final ApplyNotifier notifier =
+            new ApplyNotifier(() -> publications, () -> leaderPublications, () -> reads, () -> nowNs);
 
     @Test
     void followerCommitAfterIdlePeriodWakesImmediately() {
         assertThat(wakesAfter(0)).as("no new entries").isFalse();
         publications++;
         assertThat(wakesAfter(0)).isTrue();
-        assertThat(wakesAfter(ApplyNotifier.MIN_INTERVAL_NS)).as("no new entries since the last wakeup").isFalse();
+        assertThat(wakesAfter(ApplyNotifier.MIN_INTERVAL_NS))
+                .as("no new entries since the last wakeup")
+                .isFalse();
         publications++;
         assertThat(wakesAfter(0)).isTrue();
     }

@@ -74,8 +74,12 @@ class ClusterSecretTest {
                     client.upsert(points, new PointBatch(1).add(id, new float[] {id}));
                 }
                 assertThat(client.collection("points").points()).isEqualTo(19);
-                assertThat(first.leaderNodeId()).isEqualTo(second.leaderNodeId()).isIn(0, 1);
-                assertThat(wrongSecretNode.leaderNodeId()).as("the rejected node never discovers a leader").isNegative();
+                assertThat(first.leaderNodeId())
+                        .isEqualTo(second.leaderNodeId())
+                        .isIn(0, 1);
+                assertThat(wrongSecretNode.leaderNodeId())
+                        .as("the rejected node never discovers a leader")
+                        .isNegative();
             }
         }
     }

@@ -149,7 +149,8 @@ class CollectionOperationsTest {
         for (int i = 0; i < 10; i++) {
             grape.client().upsert(collection, new PointBatch(2).add(i, new float[] {1, 1}, new byte[60_000]));
         }
-        ScrollPage page = grape.client().on(collection).scrollPage(ScrollCursor.START, 10, true, Consistency.LINEARIZABLE);
+        ScrollPage page =
+                grape.client().on(collection).scrollPage(ScrollCursor.START, 10, true, Consistency.LINEARIZABLE);
         assertThat(page.points()).hasSize(2);
         assertThat(page.isLast()).isFalse();
         List<StoredPoint> all = new ArrayList<>();
@@ -166,7 +167,8 @@ class CollectionOperationsTest {
     void batchSearchMatchesIndividualSearches() {
         CollectionInfo collection = createCollection("searched", 50);
         float[][] queries = {{3, 1}, {40.2f, 1}, {-5, 1}};
-        List<SearchResult> batchResults = grape.client().on(collection).searchBatch(queries, 4, Consistency.LINEARIZABLE);
+        List<SearchResult> batchResults =
+                grape.client().on(collection).searchBatch(queries, 4, Consistency.LINEARIZABLE);
         assertThat(batchResults).hasSize(3);
         for (int i = 0; i < queries.length; i++) {
             SearchResult singleResult = grape.client().search(collection, queries[i], 4, Consistency.LOCAL);
@@ -174,10 +176,14 @@ class CollectionOperationsTest {
             assertThat(batchResults.get(i).scanned()).isEqualTo(singleResult.scanned());
         }
         var operations = grape.client().on(collection);
-        assertRejected(() -> operations.searchBatch(new float[][] {{1}}, 4, Consistency.LOCAL), ErrorCode.DIMENSION_MISMATCH);
+        assertRejected(
+                () -> operations.searchBatch(new float[][] {{1}}, 4, Consistency.LOCAL), ErrorCode.DIMENSION_MISMATCH);
         assertRejected(() -> operations.searchBatch(queries, 0, Consistency.LOCAL), ErrorCode.INVALID_K);
-        assertRejected(() -> operations.searchBatch(new float[200][2], 1000, Consistency.LOCAL), ErrorCode.BATCH_TOO_LARGE);
-        assertRejected(() -> operations.searchBatch(new float[][] {{1, Float.NaN}}, 4, Consistency.LOCAL), ErrorCode.NOT_FINITE);
+        assertRejected(
+                () -> operations.searchBatch(new float[200][2], 1000, Consistency.LOCAL), ErrorCode.BATCH_TOO_LARGE);
+        assertRejected(
+                () -> operations.searchBatch(new float[][] {{1, Float.NaN}}, 4, Consistency.LOCAL),
+                ErrorCode.NOT_FINITE);
     }
 
     @Test
@@ -251,23 +257,25 @@ class CollectionOperationsTest {
 
     @Test
     void changeFeedIsEmptyAtFuturePositionAndRejectsInvalidPosition() {
-        WriteResult written = grape.client().upsert(createCollection("ahead", 1), new PointBatch(2).add(5, new float[] {1, 1}));
-        Position next = new Position(written.position().groupId(), written.position().index() + 1);
+        WriteResult written =
+                grape.client().upsert(createCollection("ahead", 1), new PointBatch(2).add(5, new float[] {1, 1}));
+        Position next =
+                new Position(written.position().groupId(), written.position().index() + 1);
         assertThat(grape.client().changes(next).poll(Duration.ZERO)).isEmpty();
         assertRejected(() -> grape.client().changes(new Position(0, 0)), ErrorCode.INVALID_CONFIGURATION);
     }
 
     @Test
     void documentedExampleRuns() throws IOException {
-        assertThat(CollectionExample.run(grape.client(), createCollection("films", 3))).isEqualTo(3 + 3 + 2);
+        assertThat(CollectionExample.run(grape.client(), createCollection("films", 3)))
+                .isEqualTo(3 + 3 + 2);
         String source =
                 Files.readString(Path.of("../..", "node/runtime/src/test/java/io/grape/node/CollectionExample.java"));
         String begin = "// PAGE begins\n";
         String end = "\n        // PAGE ends";
         String snippet = source.substring(source.indexOf(begin) + begin.length(), source.indexOf(end))
                 .stripIndent();
-        assertThat(Files.readString(Path.of("../..", "docs/collections.md")))
-                .contains("```java\n" + snippet + "\n```");
+        assertThat(Files.readString(Path.of("../..", "docs/collections.md"))).contains("```java\n" + snippet + "\n```");
     }
 
     @Test
@@ -298,7 +306,8 @@ class CollectionOperationsTest {
             List<Long> ids = new ArrayList<>();
             operations.scroll(7, true, Consistency.LINEARIZABLE).forEach(point -> ids.add(point.id()));
             assertThat(ids).hasSize(90).doesNotHaveDuplicates();
-            List<SearchResult> results = operations.searchBatch(new float[][] {{10, 1}, {70, 1}}, 3, Consistency.LINEARIZABLE);
+            List<SearchResult> results =
+                    operations.searchBatch(new float[][] {{10, 1}, {70, 1}}, 3, Consistency.LINEARIZABLE);
             assertThat(results.get(0).hits()).extracting(hit -> hit.id()).containsExactlyInAnyOrder(9L, 10L, 11L);
             assertThat(results.get(1).hits().getFirst().id()).isEqualTo(70);
             assertThat(results.get(1).scanned()).isEqualTo(90);

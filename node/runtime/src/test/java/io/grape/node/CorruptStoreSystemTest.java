@@ -41,8 +41,7 @@ class CorruptStoreSystemTest {
     }
 
     @Test
-    @DisplayName(
-            "nodeWithCorruptFilesRecoversFromPeers (N=3; segment, data group manifest, metadata manifest)")
+    @DisplayName("nodeWithCorruptFilesRecoversFromPeers (N=3; segment, data group manifest, metadata manifest)")
     void nodeWithCorruptFilesRecoversFromPeers() throws IOException {
         nodes.startAll();
         try (GrapeClient client = nodes.connect(TIMEOUT)) {

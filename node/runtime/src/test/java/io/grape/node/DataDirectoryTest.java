@@ -39,12 +39,14 @@ class DataDirectoryTest {
 
     @Test
     void rejectsMismatchedClusterParams() {
-        DataDirectory.open(directory, 1, new DataDirectory.ClusterParams(1024, 3)).close();
+        DataDirectory.open(directory, 1, new DataDirectory.ClusterParams(1024, 3))
+                .close();
         assertThatThrownBy(() -> DataDirectory.open(directory, 1, new DataDirectory.ClusterParams(1024, 4)))
                 .isInstanceOfSatisfying(
                         GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION))
                 .hasMessageContaining("1024 shards and 3 groups, but the configuration has 1024 and 4");
-        DataDirectory.open(directory, 1, new DataDirectory.ClusterParams(1024, 3)).close();
+        DataDirectory.open(directory, 1, new DataDirectory.ClusterParams(1024, 3))
+                .close();
     }
 
     @Test

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.node.config.ConfigKey;
 import io.grape.node.config.ConfigKeys;
-import io.grape.server.metrics.MetricsPageTest;
 import io.grape.server.metrics.MetricRegistrar.MetricDescriptor;
+import io.grape.server.metrics.MetricsPageTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +56,8 @@ class DeployFilesTest {
 
     @Test
     void environmentVariablesAndProbePathsExist() throws IOException {
-        Set<String> variables = ConfigKeys.ALL.stream().map(ConfigKey::environmentVariable).collect(Collectors.toSet());
+        Set<String> variables =
+                ConfigKeys.ALL.stream().map(ConfigKey::environmentVariable).collect(Collectors.toSet());
         for (Path file : files(".yaml", "Dockerfile")) {
             assertThat(variables)
                     .as(file.toString())

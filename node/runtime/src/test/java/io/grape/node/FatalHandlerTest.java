@@ -26,8 +26,7 @@ class FatalHandlerTest {
             assertThat(reportedFailure(failure, 0))
                     .hasMessageContainingAll("/data", "free disk space", failure.getMessage())
                     .isInstanceOfSatisfying(
-                            GrapeException.class,
-                            ex -> assertThat(ex.code()).isEqualTo(ErrorCode.STORAGE_FULL));
+                            GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.STORAGE_FULL));
         }
     }
 
@@ -47,6 +46,7 @@ class FatalHandlerTest {
     }
 
     private static Throwable reportedFailure(Throwable failure, long freeBytes) {
-        return new FatalHandler(new CountDownLatch(1), new DiskFullClassifier(Path.of("/data"), () -> freeBytes)).stop(failure);
+        return new FatalHandler(new CountDownLatch(1), new DiskFullClassifier(Path.of("/data"), () -> freeBytes))
+                .stop(failure);
     }
 }

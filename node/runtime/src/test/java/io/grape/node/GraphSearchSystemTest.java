@@ -78,7 +78,8 @@ class GraphSearchSystemTest {
 
     private GrapeClient start() {
         NodeConfig base = NodeConfig.single(directory, TestPorts.free());
-        node = GrapeNode.launch(base.withIndex(new IndexSettings(true, 500, 64, 2, IndexSettings.BacklogLimits.DEFAULT)));
+        node = GrapeNode.launch(
+                base.withIndex(new IndexSettings(true, 500, 64, 2, IndexSettings.BacklogLimits.DEFAULT)));
         return GrapeClient.connect(ClientConfig.of(node.config().endpoint()));
     }
 
@@ -111,7 +112,8 @@ class GraphSearchSystemTest {
             assertThat(approximate.exact()).isFalse();
             assertThat(approximate.ef()).isEqualTo(128);
             Set<SearchHit> expected = new HashSet<>(exact.hits());
-            matches += (int) approximate.hits().stream().filter(expected::contains).count();
+            matches +=
+                    (int) approximate.hits().stream().filter(expected::contains).count();
         }
         assertThat(matches).isGreaterThan(20 * K * 95 / 100);
     }
@@ -122,7 +124,8 @@ class GraphSearchSystemTest {
                 .hits();
         long[] denied = nearest.stream().limit(3).mapToLong(SearchHit::id).toArray();
 
-        SearchResult exactFiltered = client.search(points, query, K, Consistency.LOCAL, SearchOptions.EXACT.denying(denied));
+        SearchResult exactFiltered =
+                client.search(points, query, K, Consistency.LOCAL, SearchOptions.EXACT.denying(denied));
         assertThat(exactFiltered.hits().subList(0, K - 3)).isEqualTo(nearest.subList(3, K));
         SearchResult approximateFiltered =
                 client.search(points, query, K, Consistency.LOCAL, SearchOptions.DEFAULT.denying(denied));

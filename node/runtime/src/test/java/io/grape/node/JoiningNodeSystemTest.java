@@ -50,7 +50,8 @@ class JoiningNodeSystemTest {
 
     private void launch(int nodeId) {
         NodeConfig defaults = NodeConfig.single(directory.resolve("n" + nodeId), 9);
-        List<MemberConfig> configuredMembers = nodeId == 0 ? List.of(members.get(0)) : List.of(members.get(0), members.get(nodeId));
+        List<MemberConfig> configuredMembers =
+                nodeId == 0 ? List.of(members.get(0)) : List.of(members.get(0), members.get(nodeId));
         running.put(
                 nodeId,
                 GrapeNode.launch(new NodeConfig(

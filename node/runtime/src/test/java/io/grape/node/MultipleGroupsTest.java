@@ -86,7 +86,8 @@ class MultipleGroupsTest {
                     .isInstanceOfSatisfying(
                             GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.UNKNOWN_COLLECTION));
         }
-        assertThatThrownBy(() -> launch(4).close()).hasMessageContaining("64 shards and 3 groups, but the configuration has 64 and 4");
+        assertThatThrownBy(() -> launch(4).close())
+                .hasMessageContaining("64 shards and 3 groups, but the configuration has 64 and 4");
         try (GrapeNode node = launch(3);
                 GrapeClient client = connect()) {
             assertAllPoints(client, Consistency.LINEARIZABLE);

@@ -93,7 +93,8 @@ class NodeStopTest {
         NodeEnvironment environment = new NodeEnvironment(LinkFaults.NONE, new PlatformFiles(), failingClock);
         assertThatThrownBy(() -> GrapeNode.launch(config, BootstrapPolicy.ALL_MEMBERS, environment))
                 .isInstanceOf(NoClassDefFoundError.class);
-        DataDirectory.ClusterParams clusterParams = new DataDirectory.ClusterParams(config.groups().shards(), config.groupCount());
+        DataDirectory.ClusterParams clusterParams =
+                new DataDirectory.ClusterParams(config.groups().shards(), config.groupCount());
         DataDirectory.open(directory, config.nodeId(), clusterParams).close();
     }
 }

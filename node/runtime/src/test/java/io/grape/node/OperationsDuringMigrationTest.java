@@ -206,7 +206,8 @@ class OperationsDuringMigrationTest {
             return migrating.stream().allMatch(shard -> {
                 long epoch = before.shardEpoch(shard) + 1;
                 return containsEvent(sourceChanges, Change.Kind.SHARD_LEFT, new Change.ShardMove(shard, epoch, to))
-                        && containsEvent(destinationChanges, Change.Kind.SHARD_CAME, new Change.ShardMove(shard, epoch, from));
+                        && containsEvent(
+                                destinationChanges, Change.Kind.SHARD_CAME, new Change.ShardMove(shard, epoch, from));
             });
         });
     }
@@ -235,7 +236,8 @@ class OperationsDuringMigrationTest {
             }
             for (StoredPoint point : change.points()) {
                 int shard = client.shards().table().shardOf(points.id(), 0, point.idLow());
-                writesByPoint.computeIfAbsent(point.idLow(), id -> new ArrayList<>())
+                writesByPoint
+                        .computeIfAbsent(point.idLow(), id -> new ArrayList<>())
                         .add(new ObservedWrite(
                                 epochs.getOrDefault(shard, 1L),
                                 change.position().index(),

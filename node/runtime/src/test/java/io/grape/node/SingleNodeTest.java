@@ -95,7 +95,8 @@ class SingleNodeTest {
         assertThat(client.listCollections()).extracting(CollectionInfo::name).contains("twice");
         client.dropCollection("twice");
         assertThat(client.listCollections()).extracting(CollectionInfo::name).doesNotContain("twice");
-        assertRejected(() -> client.upsert(first, new PointBatch(3).add(1, new float[3])), ErrorCode.UNKNOWN_COLLECTION);
+        assertRejected(
+                () -> client.upsert(first, new PointBatch(3).add(1, new float[3])), ErrorCode.UNKNOWN_COLLECTION);
         assertRejected(() -> client.search(first, new float[3], 1, Consistency.LOCAL), ErrorCode.UNKNOWN_COLLECTION);
     }
 
@@ -129,7 +130,8 @@ class SingleNodeTest {
                         .points())
                 .singleElement()
                 .satisfies(point -> assertThat(point.version()).isEqualTo(first));
-        PointBatch conditionalBatch = new PointBatch(1).add(8, vector).add(7, vector).ifVersion(first);
+        PointBatch conditionalBatch =
+                new PointBatch(1).add(8, vector).add(7, vector).ifVersion(first);
         assertThat(client.upsert(collection, conditionalBatch).changed()).isEqualTo(2);
         assertRejected(() -> client.upsert(collection, conditionalBatch), ErrorCode.VERSION_MISMATCH);
         assertThatThrownBy(() ->

@@ -26,7 +26,8 @@ class WriteTriggeredAgentTest {
     @Test
     void runsAtIdleIntervalWithoutWrites() throws Exception {
         assertThat(runsInThreeCyclesAfter(WriteTriggeredAgent.ACTIVE_PERIOD_NS)).isOne();
-        assertThat(runsInThreeCyclesAfter(WriteTriggeredAgent.IDLE_INTERVAL_NS - 1)).isZero();
+        assertThat(runsInThreeCyclesAfter(WriteTriggeredAgent.IDLE_INTERVAL_NS - 1))
+                .isZero();
         assertThat(runsInThreeCyclesAfter(1)).isOne();
     }
 
@@ -36,7 +37,8 @@ class WriteTriggeredAgentTest {
         writtenPosition++;
 
         assertThat(runsInThreeCyclesAfter(0)).isEqualTo(3);
-        assertThat(runsInThreeCyclesAfter(WriteTriggeredAgent.ACTIVE_PERIOD_NS - 1)).isEqualTo(3);
+        assertThat(runsInThreeCyclesAfter(WriteTriggeredAgent.ACTIVE_PERIOD_NS - 1))
+                .isEqualTo(3);
         assertThat(runsInThreeCyclesAfter(1)).isZero();
     }
 

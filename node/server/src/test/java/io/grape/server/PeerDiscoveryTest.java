@@ -32,7 +32,8 @@ class PeerDiscoveryTest {
         for (int peerId : peerIds) {
             members.add(new MemberConfig(peerId, "localhost:" + (9000 + peerId)));
         }
-        return new ClusterNodes(nodeId, members, new ClusterState(new ShardRouter(InitialShardTable.of(16, 1, List.of(nodeId)))));
+        return new ClusterNodes(
+                nodeId, members, new ClusterState(new ShardRouter(InitialShardTable.of(16, 1, List.of(nodeId)))));
     }
 
     private PeerDiscovery newDiscovery(int nodeId, ClusterNodes nodes) {
@@ -57,7 +58,9 @@ class PeerDiscoveryTest {
         leaders[1] = 3;
         leaderChanges++;
         assertThat(discovery.queryIfDue(this::send, 2 * SECOND_NS)).isOne();
-        assertThat(discovery.queryIfDue(this::send, 2 * SECOND_NS + 1)).as("within the query interval").isZero();
+        assertThat(discovery.queryIfDue(this::send, 2 * SECOND_NS + 1))
+                .as("within the query interval")
+                .isZero();
         SentMessage query = sent.removeFirst();
         assertThat(query.to()).isEqualTo(1);
 
@@ -81,7 +84,8 @@ class PeerDiscoveryTest {
     @Test
     void ignoresKnownNodesAndInvalidEndpoints() {
         ClusterNodes nodes = nodesOf(4, 1);
-        Map<Integer, String> endpoints = Map.of(1, "elsewhere:1", 4, "elsewhere:4", 2, "no port", 3, "", -3, "localhost:1");
+        Map<Integer, String> endpoints =
+                Map.of(1, "elsewhere:1", 4, "elsewhere:4", 2, "no port", 3, "", -3, "localhost:1");
         assertThat(nodes.addDiscovered(endpoints)).isFalse();
         assertThat(nodes.peers()).containsExactly(Peer.of(1, "localhost:9001"));
     }

@@ -2,19 +2,19 @@ package io.grape.store;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.platform.JoinableTask;
 import io.grape.platform.CpuAffinity;
+import io.grape.platform.JoinableTask;
 import io.grape.platform.file.DurableFile;
 import io.grape.store.checkpoint.StoreOpener;
 import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.config.IndexSettings;
-import io.grape.store.state.WorkloadMonitor;
 import io.grape.store.state.CollectionStore;
+import io.grape.store.state.IndexingBackpressure;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.NodeBudget;
-import io.grape.store.state.WireConversions;
 import io.grape.store.state.StoreFactory;
-import io.grape.store.state.IndexingBackpressure;
+import io.grape.store.state.WireConversions;
+import io.grape.store.state.WorkloadMonitor;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.VectorsWarmup;
 import io.grape.vectors.collection.IndexBuilder;
@@ -71,7 +71,12 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
      * @param indexSettings graph index settings
      * @param workload the node's workload, used to throttle indexing
      */
-    public CollectionStores(Path directory, long budgetBytes, NodeBudget nodeBudget, IndexSettings indexSettings, WorkloadMonitor workload) {
+    public CollectionStores(
+            Path directory,
+            long budgetBytes,
+            NodeBudget nodeBudget,
+            IndexSettings indexSettings,
+            WorkloadMonitor workload) {
         this.backpressure = new IndexingBackpressure(
                 workload,
                 (long) indexSettings.backlogLimits().deferredMib() << 20,
@@ -126,8 +131,8 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     public void startBackgroundTasks(Runnable finalTask) {
         running = true;
         startupExecutor.execute(unlessClosing(warmUp));
-        startupExecutor.execute(
-                unlessClosing(() -> new VectorsWarmup(directory).warmUpKernels(indexSettings.enabled(), () -> closing)));
+        startupExecutor.execute(unlessClosing(
+                () -> new VectorsWarmup(directory).warmUpKernels(indexSettings.enabled(), () -> closing)));
         startupExecutor.execute(builder::resume);
         startupExecutor.execute(unlessClosing(finalTask));
     }
@@ -202,7 +207,10 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
             DurableFile.createDirectories(groupDirectory);
         } catch (IOException ex) {
             throw new FaultException(
-                    FaultException.Severity.FAIL_NODE, ErrorCode.IO_FAILURE, "cannot create directory " + groupDirectory + ": " + ex, ex);
+                    FaultException.Severity.FAIL_NODE,
+                    ErrorCode.IO_FAILURE,
+                    "cannot create directory " + groupDirectory + ": " + ex,
+                    ex);
         }
         return (collectionId, dimension, metric) -> {
             awaitWarmUp();

@@ -2,9 +2,9 @@ package io.grape.store;
 
 import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.config.IndexSettings;
-import io.grape.store.state.WorkloadMonitor;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.NodeBudget;
+import io.grape.store.state.WorkloadMonitor;
 import io.grape.store.testing.Wait;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.VectorParams;
@@ -30,7 +30,11 @@ class CollectionStoresTest {
         Path path = Files.createDirectory(directory.resolve(section.directoryName()));
         CompletableFuture<Void> startupTask = new CompletableFuture<>();
         try (CollectionStores stores = new CollectionStores(
-                directory, BUDGET_BYTES, new NodeBudget(BUDGET_BYTES), IndexSettings.defaults(), new WorkloadMonitor())) {
+                directory,
+                BUDGET_BYTES,
+                new NodeBudget(BUDGET_BYTES),
+                IndexSettings.defaults(),
+                new WorkloadMonitor())) {
             stores.startBackgroundTasks(startupTask::join);
             try (CollectionStore _ = stores.open(path, section)) {
                 Wait.until("the id map", Duration.ofMinutes(1), () -> Files.exists(path.resolve("ids-0")));

@@ -26,7 +26,8 @@ class LockFileTest {
     private int runCompetingProcess() throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classPath = System.getProperty("java.class.path");
-        return new ProcessBuilder(List.of(java, "-cp", classPath, CompetingProcess.class.getName(), directory.toString()))
+        return new ProcessBuilder(
+                        List.of(java, "-cp", classPath, CompetingProcess.class.getName(), directory.toString()))
                 .inheritIO()
                 .start()
                 .waitFor();

@@ -75,7 +75,8 @@ final class AppendEntriesHandler {
      * entry conflicts with a committed entry or is malformed.
      */
     @HotPath
-    private boolean appendEntries(AppendEntriesDecoder append, DirectBuffer message, long prevLogIndex, int count, long nowNs) {
+    private boolean appendEntries(
+            AppendEntriesDecoder append, DirectBuffer message, long prevLogIndex, int count, long nowNs) {
         RaftLog log = state.log;
         AppendEntriesDecoder.EntriesDecoder entries = append.entries();
         int payloadOffset = adapter.payloadsOffset;

@@ -14,7 +14,8 @@ public record HardState(long term, int votedFor, long commitIndex) {
     /** Rejects a negative term or commit index. */
     public HardState {
         if (term < 0 || commitIndex < 0) {
-            throw new IllegalArgumentException("term and commitIndex must not be negative: term=" + term + " commitIndex=" + commitIndex);
+            throw new IllegalArgumentException(
+                    "term and commitIndex must not be negative: term=" + term + " commitIndex=" + commitIndex);
         }
     }
 }

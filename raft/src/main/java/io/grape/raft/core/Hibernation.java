@@ -65,7 +65,15 @@ final class Hibernation {
                 && state.lastLeaderContactNs != nowNs) {
             state.trace.heartbeatSent(true, state.leaderNodeId, state.term, 0, 0);
             out.heartbeatResponses()
-                    .add(state.leaderNodeId, state.config.groupId(), state.term, 0, 0, 0, 0, HeartbeatState.WOKEN.value());
+                    .add(
+                            state.leaderNodeId,
+                            state.config.groupId(),
+                            state.term,
+                            0,
+                            0,
+                            0,
+                            0,
+                            HeartbeatState.WOKEN.value());
         }
     }
 
@@ -131,7 +139,9 @@ final class Hibernation {
     void onResponse(short heartbeatState, long requestId, Progress peer, long nowNs) {
         if (heartbeatState == HeartbeatState.WOKEN.value()) {
             recordActivity(nowNs);
-        } else if (heartbeatState == HeartbeatState.HIBERNATING.value() && peer.onHibernationAck(requestId) && canHibernate(nowNs)) {
+        } else if (heartbeatState == HeartbeatState.HIBERNATING.value()
+                && peer.onHibernationAck(requestId)
+                && canHibernate(nowNs)) {
             state.isHibernating = allPeersHibernating();
         }
     }
@@ -153,7 +163,8 @@ final class Hibernation {
             state.isHibernating = false;
             return HeartbeatState.BEHIND.value();
         }
-        boolean hibernate = heartbeatState == HeartbeatState.HIBERNATING.value() && index == state.log.lastIndex() && isQuiescent();
+        boolean hibernate =
+                heartbeatState == HeartbeatState.HIBERNATING.value() && index == state.log.lastIndex() && isQuiescent();
         state.isHibernating = hibernate;
         return hibernate ? HeartbeatState.HIBERNATING.value() : HeartbeatState.AWAKE.value();
     }

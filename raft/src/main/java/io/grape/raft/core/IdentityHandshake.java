@@ -91,7 +91,8 @@ final class IdentityHandshake {
         done = !needsBootstrap() && (allResponded || attempts >= MAX_ATTEMPTS_AFTER_BOOTSTRAP);
         // The backoff is capped at one or two election timeouts, because this timer also ends the wait for absent
         // members during bootstrap.
-        nextAttemptNs = nowNs + (state.config.timing().heartbeatIntervalNs() << Math.min(attempts - 1, MAX_BACKOFF_SHIFT));
+        nextAttemptNs =
+                nowNs + (state.config.timing().heartbeatIntervalNs() << Math.min(attempts - 1, MAX_BACKOFF_SHIFT));
     }
 
     private void sendRequest(int nodeId, RaftOutput out) {
@@ -115,7 +116,9 @@ final class IdentityHandshake {
         }
         boolean timedOut = nowNs - startNs >= state.config.timing().electionTimeoutNs();
         boolean quorumSuffices = state.config.identity().bootstrapPolicy() == BootstrapPolicy.UNSAFE_QUORUM && timedOut;
-        return quorumSuffices ? confirmed + 1 >= Quorum.majority(peerCount + 1) : state.rules.mayBootstrap(confirmed, peerCount);
+        return quorumSuffices
+                ? confirmed + 1 >= Quorum.majority(peerCount + 1)
+                : state.rules.mayBootstrap(confirmed, peerCount);
     }
 
     /**
@@ -225,7 +228,8 @@ final class IdentityHandshake {
     private void excludePeer(int nodeId, RaftOutput out) {
         long storageId = state.incarnations.storageIdOf(nodeId);
         long incarnation = state.incarnations.incarnationOf(nodeId);
-        publisher.identityExchange(out.sendOnceDurable(), nodeId, IdentityVerdict.LOST_ACKNOWLEDGED, storageId, incarnation);
+        publisher.identityExchange(
+                out.sendOnceDurable(), nodeId, IdentityVerdict.LOST_ACKNOWLEDGED, storageId, incarnation);
         reportEvent(IdentityEvent.PEER_LOST_ACKNOWLEDGED, nodeId, out);
         state.incarnations.exclude(nodeId);
     }

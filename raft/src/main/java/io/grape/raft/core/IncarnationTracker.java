@@ -132,14 +132,18 @@ final class IncarnationTracker {
             // The recorded storage id may be replaced if it is absent (schema version 1), the configuration binds the
             // new one, or this replica has not joined yet.
             boolean replaces = knownStorageId == 0 || matchesBinding || (tracked && !isJoined());
-            return replaces || !state.rules.isStorageMismatch(true) ? IdentityVerdict.KNOWN : IdentityVerdict.STORAGE_MISMATCH;
+            return replaces || !state.rules.isStorageMismatch(true)
+                    ? IdentityVerdict.KNOWN
+                    : IdentityVerdict.STORAGE_MISMATCH;
         }
         if (table.state(slot) == IncarnationTable.EXCLUDED) {
             return IdentityVerdict.LOST_ACKNOWLEDGED;
         }
         long latest = table.incarnation(slot);
         boolean isCurrentOrLater = incarnation == latest || Incarnation.isLater(incarnation, latest);
-        return state.rules.isStaleIncarnation(isCurrentOrLater) ? IdentityVerdict.STALE_INCARNATION : IdentityVerdict.KNOWN;
+        return state.rules.isStaleIncarnation(isCurrentOrLater)
+                ? IdentityVerdict.STALE_INCARNATION
+                : IdentityVerdict.KNOWN;
     }
 
     /** Returns whether the configuration binds the member to a different storage id. */
@@ -184,7 +188,8 @@ final class IncarnationTracker {
 
     /** Returns whether this replica may vote and campaign. */
     boolean mayParticipate() {
-        return state.rules.mayParticipate(isJoined()) && state.rules.mayParticipateUnderRepair(state.log.isUnderRepair());
+        return state.rules.mayParticipate(isJoined())
+                && state.rules.mayParticipateUnderRepair(state.log.isUnderRepair());
     }
 
     /** Returns whether the local storage has been accepted as the member with this node id. */
@@ -199,7 +204,8 @@ final class IncarnationTracker {
         long boundStorageId = state.membership().storageId(localNodeId);
         return boundStorageId != 0
                 ? boundStorageId == state.config.storageId()
-                : localSlot != IncarnationTable.NULL_SLOT || state.config.identity().bootstrapPolicy() == BootstrapPolicy.TRUSTED;
+                : localSlot != IncarnationTable.NULL_SLOT
+                        || state.config.identity().bootstrapPolicy() == BootstrapPolicy.TRUSTED;
     }
 
     /** Returns whether the storage is trusted by the bootstrap policy but not yet recorded as bootstrapped. */

@@ -45,7 +45,8 @@ final class LeadershipTransfer {
             state.transferTarget = RaftGroup.NO_NODE;
             return;
         }
-        boolean sentRecently = timeoutNowSent && nowNs - lastTimeoutNowNs < state.config.timing().heartbeatIntervalNs();
+        boolean sentRecently = timeoutNowSent
+                && nowNs - lastTimeoutNowNs < state.config.timing().heartbeatIntervalNs();
         if (!sentRecently && peer.match() == state.log.lastIndex()) {
             sendTimeoutNow(peer, out);
             timeoutNowSent = true;

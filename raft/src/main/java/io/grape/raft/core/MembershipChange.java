@@ -74,7 +74,9 @@ final class MembershipChange {
         }
         int localNodeId = state.config.nodeId();
         Membership singleVoter = Membership.ofVoters(List.of(localNodeId));
-        Membership initial = state.incarnations.isTracked() ? singleVoter.withStorageId(localNodeId, state.config.storageId()) : singleVoter;
+        Membership initial = state.incarnations.isTracked()
+                ? singleVoter.withStorageId(localNodeId, state.config.storageId())
+                : singleVoter;
         long index = RaftLog.NULL_INDEX + 1;
         DirectBuffer payload = ConfigurationCodec.encode(initial);
         state.term = Math.max(state.term, 1);

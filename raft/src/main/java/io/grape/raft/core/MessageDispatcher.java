@@ -3,17 +3,17 @@ package io.grape.raft.core;
 import io.grape.codecs.sbe.AppendEntriesDecoder;
 import io.grape.codecs.sbe.AppendReplyDecoder;
 import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.IdentityExchangeDecoder;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.InstallSnapshotReplyDecoder;
-import io.grape.codecs.sbe.IdentityExchangeDecoder;
 import io.grape.codecs.sbe.TimeoutNowDecoder;
 import io.grape.codecs.sbe.VoteReplyDecoder;
 import io.grape.codecs.sbe.VoteRequestDecoder;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.liveness.HeartbeatAdapter;
 import io.grape.raft.core.membership.Membership;
-import io.grape.raft.core.progress.ProgressField;
 import io.grape.raft.core.progress.Progress;
+import io.grape.raft.core.progress.ProgressField;
 import io.grape.raft.core.quorum.VoteResult;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +98,8 @@ final class MessageDispatcher {
     @HotPath
     void stepHeartbeat(HeartbeatAdapter heartbeat, long nowNs, RaftOutput out) {
         int source = heartbeat.sourceNodeId();
-        state.trace.heartbeatReceived(heartbeat.isResponse(), source, heartbeat.term(), heartbeat.index(), heartbeat.indexTerm());
+        state.trace.heartbeatReceived(
+                heartbeat.isResponse(), source, heartbeat.term(), heartbeat.index(), heartbeat.indexTerm());
         if (heartbeat.isResponse()) {
             if (!filter.accept(heartbeat.groupId(), source, heartbeat.storageId(), heartbeat.incarnation())) {
                 return;
@@ -109,7 +110,8 @@ final class MessageDispatcher {
                 heartbeats.onResponse(heartbeat, peer, nowNs);
             }
             state.confirmReads(out);
-        } else if (!filter.acceptFromLeader(heartbeat.groupId(), source, heartbeat.storageId(), heartbeat.incarnation())) {
+        } else if (!filter.acceptFromLeader(
+                heartbeat.groupId(), source, heartbeat.storageId(), heartbeat.incarnation())) {
             return;
         } else if (heartbeat.term() <= 0 || heartbeat.index() < 0 || heartbeat.indexTerm() < 0) {
             state.counters.malformed++;
@@ -236,7 +238,8 @@ final class MessageDispatcher {
      * is stale or its higher term made the leader step down.
      */
     @HotPath
-    private @Nullable Progress acceptResponse(int source, long term, boolean isCurrentTerm, long nowNs, RaftOutput out) {
+    private @Nullable Progress acceptResponse(
+            int source, long term, boolean isCurrentTerm, long nowNs, RaftOutput out) {
         Progress peer = state.peers.find(source);
         if (state.role == Role.LEADER && term > state.term) {
             becomeFollower(term, RaftGroup.NO_NODE, RoleReason.NEWER_TERM, nowNs, out);
@@ -474,7 +477,9 @@ final class MessageDispatcher {
 
     @HotPath
     private long quorumLostNs() {
-        long heardNs = state.peers.count() == 0 ? Long.MAX_VALUE : state.peers.quorumValue(ProgressField.CONTACT, Long.MAX_VALUE);
+        long heardNs = state.peers.count() == 0
+                ? Long.MAX_VALUE
+                : state.peers.quorumValue(ProgressField.CONTACT, Long.MAX_VALUE);
         // A leader that is the only voter never loses its quorum.
         return heardNs == Long.MAX_VALUE
                 ? Long.MAX_VALUE

@@ -36,7 +36,8 @@ final class MessageFilter {
     /** Checks a message of a type that only leaders send. */
     @HotPath
     boolean acceptFromLeader(int groupId, int sourceNodeId, long rawStorageId, long incarnation) {
-        return isValidSource(groupId, sourceNodeId) && state.incarnations.acceptFromLeader(sourceNodeId, normalizeStorageId(rawStorageId), incarnation);
+        return isValidSource(groupId, sourceNodeId)
+                && state.incarnations.acceptFromLeader(sourceNodeId, normalizeStorageId(rawStorageId), incarnation);
     }
 
     /** Checks a vote request. A candidate with a newer log is accepted even if its storage id is unknown. */

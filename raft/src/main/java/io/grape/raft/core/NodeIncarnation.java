@@ -9,7 +9,8 @@ package io.grape.raft.core;
  * @param bootstrapPolicy when the replica may vote if its storage is empty
  * @param mayLoseWrites whether the sync policy allows a power failure to lose acknowledged entries
  */
-public record NodeIncarnation(long storageId, long incarnation, BootstrapPolicy bootstrapPolicy, boolean mayLoseWrites) {
+public record NodeIncarnation(
+        long storageId, long incarnation, BootstrapPolicy bootstrapPolicy, boolean mayLoseWrites) {
     /** Rejects a negative storage id. */
     public NodeIncarnation {
         if (storageId < 0) {

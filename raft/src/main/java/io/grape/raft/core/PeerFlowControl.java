@@ -34,7 +34,8 @@ final class PeerFlowControl {
      */
     @HotPath
     boolean tryAcquire(int nodeId, int bytes, boolean isWindowEmpty) {
-        if (backlogBytes.applyAsLong(nodeId) + batchBytes.get(nodeId) >= (isWindowEmpty ? HARD_LIMIT_BYTES : SOFT_LIMIT_BYTES)) {
+        if (backlogBytes.applyAsLong(nodeId) + batchBytes.get(nodeId)
+                >= (isWindowEmpty ? HARD_LIMIT_BYTES : SOFT_LIMIT_BYTES)) {
             return false;
         }
         batchBytes.addAndGet(nodeId, bytes);

@@ -3,9 +3,9 @@ package io.grape.raft.core;
 import io.grape.codecs.sbe.AppendEntriesDecoder;
 import io.grape.codecs.sbe.AppendReplyDecoder;
 import io.grape.codecs.sbe.EntryType;
+import io.grape.codecs.sbe.IdentityExchangeDecoder;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.InstallSnapshotReplyDecoder;
-import io.grape.codecs.sbe.IdentityExchangeDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.TimeoutNowDecoder;
 import io.grape.codecs.sbe.VoteReplyDecoder;
@@ -79,15 +79,27 @@ final class RaftAdapter {
         int template = header.templateId();
         boolean valid = switch (template) {
             case VoteRequestDecoder.TEMPLATE_ID -> {
-                voteRequest.wrap(buffer, bodyOffset, blockLength, actingVersion(version, blockLength, VoteRequestDecoder.BLOCK_LENGTH));
+                voteRequest.wrap(
+                        buffer,
+                        bodyOffset,
+                        blockLength,
+                        actingVersion(version, blockLength, VoteRequestDecoder.BLOCK_LENGTH));
                 yield blockLength >= VoteRequestDecoder.storageIdEncodingOffset() && isValid(voteRequest);
             }
             case VoteReplyDecoder.TEMPLATE_ID -> {
-                voteReply.wrap(buffer, bodyOffset, blockLength, actingVersion(version, blockLength, VoteReplyDecoder.BLOCK_LENGTH));
+                voteReply.wrap(
+                        buffer,
+                        bodyOffset,
+                        blockLength,
+                        actingVersion(version, blockLength, VoteReplyDecoder.BLOCK_LENGTH));
                 yield blockLength >= VoteReplyDecoder.storageIdEncodingOffset() && voteReply.term() >= 0;
             }
             case AppendEntriesDecoder.TEMPLATE_ID -> {
-                appendEntries.wrap(buffer, bodyOffset, blockLength, actingVersion(version, blockLength, AppendEntriesDecoder.BLOCK_LENGTH));
+                appendEntries.wrap(
+                        buffer,
+                        bodyOffset,
+                        blockLength,
+                        actingVersion(version, blockLength, AppendEntriesDecoder.BLOCK_LENGTH));
                 yield blockLength >= AppendEntriesDecoder.storageIdEncodingOffset()
                         && isValid(buffer, bodyOffset + blockLength, offset + length);
             }
@@ -96,17 +108,28 @@ final class RaftAdapter {
                 yield blockLength >= AppendReplyDecoder.storageIdEncodingOffset() && isValid(appendReply);
             }
             case TimeoutNowDecoder.TEMPLATE_ID -> {
-                timeoutNow.wrap(buffer, bodyOffset, blockLength, actingVersion(version, blockLength, TimeoutNowDecoder.BLOCK_LENGTH));
+                timeoutNow.wrap(
+                        buffer,
+                        bodyOffset,
+                        blockLength,
+                        actingVersion(version, blockLength, TimeoutNowDecoder.BLOCK_LENGTH));
                 yield blockLength >= TimeoutNowDecoder.storageIdEncodingOffset() && timeoutNow.term() > 0;
             }
             case InstallSnapshotDecoder.TEMPLATE_ID -> {
-                installSnapshot.wrap(buffer, bodyOffset, blockLength, actingVersion(version, blockLength, InstallSnapshotDecoder.BLOCK_LENGTH));
+                installSnapshot.wrap(
+                        buffer,
+                        bodyOffset,
+                        blockLength,
+                        actingVersion(version, blockLength, InstallSnapshotDecoder.BLOCK_LENGTH));
                 yield blockLength >= InstallSnapshotDecoder.storageIdEncodingOffset()
                         && isValidSnapshot(buffer, bodyOffset + blockLength, offset + length);
             }
             case InstallSnapshotReplyDecoder.TEMPLATE_ID -> {
                 installReply.wrap(
-                        buffer, bodyOffset, blockLength, actingVersion(version, blockLength, InstallSnapshotReplyDecoder.BLOCK_LENGTH));
+                        buffer,
+                        bodyOffset,
+                        blockLength,
+                        actingVersion(version, blockLength, InstallSnapshotReplyDecoder.BLOCK_LENGTH));
                 yield blockLength >= InstallSnapshotReplyDecoder.storageIdEncodingOffset()
                         && installReply.term() >= 0
                         && installReply.nextOffset() >= 0;
@@ -138,12 +161,16 @@ final class RaftAdapter {
         if (blockLength >= AppendReplyDecoder.promiseNsEncodingOffset()) {
             return AppendReplyDecoder.isBehindSinceVersion();
         }
-        return actingVersion(AppendReplyDecoder.storageIdSinceVersion(), blockLength, AppendReplyDecoder.isBehindEncodingOffset());
+        return actingVersion(
+                AppendReplyDecoder.storageIdSinceVersion(), blockLength, AppendReplyDecoder.isBehindEncodingOffset());
     }
 
     @HotPath
     private static boolean isValid(VoteRequestDecoder message) {
-        return message.term() > 0 && message.lastLogIndex() >= 0 && message.lastLogTerm() >= 0 && message.lastLogTerm() <= message.term();
+        return message.term() > 0
+                && message.lastLogIndex() >= 0
+                && message.lastLogTerm() >= 0
+                && message.lastLogTerm() <= message.term();
     }
 
     @HotPath

@@ -27,7 +27,8 @@ public record RaftConfig(
     public RaftConfig {
         members = List.copyOf(members);
         if (groupId < 0 || nodeId < 0) {
-            throw new IllegalArgumentException("groupId and nodeId must not be negative: groupId=" + groupId + " nodeId=" + nodeId);
+            throw new IllegalArgumentException(
+                    "groupId and nodeId must not be negative: groupId=" + groupId + " nodeId=" + nodeId);
         }
         if (new HashSet<>(members).size() != members.size()) {
             throw new IllegalArgumentException("duplicate node id in members: " + members);

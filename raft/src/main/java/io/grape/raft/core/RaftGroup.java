@@ -148,7 +148,8 @@ public final class RaftGroup {
         if (state.isAwaitingVoteSync() || state.transferTarget != NO_NODE) {
             return NOT_READY;
         }
-        assert entryType != EntryType.CONFIGURATION.value() : "configuration entries must be proposed through changeMembership";
+        assert entryType != EntryType.CONFIGURATION.value()
+                : "configuration entries must be proposed through changeMembership";
         RaftLimits limits = state.config.limits();
         if (length > limits.maxBytesPerAppend()) {
             return TOO_LARGE;
@@ -283,7 +284,8 @@ public final class RaftGroup {
      */
     public long changeMembership(Membership target, long nowNs) {
         if (target.incomingCount() == 0 || target.isJoint()) {
-            throw new IllegalArgumentException("target membership must have at least one voter and must not be joint: " + target);
+            throw new IllegalArgumentException(
+                    "target membership must have at least one voter and must not be joint: " + target);
         }
         if (state.role != Role.LEADER) {
             return NOT_LEADER;

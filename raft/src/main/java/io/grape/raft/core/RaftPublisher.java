@@ -5,11 +5,11 @@ import io.grape.codecs.sbe.AppendOutcome;
 import io.grape.codecs.sbe.AppendReplyEncoder;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.EntryType;
+import io.grape.codecs.sbe.IdentityExchangeEncoder;
+import io.grape.codecs.sbe.IdentityVerdict;
 import io.grape.codecs.sbe.InstallSnapshotDecoder;
 import io.grape.codecs.sbe.InstallSnapshotEncoder;
 import io.grape.codecs.sbe.InstallSnapshotReplyEncoder;
-import io.grape.codecs.sbe.IdentityExchangeEncoder;
-import io.grape.codecs.sbe.IdentityVerdict;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.TimeoutNowEncoder;
 import io.grape.codecs.sbe.VoteReplyEncoder;
@@ -158,7 +158,8 @@ final class RaftPublisher {
         commit(list, offset, nodeId, HEADER_LENGTH + AppendReplyEncoder.BLOCK_LENGTH);
     }
 
-    void identityExchange(MessageList list, int nodeId, IdentityVerdict verdict, long subjectStorageId, long subjectIncarnation) {
+    void identityExchange(
+            MessageList list, int nodeId, IdentityVerdict verdict, long subjectStorageId, long subjectIncarnation) {
         int offset = list.claim(HEADER_LENGTH + IdentityExchangeEncoder.BLOCK_LENGTH);
         identityExchange
                 .wrapAndApplyHeader(list.writeBuffer(), offset, header)

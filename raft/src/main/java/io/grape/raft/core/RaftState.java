@@ -5,9 +5,9 @@ import io.grape.platform.HotPath;
 import io.grape.raft.core.membership.ConfigurationCodec;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.core.membership.MembershipHistory;
+import io.grape.raft.core.progress.Progress;
 import io.grape.raft.core.progress.ProgressField;
 import io.grape.raft.core.progress.ProgressTracker;
-import io.grape.raft.core.progress.Progress;
 import io.grape.raft.core.quorum.VoteTally;
 import io.grape.raft.core.read.ReadQueue;
 import org.agrona.DirectBuffer;
@@ -118,7 +118,8 @@ final class RaftState {
 
     private static void require(boolean condition, String name, long value, RaftLog log) {
         if (!condition) {
-            throw new IllegalArgumentException(name + "=" + value + " is inconsistent with the log: firstIndex=" + log.firstIndex() + " lastIndex=" + log.lastIndex() + " lastTerm=" + log.termAt(log.lastIndex()));
+            throw new IllegalArgumentException(name + "=" + value + " is inconsistent with the log: firstIndex="
+                    + log.firstIndex() + " lastIndex=" + log.lastIndex() + " lastTerm=" + log.termAt(log.lastIndex()));
         }
     }
 
@@ -196,8 +197,8 @@ final class RaftState {
     boolean mayCampaign() {
         int localNodeId = config.nodeId();
         return incarnations.mayParticipate()
-                && rules.mayCampaign(
-                        membership().isVoter(localNodeId) || history.at(commitIndex).isVoter(localNodeId));
+                && rules.mayCampaign(membership().isVoter(localNodeId)
+                        || history.at(commitIndex).isVoter(localNodeId));
     }
 
     /**
@@ -258,7 +259,8 @@ final class RaftState {
      */
     void resetElectionTimer(long nowNs) {
         if (fastElection.isActive()) {
-            electionDeadlineNs = nowNs + fastElection.backoffNs() + Long.remainderUnsigned(nextRandom(), fastElection.backoffNs());
+            electionDeadlineNs =
+                    nowNs + fastElection.backoffNs() + Long.remainderUnsigned(nextRandom(), fastElection.backoffNs());
             return;
         }
         long timeoutNs = config.timing().electionTimeoutNs();

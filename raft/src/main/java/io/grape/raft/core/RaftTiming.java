@@ -147,7 +147,8 @@ public record RaftTiming(
      * election timeout, clamped to between one and two heartbeat intervals.
      */
     public long livenessIntervalNs() {
-        return Math.clamp(electionTimeoutNs / NODE_HEARTBEATS_PER_TIMEOUT, heartbeatIntervalNs, 2 * heartbeatIntervalNs);
+        return Math.clamp(
+                electionTimeoutNs / NODE_HEARTBEATS_PER_TIMEOUT, heartbeatIntervalNs, 2 * heartbeatIntervalNs);
     }
 
     /** Returns the interval between probes of a leader's node whose heartbeat is overdue, in nanoseconds. */

@@ -44,7 +44,8 @@ final class Replicator {
             } else if (peer.state() == ProgressState.PROBE) {
                 probe(peer, newReadRound, nowNs, out);
             } else {
-                snapshotSender.maybeSendChunk(peer, newReadRound || isOverdue(peer, nowNs) || isHeartbeatDue(peer, nowNs), nowNs, out);
+                snapshotSender.maybeSendChunk(
+                        peer, newReadRound || isOverdue(peer, nowNs) || isHeartbeatDue(peer, nowNs), nowNs, out);
             }
         }
     }
@@ -81,7 +82,8 @@ final class Replicator {
         SlowStart slowStart = peer.slowStart();
         if (!slowStart.isFinished()) {
             // Count only unsent entries, which are guaranteed to be in the log.
-            long writtenBytes = slowStart.isActive() ? payloadBytesFrom(Math.max(slowStart.lastSeenIndex() + 1, peer.next())) : 0;
+            long writtenBytes =
+                    slowStart.isActive() ? payloadBytesFrom(Math.max(slowStart.lastSeenIndex() + 1, peer.next())) : 0;
             slowStart.update(state.log.lastIndex(), writtenBytes, state.reads.currentRound(), nowNs);
         }
         boolean sent = false;
@@ -147,7 +149,8 @@ final class Replicator {
         }
         if (!out.hasCapacityFor(bytes)
                 || (peer.state() == ProgressState.REPLICATE && !peer.inflight().hasCapacityFor(bytes))
-                || !out.flowControl().tryAcquire(peer.nodeId(), bytes, peer.inflight().count() == 0)) {
+                || !out.flowControl()
+                        .tryAcquire(peer.nodeId(), bytes, peer.inflight().count() == 0)) {
             return false;
         }
         long requestId = peer.sentEntries(firstIndex + count - 1, bytes, nowNs);

@@ -42,7 +42,8 @@ final class SnapshotSender {
         if (!shouldSend || !out.hasCapacityFor(state.config.limits().maxBytesPerAppend())) {
             return;
         }
-        boolean canSendData = !peer.probeOutstanding() && state.snapshots.maySend(peer.nodeId(), peer.snapshotOffset(), nowNs);
+        boolean canSendData =
+                !peer.probeOutstanding() && state.snapshots.maySend(peer.nodeId(), peer.snapshotOffset(), nowNs);
         if (!heartbeatDue && !canSendData) {
             return;
         }

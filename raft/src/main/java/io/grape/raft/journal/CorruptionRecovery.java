@@ -1,11 +1,11 @@
 package io.grape.raft.journal;
 
+import static io.grape.raft.journal.record.RecordDescriptor.INTACT;
 import static io.grape.raft.journal.record.RecordDescriptor.MARK_LAST_INDEX_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.REPAIRED;
 import static io.grape.raft.journal.record.RecordDescriptor.REPAIR_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.UNDER_REPAIR;
 import static io.grape.raft.journal.record.RecordDescriptor.VOTED_FOR_OFFSET;
-import static io.grape.raft.journal.record.RecordDescriptor.INTACT;
 
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftLog;
@@ -81,7 +81,8 @@ final class CorruptionRecovery {
             }
             truncateToCommit(group);
         }
-        previouslyCorrupt |= isState(buffer, record) && RecordDescriptor.intField(buffer, record, REPAIR_OFFSET) != INTACT;
+        previouslyCorrupt |=
+                isState(buffer, record) && RecordDescriptor.intField(buffer, record, REPAIR_OFFSET) != INTACT;
         if (isState(buffer, record) && (seenBefore || group.current().underRepair)) {
             return replayState(group, buffer, record);
         }

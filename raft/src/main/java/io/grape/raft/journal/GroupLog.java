@@ -5,8 +5,8 @@ import static io.grape.raft.journal.record.RecordDescriptor.GROUP_STATE_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.HARD_STATE;
 import static io.grape.raft.journal.record.RecordDescriptor.HARD_STATE_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.HEADER_LENGTH;
-import static io.grape.raft.journal.record.RecordDescriptor.INDEX_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.INCARNATION_LENGTH;
+import static io.grape.raft.journal.record.RecordDescriptor.INDEX_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.MARK_LAST_INDEX_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.REPAIRED;
 import static io.grape.raft.journal.record.RecordDescriptor.SNAPSHOT_MARK;
@@ -118,7 +118,8 @@ public final class GroupLog implements RaftLog {
         }
         DirectBuffer source = bufferOf(position);
         int record = offsetOf(position);
-        if (RecordDescriptor.index(source, record) != entryIndex || RecordDescriptor.groupId(source, record) != groupId) {
+        if (RecordDescriptor.index(source, record) != entryIndex
+                || RecordDescriptor.groupId(source, record) != groupId) {
             throw positionMismatch(entryIndex, position);
         }
         entry.wrap(source, record);
@@ -283,7 +284,8 @@ public final class GroupLog implements RaftLog {
     @Override
     public void markRepaired() {
         if (!current.underRepair || current.commitIndex < current.repairThrough) {
-            throw new IllegalStateException("cannot complete repair of group " + groupId + ": commit index " + current.commitIndex + ", required " + current.repairThrough);
+            throw new IllegalStateException("cannot complete repair of group " + groupId + ": commit index "
+                    + current.commitIndex + ", required " + current.repairThrough);
         }
         writer.checkCapacity(GROUP_STATE_LENGTH);
         current.underRepair = false;
@@ -330,7 +332,9 @@ public final class GroupLog implements RaftLog {
     void onFlushed(long framePosition, Segment segment) {
         int entries = 0;
         long bytes = 0;
-        for (long entryIndex = Math.max(firstStaged, current.markIndex + 1); entryIndex <= current.lastIndex; entryIndex++) {
+        for (long entryIndex = Math.max(firstStaged, current.markIndex + 1);
+                entryIndex <= current.lastIndex;
+                entryIndex++) {
             long position = index.position(entryIndex);
             if (position < 0) {
                 index.put(entryIndex, framePosition + ~position, index.term(entryIndex));
@@ -435,7 +439,8 @@ public final class GroupLog implements RaftLog {
     }
 
     private IllegalStateException belowCommit(long entryIndex) {
-        return new IllegalStateException("group " + groupId + ": cannot truncate committed entries from index " + entryIndex + " (commit index " + current.commitIndex + ", snapshot index " + current.markIndex + ")");
+        return new IllegalStateException("group " + groupId + ": cannot truncate committed entries from index "
+                + entryIndex + " (commit index " + current.commitIndex + ", snapshot index " + current.markIndex + ")");
     }
 
     private IllegalStateException hardStateRegression(long term, long commitIndex) {
@@ -444,7 +449,8 @@ public final class GroupLog implements RaftLog {
     }
 
     private IllegalStateException outOfRange(long entryIndex) {
-        return new IllegalStateException("group " + groupId + ": entry " + entryIndex + " is outside the log range " + firstIndex() + " to " + current.lastIndex);
+        return new IllegalStateException("group " + groupId + ": entry " + entryIndex + " is outside the log range "
+                + firstIndex() + " to " + current.lastIndex);
     }
 
     private IllegalStateException positionMismatch(long entryIndex, long position) {

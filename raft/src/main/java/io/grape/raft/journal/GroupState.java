@@ -2,6 +2,7 @@ package io.grape.raft.journal;
 
 import static io.grape.raft.journal.record.RecordDescriptor.GROUP_STATE;
 import static io.grape.raft.journal.record.RecordDescriptor.GROUP_STATE_LENGTH;
+import static io.grape.raft.journal.record.RecordDescriptor.INTACT;
 import static io.grape.raft.journal.record.RecordDescriptor.LAST_INDEX_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.LAST_TERM_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.MARK_INDEX_OFFSET;
@@ -10,7 +11,6 @@ import static io.grape.raft.journal.record.RecordDescriptor.REPAIR_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.REPAIR_THROUGH_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.UNDER_REPAIR;
 import static io.grape.raft.journal.record.RecordDescriptor.VOTED_FOR_OFFSET;
-import static io.grape.raft.journal.record.RecordDescriptor.INTACT;
 
 import io.grape.platform.HotPath;
 import io.grape.raft.journal.record.BatchFrame;

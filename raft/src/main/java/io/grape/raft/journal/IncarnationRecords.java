@@ -1,9 +1,9 @@
 package io.grape.raft.journal;
 
 import static io.grape.raft.journal.record.RecordDescriptor.INCARNATION;
-import static io.grape.raft.journal.record.RecordDescriptor.INCARNATION_STORAGE_ID_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.INCARNATION_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.INCARNATION_STATE_OFFSET;
+import static io.grape.raft.journal.record.RecordDescriptor.INCARNATION_STORAGE_ID_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 
 import io.grape.raft.core.identity.IncarnationTable;
@@ -70,7 +70,11 @@ final class IncarnationRecords {
     void stageWritten(BatchFrame frame) {
         for (int slot = 0; slot < written.count(); slot++) {
             stageRecord(
-                    frame, written.nodeId(slot), written.storageId(slot), written.incarnation(slot), written.state(slot));
+                    frame,
+                    written.nodeId(slot),
+                    written.storageId(slot),
+                    written.incarnation(slot),
+                    written.state(slot));
         }
     }
 

@@ -36,6 +36,9 @@ final class IoFailureLatch {
 
     private static FaultException alreadyFailed(FaultException firstFailure) {
         return new FaultException(
-                Severity.FAIL_NODE, firstFailure.code(), "the journal is unusable after an earlier failure: " + firstFailure.getMessage(), firstFailure);
+                Severity.FAIL_NODE,
+                firstFailure.code(),
+                "the journal is unusable after an earlier failure: " + firstFailure.getMessage(),
+                firstFailure);
     }
 }

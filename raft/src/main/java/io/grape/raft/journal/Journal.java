@@ -133,8 +133,7 @@ public final class Journal implements AutoCloseable {
         SegmentTable segments = new SegmentTable(config.segmentBytes());
         JournalWriter writer = new JournalWriter(config, segments, new IoFailureLatch());
         RecordReplay replay = new RecordReplay(writer);
-        JournalRecovery.Tail tail =
-                new JournalRecovery(config, directory, replay, mode.tolerateCorruption()).recover();
+        JournalRecovery.Tail tail = new JournalRecovery(config, directory, replay, mode.tolerateCorruption()).recover();
         SegmentPool pool = new SegmentPool(
                 settings, files, directory.nextFileNumber(), () -> segments.offsetOf(writer.writtenPosition()));
         directory.free().forEach(pool::addLeftover);
@@ -252,7 +251,8 @@ public final class Journal implements AutoCloseable {
      */
     @HotPath
     public ErrorCode checkAdmission() {
-        return pool.availability() == SegmentPool.Availability.DISK_FULL && writer.remainingSegmentBytes() < config.segmentBytes() / 2
+        return pool.availability() == SegmentPool.Availability.DISK_FULL
+                        && writer.remainingSegmentBytes() < config.segmentBytes() / 2
                 ? ErrorCode.STORAGE_FULL
                 : ErrorCode.OK;
     }

@@ -101,12 +101,14 @@ public final class JournalInspector {
             }
         } else if (header.formatVersion() > SegmentDescriptor.FORMAT_VERSION) {
             reports.add(report(path, FileState.DAMAGED, header, length));
-            reportCorruption("journal segment " + path + " has format version " + header.formatVersion() + ", which this version of Grape does not support");
+            reportCorruption("journal segment " + path + " has format version " + header.formatVersion()
+                    + ", which this version of Grape does not support");
         } else if (header.sequence() == SegmentDescriptor.FREE) {
             reports.add(report(path, FileState.FREE, header, length));
         } else if (header.segmentLength() != length) {
             reports.add(report(path, FileState.DAMAGED, header, length));
-            reportCorruption("journal segment " + path + " is " + length + " bytes long instead of " + header.segmentLength());
+            reportCorruption(
+                    "journal segment " + path + " is " + length + " bytes long instead of " + header.segmentLength());
         } else {
             segment.assign(header.sequence(), header.salt());
             live.add(new LiveSegment(segment, header));
@@ -130,7 +132,8 @@ public final class JournalInspector {
                 end = next;
                 int corruptOffset = reader.firstCorruptRecord(offset);
                 if (corruptOffset != FrameReader.NULL_OFFSET) {
-                    reportCorruption("journal segment " + segment.path() + " has a record at offset " + corruptOffset + " that fails its checksum although the batch checksum is valid");
+                    reportCorruption("journal segment " + segment.path() + " has a record at offset " + corruptOffset
+                            + " that fails its checksum although the batch checksum is valid");
                 }
             }
             offset = reader.nextBatchHeader(next);
@@ -168,7 +171,9 @@ public final class JournalInspector {
                 Segment last = live.get(end.last()).segment();
                 problems.add(new Problem(
                         JournalReport.Severity.TORN,
-                        "journal segment " + last.path() + " (sequence " + last.sequence() + ") ends with a torn batch at offset " + end.offset() + "; it will be truncated when the journal is opened"));
+                        "journal segment " + last.path() + " (sequence " + last.sequence()
+                                + ") ends with a torn batch at offset " + end.offset()
+                                + "; it will be truncated when the journal is opened"));
             }
         } catch (GrapeException e) {
             reportCorruption(String.valueOf(e.getMessage()));

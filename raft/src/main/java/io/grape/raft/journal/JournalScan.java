@@ -187,12 +187,22 @@ final class JournalScan {
         String description = "too few bytes for a record";
         if (record <= segmentOf(i).length() - RecordDescriptor.HEADER_LENGTH) {
             int type = RecordDescriptor.recordType(reader.buffer(), record);
-            description = "a corrupt " + RecordDescriptor.nameOf(type) + (type == RecordDescriptor.BATCH_HEADER || type == RecordDescriptor.BATCH_TRAILER ? " affecting all groups in the batch" : " of group " + RecordDescriptor.groupId(reader.buffer(), record) + " (according to its unverified header)");
+            description = "a corrupt " + RecordDescriptor.nameOf(type)
+                    + (type == RecordDescriptor.BATCH_HEADER || type == RecordDescriptor.BATCH_TRAILER
+                            ? " affecting all groups in the batch"
+                            : " of group " + RecordDescriptor.groupId(reader.buffer(), record)
+                                    + " (according to its unverified header)");
         }
         return new FaultException(
                 Severity.FAIL_NODE,
                 ErrorCode.DATA_CORRUPT,
-                "journal segment " + segmentOf(i).path() + " (sequence " + segmentOf(i).sequence() + ") is corrupt at offset " + record + ": expected batch " + nextOrdinal + " at offset " + end + ", found " + description + ", but position " + later + (wasSynced ? " records that this offset was synced" : " contains an intact later batch") + (segmentOf(i).unreadableEnd() > end ? "; part of the file is unreadable" : "") + ". Acknowledged entries of any group may be affected, so nothing was truncated:" + " restore this node's data from its peers or from a backup",
+                "journal segment " + segmentOf(i).path() + " (sequence "
+                        + segmentOf(i).sequence() + ") is corrupt at offset " + record + ": expected batch "
+                        + nextOrdinal + " at offset " + end + ", found " + description + ", but position " + later
+                        + (wasSynced ? " records that this offset was synced" : " contains an intact later batch")
+                        + (segmentOf(i).unreadableEnd() > end ? "; part of the file is unreadable" : "")
+                        + ". Acknowledged entries of any group may be affected, so nothing was truncated:"
+                        + " restore this node's data from its peers or from a backup",
                 null);
     }
 
@@ -204,7 +214,12 @@ final class JournalScan {
         return new FaultException(
                 Severity.FAIL_NODE,
                 ErrorCode.DATA_CORRUPT,
-                "journal segment " + segmentOf(i).path() + " (sequence " + segmentOf(i).sequence() + ") cannot be read after offset " + end + ", where batch " + nextOrdinal + " would start: read errors extend to offset " + segmentOf(i).unreadableEnd() + ". Acknowledged entries of any group may be lost. Replace this node with one that has" + " an empty data directory on another disk, or restore a backup",
+                "journal segment " + segmentOf(i).path() + " (sequence "
+                        + segmentOf(i).sequence() + ") cannot be read after offset " + end + ", where batch "
+                        + nextOrdinal + " would start: read errors extend to offset "
+                        + segmentOf(i).unreadableEnd()
+                        + ". Acknowledged entries of any group may be lost. Replace this node with one that has"
+                        + " an empty data directory on another disk, or restore a backup",
                 null);
     }
 

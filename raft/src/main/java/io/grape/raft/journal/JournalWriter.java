@@ -125,7 +125,8 @@ final class JournalWriter {
         if (requiredBytes > config.segmentBytes()) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "journal.segmentBytes " + config.segmentBytes() + " is too small for " + (groups.size() + 1) + " groups plus a batch of " + config.maxBatchBytes() + " bytes");
+                    "journal.segmentBytes " + config.segmentBytes() + " is too small for " + (groups.size() + 1)
+                            + " groups plus a batch of " + config.maxBatchBytes() + " bytes");
         }
     }
 
@@ -271,7 +272,8 @@ final class JournalWriter {
             try {
                 backEnd.sync(target, start, end);
             } catch (IOException e) {
-                throw failureLatch.recordFailure("syncing journal segment " + target.path() + " failed; the node must stop", e);
+                throw failureLatch.recordFailure(
+                        "syncing journal segment " + target.path() + " failed; the node must stop", e);
             }
         }
         syncedPosition = to;
@@ -364,7 +366,8 @@ final class JournalWriter {
     }
 
     private FaultException writeFailed(Segment target, int writeOffset, IOException cause) {
-        return failureLatch.recordFailure("writing journal segment " + target.path() + " at " + writeOffset + " failed", cause);
+        return failureLatch.recordFailure(
+                "writing journal segment " + target.path() + " at " + writeOffset + " failed", cause);
     }
 
     @HotPath
@@ -389,6 +392,7 @@ final class JournalWriter {
     private GrapeException batchFull(int length) {
         return new GrapeException(
                 ErrorCode.BACK_PRESSURE,
-                "journal batch has no space for " + length + " more bytes (" + frame.frameLength() + " staged, journal.maxBatchBytes is " + config.maxBatchBytes() + "); flush first");
+                "journal batch has no space for " + length + " more bytes (" + frame.frameLength()
+                        + " staged, journal.maxBatchBytes is " + config.maxBatchBytes() + "); flush first");
     }
 }

@@ -56,7 +56,8 @@ final class RecordReplay {
             GroupState state = group.current();
             long missing = firstMissing(group);
             if (missing <= state.lastIndex && !corruptionRecovery.tryRepairMissingEntries(group)) {
-                throw inconsistency("group " + group.groupId() + " is missing entry " + missing + " in log range " + group.firstIndex() + " to " + state.lastIndex);
+                throw inconsistency("group " + group.groupId() + " is missing entry " + missing + " in log range "
+                        + group.firstIndex() + " to " + state.lastIndex);
             }
             if (missing <= state.lastIndex) {
                 state.lastTerm = group.termAt(missing - 1);
@@ -170,7 +171,8 @@ final class RecordReplay {
         // Not checked against the commit index: a batch's hard state is updated in place, so it is not ordered with
         // this record.
         if (from <= state.markIndex || from > state.lastIndex) {
-            return "it truncates at " + from + ", outside the log range " + group.firstIndex() + " to " + state.lastIndex;
+            return "it truncates at " + from + ", outside the log range " + group.firstIndex() + " to "
+                    + state.lastIndex;
         }
         state.lastIndex = from - 1;
         state.lastTerm = lastTerm;
@@ -181,7 +183,8 @@ final class RecordReplay {
         GroupState state = group.current();
         long lastIndex = RecordDescriptor.longField(buffer, record, MARK_LAST_INDEX_OFFSET);
         if (index < state.markIndex || (lastIndex != index && lastIndex != state.lastIndex)) {
-            return "snapshot index " + index + " with last index " + lastIndex + " is inconsistent with the log range " + group.firstIndex() + " to " + state.lastIndex;
+            return "snapshot index " + index + " with last index " + lastIndex + " is inconsistent with the log range "
+                    + group.firstIndex() + " to " + state.lastIndex;
         }
         group.applyMark(index, term, lastIndex);
         return "";

@@ -60,7 +60,9 @@ final class SegmentRecycler {
     @HotPath
     int doWork() {
         int work = 0;
-        while (segments.firstSequence() < syncedSequence() && oldestSegment().liveEntries() == 0 && isDurablyObsolete()) {
+        while (segments.firstSequence() < syncedSequence()
+                && oldestSegment().liveEntries() == 0
+                && isDurablyObsolete()) {
             pool.recycle(segments.removeFirst());
             victim = null;
             obsoleteSegment = null;

@@ -45,7 +45,8 @@ final class BatchWriter {
         this.flushBytes = flushBytes;
         this.counters = counters;
         // Writes continue during a sync, so each group can have several writes pending.
-        this.pendingSyncs = new PendingSyncQueue(Math.max(MIN_PENDING_SYNCS, Integer.highestOneBit(groups.count()) * 16));
+        this.pendingSyncs =
+                new PendingSyncQueue(Math.max(MIN_PENDING_SYNCS, Integer.highestOneBit(groups.count()) * 16));
         this.touched = new SlotSet(groups.count());
         this.flushedPosition = journal.writtenPosition();
         this.previousFlushedPosition = flushedPosition;
@@ -167,7 +168,11 @@ final class BatchWriter {
             throw fault;
         }
         if (!storageFull) {
-            LOG.error("Journal write failed, rejecting writes: node={} code={} reason={}", groups.nodeId(), fault.code(), fault.getMessage());
+            LOG.error(
+                    "Journal write failed, rejecting writes: node={} code={} reason={}",
+                    groups.nodeId(),
+                    fault.code(),
+                    fault.getMessage());
         }
         storageFull = true;
     }

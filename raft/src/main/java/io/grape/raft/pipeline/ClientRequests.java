@@ -82,7 +82,8 @@ final class ClientRequests {
 
     /** Serves a read as soon as the required index has been applied. */
     @HotPath
-    private void readAt(GroupSlot group, InboundSlot event, DirectBuffer body, int offset, long requiredIndex, long nowNs) {
+    private void readAt(
+            GroupSlot group, InboundSlot event, DirectBuffer body, int offset, long requiredIndex, long nowNs) {
         if (requiredIndex <= group.appliedIndex() && sink.onReadReady(group.groupId(), body, offset, event.length)) {
             return;
         }

@@ -360,7 +360,11 @@ public final class ConsensusAgent implements Agent {
         long coveringMark = writer.coveringMark();
         for (int i = 0; i < deferred.count(); i++) {
             if (!outbox.hold(
-                    coveringMark, deferred.destinationNodeId(i), deferred.buffer(), deferred.offset(i), deferred.length(i))) {
+                    coveringMark,
+                    deferred.destinationNodeId(i),
+                    deferred.buffer(),
+                    deferred.offset(i),
+                    deferred.length(i))) {
                 counters.countOutboxFull();
             }
             work++;

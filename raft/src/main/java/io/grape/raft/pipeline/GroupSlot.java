@@ -103,7 +103,8 @@ public final class GroupSlot implements ReadGate {
     private void publishConflicts() {
         if (status.commitConflicts() == 0) {
             LOG.error(
-                    "Rejecting appends that conflict with committed entries: node={} group={} leader={};" + " see grape_raft_commit_conflicts in docs/how-to/operations.md",
+                    "Rejecting appends that conflict with committed entries: node={} group={} leader={};"
+                            + " see grape_raft_commit_conflicts in docs/how-to/operations.md",
                     group.config().nodeId(),
                     groupId(),
                     group.leaderNodeId());

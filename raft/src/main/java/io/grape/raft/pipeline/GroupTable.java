@@ -67,7 +67,8 @@ public final class GroupTable {
      */
     public static GroupTable of(Journal journal, List<RaftGroup> groups, List<Sequence> applied) {
         if (applied.size() != groups.size()) {
-            throw new IllegalArgumentException("expected " + groups.size() + " applied indexes, one per group, but got " + applied.size());
+            throw new IllegalArgumentException(
+                    "expected " + groups.size() + " applied indexes, one per group, but got " + applied.size());
         }
         GroupSlot[] slots = new GroupSlot[groups.size()];
         for (int slot = 0; slot < slots.length; slot++) {

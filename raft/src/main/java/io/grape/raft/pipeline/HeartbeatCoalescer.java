@@ -6,10 +6,10 @@ import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftOutput;
 import io.grape.raft.core.RaftTiming;
 import io.grape.raft.core.Role;
+import io.grape.raft.core.liveness.FrameSink;
 import io.grape.raft.core.liveness.HeartbeatAdapter;
 import io.grape.raft.core.liveness.HeartbeatBatch;
 import io.grape.raft.core.liveness.HeartbeatPublisher;
-import io.grape.raft.core.liveness.FrameSink;
 import io.grape.raft.core.liveness.NodeLiveness;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,7 +115,11 @@ final class HeartbeatCoalescer {
         }
         if (affectedGroups > 0) {
             counters.countFastFailover();
-            LOG.info("Leader's port is closed, starting elections: node={} member={} groups={}", groups.nodeId(), nodeId, affectedGroups);
+            LOG.info(
+                    "Leader's port is closed, starting elections: node={} member={} groups={}",
+                    groups.nodeId(),
+                    nodeId,
+                    affectedGroups);
         }
     }
 
@@ -152,8 +156,8 @@ final class HeartbeatCoalescer {
         int frames = 0;
         for (int i = 0; i < liveness.count(); i++) {
             int nodeId = liveness.nodeId(i);
-            boolean due =
-                    hibernatingLeaderCount > 0 && (heartbeatReceived ? liveness.isFrameDueSoon(i, nowNs) : liveness.isFrameDue(i, nowNs));
+            boolean due = hibernatingLeaderCount > 0
+                    && (heartbeatReceived ? liveness.isFrameDueSoon(i, nowNs) : liveness.isFrameDue(i, nowNs));
             if (due || heartbeats.count() > 0) {
                 int sent = publisher.sendHeartbeats(heartbeats, nodeId, due, sink);
                 if (sent > 0) {

@@ -22,8 +22,16 @@ final class IdentityEventLogger {
         int memberId = output.identityEventNodeId();
         switch (event) {
             case BOOTSTRAPPED -> LOG.info("Bootstrap complete: node={} group={}: {}", nodeId, groupId, text);
-            case WAITING_FOR_MEMBER -> LOG.warn("Waiting for initial member: node={} group={} member={}: {}", nodeId, groupId, memberId, text);
-            default -> LOG.error("Identity check failed: node={} group={} member={} event={}: {}", nodeId, groupId, memberId, event, text);
+            case WAITING_FOR_MEMBER ->
+                LOG.warn("Waiting for initial member: node={} group={} member={}: {}", nodeId, groupId, memberId, text);
+            default ->
+                LOG.error(
+                        "Identity check failed: node={} group={} member={} event={}: {}",
+                        nodeId,
+                        groupId,
+                        memberId,
+                        event,
+                        text);
         }
     }
 
@@ -32,17 +40,25 @@ final class IdentityEventLogger {
             case NONE -> "";
             case BOOTSTRAPPED -> "all initial members have responded, so this node may vote";
             case WAITING_FOR_MEMBER ->
-                "this node's data directory is new, so it cannot vote until the member has responded." + " Start the member, or see --unsafe-bootstrap-with-quorum";
+                "this node's data directory is new, so it cannot vote until the member has responded."
+                        + " Start the member, or see --unsafe-bootstrap-with-quorum";
             case PEER_STORAGE_MISMATCH ->
-                "the member has a different storage id, so its data directory was wiped or replaced." + " It is rejected as a voter until it is removed from the group, added as a learner and promoted";
+                "the member has a different storage id, so its data directory was wiped or replaced."
+                        + " It is rejected as a voter until it is removed from the group, added as a learner and promoted";
             case PEER_STALE_INCARNATION ->
-                "the member is rejected because it runs on an old copy of its data directory." + " Empty the directory, remove the member, add it as a learner and promote it";
+                "the member is rejected because it runs on an old copy of its data directory."
+                        + " Empty the directory, remove the member, add it as a learner and promote it";
             case PEER_LOST_ACKNOWLEDGED ->
-                "the member is rejected because it lost entries that it had acknowledged. Check its disk," + " empty its data directory, remove the member, add it as a learner and promote it";
+                "the member is rejected because it lost entries that it had acknowledged. Check its disk,"
+                        + " empty its data directory, remove the member, add it as a learner and promote it";
             case LOCAL_STORAGE_MISMATCH ->
-                "the member has recorded a different storage id for this node, so this node will not vote." + " Restore the original data directory, or remove this node from the group" + " and add it again as a learner";
+                "the member has recorded a different storage id for this node, so this node will not vote."
+                        + " Restore the original data directory, or remove this node from the group"
+                        + " and add it again as a learner";
             case LOCAL_EXCLUDED ->
-                "the member has recorded a later incarnation of this node, or that it lost acknowledged" + " entries, so this node will never vote. Empty its data directory, remove it from" + " the group and add it again as a learner";
+                "the member has recorded a later incarnation of this node, or that it lost acknowledged"
+                        + " entries, so this node will never vote. Empty its data directory, remove it from"
+                        + " the group and add it again as a learner";
         };
     }
 }

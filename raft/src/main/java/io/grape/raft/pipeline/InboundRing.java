@@ -52,7 +52,16 @@ public final class InboundRing {
     @HotPath
     public boolean offerProposal(
             int groupId, long sessionId, long correlationId, DirectBuffer body, int offset, int length) {
-        return offer(InboundSlot.PROPOSAL, groupId, sessionId, correlationId, ReadConsistency.LOCAL, 0, body, offset, length);
+        return offer(
+                InboundSlot.PROPOSAL,
+                groupId,
+                sessionId,
+                correlationId,
+                ReadConsistency.LOCAL,
+                0,
+                body,
+                offset,
+                length);
     }
 
     /**

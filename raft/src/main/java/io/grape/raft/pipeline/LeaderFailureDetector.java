@@ -72,8 +72,9 @@ final class LeaderFailureDetector {
             node = add(nodeId, nowNs);
         }
         long gapNs = node.isMonitored ? nowNs - node.lastContactNs : timing.heartbeatIntervalNs();
-        node.expectedGapNs =
-                Math.max(node.expectedGapNs - node.expectedGapNs / DECAY_MESSAGES, Math.min(gapNs, 2 * timing.heartbeatIntervalNs()));
+        node.expectedGapNs = Math.max(
+                node.expectedGapNs - node.expectedGapNs / DECAY_MESSAGES,
+                Math.min(gapNs, 2 * timing.heartbeatIntervalNs()));
         node.isMonitored = true;
         node.lastContactNs = nowNs;
         node.nextProbeNs = overdueNs(node);

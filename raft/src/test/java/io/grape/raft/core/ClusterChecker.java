@@ -60,7 +60,9 @@ final class ClusterChecker {
         RaftGroup group = replica.group;
         if (group.role() == Role.LEADER) {
             Integer previousLeader = leaders.putIfAbsent(group.term(), replica.nodeId);
-            require(previousLeader == null || previousLeader == replica.nodeId, "election safety: two leaders in " + group.term());
+            require(
+                    previousLeader == null || previousLeader == replica.nodeId,
+                    "election safety: two leaders in " + group.term());
             if (previousLeader == null) {
                 // Ignore entries committed in higher terms, because this leader's votes may have arrived late.
                 int lastCommitted = committedThrough.headMap(group.term()).values().stream()
@@ -83,7 +85,9 @@ final class ClusterChecker {
             checkCommit(replica, index);
         }
         replica.checkedCommit = group.commitIndex();
-        require(group.counters().commitConflicts() == 0, "append conflicts with a committed entry on node " + replica.nodeId);
+        require(
+                group.counters().commitConflicts() == 0,
+                "append conflicts with a committed entry on node " + replica.nodeId);
         for (int i = 0; i < replica.out.reads().confirmedCount(); i++) {
             Long minReadIndex = minReadIndices.remove(replica.out.reads().confirmedToken(i));
             require(minReadIndex != null, "read completed twice");

@@ -246,7 +246,9 @@ class ClusterScenario {
         long before = cluster.checker.committed();
         cluster.propose(second, PAYLOAD);
         cluster.run(500);
-        assertThat(cluster.checker.committed()).as("two of five nodes are not a quorum").isEqualTo(before);
+        assertThat(cluster.checker.committed())
+                .as("two of five nodes are not a quorum")
+                .isEqualTo(before);
         assertThat(leaderCount(cluster)).isZero();
         cluster.heal();
         cluster.makeProgress();

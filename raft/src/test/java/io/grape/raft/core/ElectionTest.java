@@ -1,8 +1,8 @@
 package io.grape.raft.core;
 
 import static io.grape.raft.core.TestReplica.MS;
-import static io.grape.raft.core.TestReplica.single;
 import static io.grape.raft.core.TestReplica.ofType;
+import static io.grape.raft.core.TestReplica.single;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashSet;
@@ -48,7 +48,9 @@ class ElectionTest {
         assertThat(replica.group.role()).isEqualTo(Role.LEADER);
         assertThat(replica.group.leaderNodeId()).isZero();
         assertThat(replica.log.entryTypeAt(1)).isZero();
-        assertThat(ofType(sent, SentMessage.Append.class)).hasSize(4).allMatch(a -> a.entries() == 1 && !a.onceDurable());
+        assertThat(ofType(sent, SentMessage.Append.class))
+                .hasSize(4)
+                .allMatch(a -> a.entries() == 1 && !a.onceDurable());
     }
 
     @Test
@@ -87,7 +89,8 @@ class ElectionTest {
         };
         for (long[] c : cases) {
             TestReplica replica = new TestReplica(3).withLog(new HardState(2, RaftGroup.NO_NODE, 0), 1, 1, 2);
-            SentMessage.VoteReply reply = single(replica.voteRequest(1, 3, c[0], c[1], false, false), SentMessage.VoteReply.class);
+            SentMessage.VoteReply reply =
+                    single(replica.voteRequest(1, 3, c[0], c[1], false, false), SentMessage.VoteReply.class);
             assertThat(reply.granted()).as("last=%d@%d", c[0], c[1]).isEqualTo(c[2] == 1);
             assertThat(reply.term()).isEqualTo(3);
             assertThat(reply.onceDurable()).isEqualTo(reply.granted());

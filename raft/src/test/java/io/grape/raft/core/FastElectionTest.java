@@ -40,7 +40,9 @@ class FastElectionTest extends PitfallTests {
     private TestReplica preCandidate(int groupId) {
         TestReplica follower = follower(SimCluster.TIMING, groupId);
         assertThat(reportStopped(follower, LEADER)).isTrue();
-        assertThat(ofType(follower.tick(0), SentMessage.VoteRequest.class)).hasSize(2).allMatch(SentMessage.VoteRequest::preVote);
+        assertThat(ofType(follower.tick(0), SentMessage.VoteRequest.class))
+                .hasSize(2)
+                .allMatch(SentMessage.VoteRequest::preVote);
         return follower;
     }
 

@@ -50,7 +50,9 @@ class GroupBootstrapTest {
         replica.sync();
         replica.restart();
         assertThat(replica.group.membership()).isEqualTo(Membership.ofVoters(List.of(0)));
-        assertThat(replica.group.bootstrap(replica.nowNs)).as("the log is not empty").isFalse();
+        assertThat(replica.group.bootstrap(replica.nowNs))
+                .as("the log is not empty")
+                .isFalse();
         replica.awaitElection();
         replica.sync();
         assertThat(replica.group.role()).isEqualTo(Role.LEADER);

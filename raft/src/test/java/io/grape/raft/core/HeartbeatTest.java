@@ -95,7 +95,9 @@ class HeartbeatTest {
             TestReplica follower = new TestReplica(3).withLog(new HardState(3, -1, 0), 1, 1, 3);
             follower.heartbeat(1, 3, c[0], c[1], 1, 0);
             assertThat(follower.group.commitIndex()).as("%d@%d", c[0], c[1]).isEqualTo(c[2]);
-            assertThat(follower.drainResponses()).as("the follower responds even if its log does not match").hasSize(1);
+            assertThat(follower.drainResponses())
+                    .as("the follower responds even if its log does not match")
+                    .hasSize(1);
         }
     }
 

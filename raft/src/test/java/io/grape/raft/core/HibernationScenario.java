@@ -51,12 +51,16 @@ class HibernationScenario {
                 cluster.heal();
                 cluster.makeProgress();
                 idle(cluster, 600);
-                assertThat(allHibernating(cluster)).as("the group hibernates at the end").isTrue();
+                assertThat(allHibernating(cluster))
+                        .as("the group hibernates at the end")
+                        .isTrue();
             } catch (RuntimeException | AssertionError e) {
                 fail("R=" + size + " seed=" + seed + " at " + cluster.nowNs / SimCluster.MS + " ms", e);
             }
         }
-        assertThat(hibernatedRounds).as("rounds in which all replicas hibernated").isGreaterThan(SEEDS);
+        assertThat(hibernatedRounds)
+                .as("rounds in which all replicas hibernated")
+                .isGreaterThan(SEEDS);
     }
 
     @Test
@@ -68,7 +72,9 @@ class HibernationScenario {
             cluster.awaitCommit(index);
             idle(cluster, 5_000);
             assertThat(allHibernating(cluster)).as("seed %d", seed).isTrue();
-            assertThat(cluster.leader()).as("the leader is unchanged after five idle seconds").isSameAs(leader);
+            assertThat(cluster.leader())
+                    .as("the leader is unchanged after five idle seconds")
+                    .isSameAs(leader);
             cluster.crash(leader.nodeId);
             idle(cluster, 1_500);
             assertThat(cluster.leader()).as("seed %d", seed).isNotNull().isNotSameAs(leader);
@@ -83,9 +89,7 @@ class HibernationScenario {
         assertThat(allHibernating(cluster)).isTrue();
         cluster.crash(leader.nodeId);
         idle(cluster, 5_000);
-        assertThat(cluster.leader())
-                .as("the injected bug prevents an election")
-                .isNull();
+        assertThat(cluster.leader()).as("the injected bug prevents an election").isNull();
     }
 
     @Test

@@ -31,11 +31,11 @@ class HibernationTest {
                         "a membership change",
                         leader -> leader.group.changeMembership(
                                 Membership.of(List.of(0, 1, 2), List.of(3)), leader.nowNs)),
-                wakesOn(
-                        "a pre-vote request",
-                        leader -> leader.voteRequest(2, 2, 1, 1, true, false)),
+                wakesOn("a pre-vote request", leader -> leader.voteRequest(2, 2, 1, 1, true, false)),
                 wakesOn("a duplicate append response", leader -> leader.appendAccepted(1, 1, 1)),
-                wakesOn("a wake-up from a follower", leader -> leader.heartbeatResponse(1, 1, 0, 0, HeartbeatState.WOKEN)),
+                wakesOn(
+                        "a wake-up from a follower",
+                        leader -> leader.heartbeatResponse(1, 1, 0, 0, HeartbeatState.WOKEN)),
                 wakesOn("a heartbeat with a higher term", leader -> leader.heartbeat(1, 2, 1, 1, 1, 0)),
                 wakesOn("a response with a higher term", leader -> leader.heartbeatResponse(1, 2, 3, 0)),
                 wakesOn(
@@ -58,7 +58,8 @@ class HibernationTest {
 
     @ParameterizedTest(name = "{0}: hibernating={2}")
     @MethodSource("leaderEvents")
-    void hibernatingLeaderWakesOnlyOnRelevantEvents(String description, Consumer<TestReplica> event, boolean expectHibernating) {
+    void hibernatingLeaderWakesOnlyOnRelevantEvents(
+            String description, Consumer<TestReplica> event, boolean expectHibernating) {
         TestReplica leader = HibernationFixtures.leader(RaftRules.PAPER);
         assertThat(leader.group.nextDueNs()).isEqualTo(Long.MAX_VALUE);
         event.accept(leader);
@@ -108,13 +109,16 @@ class HibernationTest {
 
     @ParameterizedTest(name = "{0}: hibernating={2}")
     @MethodSource("followerEvents")
-    void hibernatingFollowerWakesOnlyOnRelevantEvents(String description, Consumer<TestReplica> event, boolean expectHibernating) {
+    void hibernatingFollowerWakesOnlyOnRelevantEvents(
+            String description, Consumer<TestReplica> event, boolean expectHibernating) {
         TestReplica follower = HibernationFixtures.follower(RaftRules.PAPER);
         assertThat(follower.group.nextDueNs()).isEqualTo(Long.MAX_VALUE);
         event.accept(follower);
         assertThat(follower.group.isHibernating()).isEqualTo(expectHibernating);
         if (!expectHibernating) {
-            assertThat(follower.group.nextDueNs()).as("the election timer is running").isLessThan(follower.nowNs + 300 * MS);
+            assertThat(follower.group.nextDueNs())
+                    .as("the election timer is running")
+                    .isLessThan(follower.nowNs + 300 * MS);
         }
     }
 
@@ -127,7 +131,9 @@ class HibernationTest {
         follower = HibernationFixtures.follower(RaftRules.PAPER);
         follower.drainResponses();
         follower.append(1, 1, 1, 1, 1, 1);
-        assertThat(follower.drainResponses()).as("no wake-up is sent if the leader woke the follower").isEmpty();
+        assertThat(follower.drainResponses())
+                .as("no wake-up is sent if the leader woke the follower")
+                .isEmpty();
     }
 
     @Test
@@ -146,7 +152,8 @@ class HibernationTest {
             assertThat(follower.group.isHibernating())
                     .as("%d entries, hibernation requested at %d@%d", c[0], c[1], c[2])
                     .isEqualTo(c[3] == 1);
-            assertThat(follower.drainResponses().getFirst().endsWith("HIBERNATING")).isEqualTo(c[3] == 1);
+            assertThat(follower.drainResponses().getFirst().endsWith("HIBERNATING"))
+                    .isEqualTo(c[3] == 1);
         }
     }
 
@@ -205,7 +212,9 @@ class HibernationTest {
         leader.propose(1);
         leader.endBatch();
         HibernationFixtures.idleTicks(leader, 3);
-        assertThat(leader.drainHeartbeats()).as("an entry is not committed").noneMatch(heartbeat -> heartbeat.endsWith("HIBERNATING"));
+        assertThat(leader.drainHeartbeats())
+                .as("an entry is not committed")
+                .noneMatch(heartbeat -> heartbeat.endsWith("HIBERNATING"));
     }
 
     @Test
@@ -232,7 +241,9 @@ class HibernationTest {
             electionsPerBucket[(int) ((waitNs - 20 * MS) * 8 / (100 * MS + 1))]++;
         }
         for (int elections : electionsPerBucket) {
-            assertThat(elections).as("elections (of 400) per eighth of the election timeout").isBetween(25, 80);
+            assertThat(elections)
+                    .as("elections (of 400) per eighth of the election timeout")
+                    .isBetween(25, 80);
         }
     }
 

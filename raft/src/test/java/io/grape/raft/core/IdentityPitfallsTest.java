@@ -1,8 +1,8 @@
 package io.grape.raft.core;
 
 import static io.grape.raft.core.TestReplica.MS;
-import static io.grape.raft.core.TestReplica.single;
 import static io.grape.raft.core.TestReplica.ofType;
+import static io.grape.raft.core.TestReplica.single;
 import static io.grape.raft.core.TestReplica.singleTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -87,7 +87,8 @@ class IdentityPitfallsTest extends PitfallTests {
     private static void acknowledgeFromAll(TestReplica leader, long index) {
         for (int peer = 1; peer < 3; peer++) {
             setSender(leader, peer);
-            leader.appendAccepted(peer, index, leader.group.state().peers.find(peer).lastRequestId());
+            leader.appendAccepted(
+                    peer, index, leader.group.state().peers.find(peer).lastRequestId());
         }
     }
 
@@ -174,7 +175,8 @@ class IdentityPitfallsTest extends PitfallTests {
                 .as("the first message is dropped")
                 .isEmpty();
         replica.sync();
-        assertThat(ofType(replica.append(1, 1, 0, 0, 0), SentMessage.AppendReply.class)).hasSize(1);
+        assertThat(ofType(replica.append(1, 1, 0, 0, 0), SentMessage.AppendReply.class))
+                .hasSize(1);
         replica.restart();
         setSender(replica, 1);
         assertThat(replica.append(1, 1, 0, 0, 0))
@@ -188,8 +190,11 @@ class IdentityPitfallsTest extends PitfallTests {
         TestReplica replica = bootstrappedReplica(3);
         setSender(replica, 1);
         replica.incarnation = Incarnation.of(2, 9);
-        SentMessage.IdentityExchange response = single(replica.identityExchange(1, IdentityVerdict.REQUEST, 0, 0), SentMessage.IdentityExchange.class);
-        assertThat(response).isEqualTo(new SentMessage.IdentityExchange(1, true, IdentityVerdict.KNOWN, STORAGE_ID + 1, replica.incarnation));
+        SentMessage.IdentityExchange response =
+                single(replica.identityExchange(1, IdentityVerdict.REQUEST, 0, 0), SentMessage.IdentityExchange.class);
+        assertThat(response)
+                .isEqualTo(new SentMessage.IdentityExchange(
+                        1, true, IdentityVerdict.KNOWN, STORAGE_ID + 1, replica.incarnation));
     }
 
     @Test
@@ -198,7 +203,8 @@ class IdentityPitfallsTest extends PitfallTests {
         setSender(replica, 1);
         replica.incarnation = Incarnation.of(1, 77);
         assertThat(replica.append(1, 1, 0, 0, 0)).isEmpty();
-        SentMessage.IdentityExchange response = single(replica.identityExchange(1, IdentityVerdict.REQUEST, 0, 0), SentMessage.IdentityExchange.class);
+        SentMessage.IdentityExchange response =
+                single(replica.identityExchange(1, IdentityVerdict.REQUEST, 0, 0), SentMessage.IdentityExchange.class);
         assertThat(response.verdict()).isEqualTo(IdentityVerdict.STALE_INCARNATION);
     }
 
@@ -214,7 +220,8 @@ class IdentityPitfallsTest extends PitfallTests {
         replica.tick(300 * MS);
         assertThat(replica.voteRequest(1, 1, 0, 0, false, false)).isEmpty();
         assertThat(replica.group.counters().storageMismatches()).isEqualTo(2);
-        SentMessage.IdentityExchange response = single(replica.identityExchange(1, IdentityVerdict.REQUEST, 0, 0), SentMessage.IdentityExchange.class);
+        SentMessage.IdentityExchange response =
+                single(replica.identityExchange(1, IdentityVerdict.REQUEST, 0, 0), SentMessage.IdentityExchange.class);
         assertThat(response.verdict()).isEqualTo(IdentityVerdict.STORAGE_MISMATCH);
     }
 
@@ -309,12 +316,15 @@ class IdentityPitfallsTest extends PitfallTests {
         List<SentMessage> response = leader.reply(1, leader.group.term(), AppendOutcome.STALE_TERM, 0, 0, 0, -1, 0);
         long probe = singleTo(response, 1, SentMessage.Append.class).requestId();
         List<SentMessage> sent = leader.appendConflict(1, probe, -1, 1);
-        assertThat(single(sent, SentMessage.IdentityExchange.class).verdict()).isEqualTo(IdentityVerdict.LOST_ACKNOWLEDGED);
+        assertThat(single(sent, SentMessage.IdentityExchange.class).verdict())
+                .isEqualTo(IdentityVerdict.LOST_ACKNOWLEDGED);
         leader.sync();
         leader.propose(8);
         leader.sync();
         leader.appendAccepted(1, 3, leader.group.state().peers.find(1).lastRequestId());
-        assertThat(leader.group.commitIndex()).as("the excluded peer does not count towards the quorum").isEqualTo(2);
+        assertThat(leader.group.commitIndex())
+                .as("the excluded peer does not count towards the quorum")
+                .isEqualTo(2);
     }
 
     @Test
@@ -372,7 +382,8 @@ class IdentityPitfallsTest extends PitfallTests {
         TestReplica corrupt = replica(3).withLog(new HardState(2, -1, 0), 1, 1);
         corrupt.log.corruptFrom(1);
         corrupt.restart();
-        assertThat(single(corrupt.append(1, 2, 2, 1, 0), SentMessage.AppendReply.class).mayHaveLostEntries())
+        assertThat(single(corrupt.append(1, 2, 2, 1, 0), SentMessage.AppendReply.class)
+                        .mayHaveLostEntries())
                 .isEqualTo(1);
     }
 }

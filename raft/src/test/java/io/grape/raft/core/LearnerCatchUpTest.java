@@ -34,10 +34,13 @@ class LearnerCatchUpTest {
                 continue;
             }
             if (append.prevLogIndex() > matchIndices[node]) {
-                appends.addAll(ofType(leader.appendConflict(node, append.requestId(), 0, matchIndices[node] + 1), SentMessage.Append.class));
+                appends.addAll(ofType(
+                        leader.appendConflict(node, append.requestId(), 0, matchIndices[node] + 1),
+                        SentMessage.Append.class));
             } else {
                 matchIndices[node] = Math.max(matchIndices[node], append.prevLogIndex() + append.entries());
-                appends.addAll(ofType(leader.appendAccepted(node, matchIndices[node], append.requestId()), SentMessage.Append.class));
+                appends.addAll(ofType(
+                        leader.appendAccepted(node, matchIndices[node], append.requestId()), SentMessage.Append.class));
             }
         }
     }

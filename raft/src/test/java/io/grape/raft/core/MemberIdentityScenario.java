@@ -33,7 +33,9 @@ class MemberIdentityScenario {
         }
         assertThat(cluster.replicas).allMatch(r -> r.group.state().incarnations.isJoined());
         SimReplica leader = cluster.awaitLeader();
-        assertThat(cluster.nowNs).as("the handshake does not delay the first election").isLessThan(300 * SimCluster.MS);
+        assertThat(cluster.nowNs)
+                .as("the handshake does not delay the first election")
+                .isLessThan(300 * SimCluster.MS);
         cluster.run(20);
         assertThat(leader.group.membership().isBound()).isTrue();
         assertThat(leader.group.lastIndex()).as("no-op and one configuration").isEqualTo(2);
@@ -133,7 +135,9 @@ class MemberIdentityScenario {
         long before = cluster.checker.committed();
         cluster.propose(cluster.leader(), PAYLOAD);
         cluster.run(500);
-        assertThat(cluster.checker.committed()).as("the excluded node does not count towards the quorum").isEqualTo(before);
+        assertThat(cluster.checker.committed())
+                .as("the excluded node does not count towards the quorum")
+                .isEqualTo(before);
     }
 
     @Test

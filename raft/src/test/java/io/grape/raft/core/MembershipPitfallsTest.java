@@ -27,7 +27,9 @@ class MembershipPitfallsTest extends PitfallTests {
         leader.group.changeMembership(Membership.ofVoters(List.of(0, 1)), leader.nowNs);
         assertThat(leader.group.membership().isJoint()).isTrue();
         leader.sync();
-        assertThat(leader.group.commitIndex()).as("only one old voter has the entry").isEqualTo(1);
+        assertThat(leader.group.commitIndex())
+                .as("only one old voter has the entry")
+                .isEqualTo(1);
     }
 
     @Test
@@ -57,12 +59,15 @@ class MembershipPitfallsTest extends PitfallTests {
         TestReplica leader = replica(3).becomeLeader();
         leader.appendAccepted(1, 1, 1);
         long observedIndex = leader.group.configurationIndex();
-        assertThat(leader.group.changeMembership(WITH_LEARNER, observedIndex, leader.nowNs)).isEqualTo(2);
+        assertThat(leader.group.changeMembership(WITH_LEARNER, observedIndex, leader.nowNs))
+                .isEqualTo(2);
         assertThat(leader.group.isMembershipChanging()).isTrue();
         leader.sync();
         leader.appendAccepted(1, 2, 2);
         assertThat(leader.group.isMembershipChanging()).isFalse();
-        assertThat(leader.group.isPromotable(3)).as("the learner has not caught up").isFalse();
+        assertThat(leader.group.isPromotable(3))
+                .as("the learner has not caught up")
+                .isFalse();
         Membership stale = Membership.ofVoters(List.of(0, 1));
         assertThat(leader.group.changeMembership(stale, observedIndex, leader.nowNs))
                 .isEqualTo(RaftGroup.CONFIGURATION_CHANGED);
@@ -94,10 +99,12 @@ class MembershipPitfallsTest extends PitfallTests {
         learner.appendConfiguration(1, 1, 1, 1, Membership.of(List.of(1, 2), List.of(0)));
         learner.append(1, 1, 2, 1, 2);
         for (int i = 0; i < 100; i++) {
-            assertThat(ofType(learner.tick(50 * MS), SentMessage.VoteRequest.class)).isEmpty();
+            assertThat(ofType(learner.tick(50 * MS), SentMessage.VoteRequest.class))
+                    .isEmpty();
         }
         learner.append(1, 1, 2, 1, 2);
-        assertThat(ofType(learner.timeoutNow(1, 1), SentMessage.VoteRequest.class)).isEmpty();
+        assertThat(ofType(learner.timeoutNow(1, 1), SentMessage.VoteRequest.class))
+                .isEmpty();
         TestReplica leader = replica(3).becomeLeader();
         leader.appendAccepted(1, 1, 1);
         leader.group.changeMembership(WITH_LEARNER, leader.nowNs);
@@ -111,7 +118,8 @@ class MembershipPitfallsTest extends PitfallTests {
         TestReplica removed = replica(3);
         removed.append(1, 1, 0, 0, 1, 1);
         removed.appendConfiguration(1, 1, 1, 1, Membership.ofVoters(List.of(1, 2)));
-        assertThat(ofType(removed.awaitElection(), SentMessage.VoteRequest.class)).hasSize(2);
+        assertThat(ofType(removed.awaitElection(), SentMessage.VoteRequest.class))
+                .hasSize(2);
         removed.voteReply(1, 2, true, true);
         assertThat(removed.group.role()).as("one of two voters").isEqualTo(Role.PRE_CANDIDATE);
         removed.voteReply(2, 2, true, true);

@@ -72,7 +72,8 @@ final class MemoryLog implements RaftLog {
                             .clear();
                 case Compact(long index, long term) -> compact(index, term);
                 case SetHardState(HardState state) -> hardState = state;
-                case RecordIncarnation update -> incarnations.put(update.nodeId(), update.storageId(), update.incarnation(), update.state());
+                case RecordIncarnation update ->
+                    incarnations.put(update.nodeId(), update.storageId(), update.incarnation(), update.state());
                 case Repaired() -> underRepair = false;
             }
         }
@@ -166,7 +167,8 @@ final class MemoryLog implements RaftLog {
         durable.underRepair = true;
         durable.apply(new Truncate(from));
         HardState previous = durable.hardState;
-        durable.hardState = new HardState(previous.term(), previous.votedFor(), Math.min(previous.commitIndex(), from - 1));
+        durable.hardState =
+                new HardState(previous.term(), previous.votedFor(), Math.min(previous.commitIndex(), from - 1));
         current.copyFrom(durable);
     }
 
@@ -271,7 +273,8 @@ final class MemoryLog implements RaftLog {
     @Override
     public void markRepaired() {
         if (current.hardState.commitIndex() < current.repairThrough) {
-            throw new IllegalStateException("repair is incomplete: " + current.hardState + " has not reached index " + current.repairThrough);
+            throw new IllegalStateException(
+                    "repair is incomplete: " + current.hardState + " has not reached index " + current.repairThrough);
         }
         stage(new Repaired());
     }

@@ -35,7 +35,8 @@ class MixedLeaseSettingsTest extends PitfallTests {
 
         longTimeoutLeader.step(length);
 
-        assertThat(longTimeoutLeader.group.holdsLease(longTimeoutLeader.nowNs + 50 * MS)).isFalse();
+        assertThat(longTimeoutLeader.group.holdsLease(longTimeoutLeader.nowNs + 50 * MS))
+                .isFalse();
     }
 
     @Test
@@ -65,10 +66,14 @@ class MixedLeaseSettingsTest extends PitfallTests {
     @CsvSource({"2, 77, false", "3, 81, true", "4, 81, true", "4, 80, false"})
     void shortResponseDecodesOnlyFieldsPresent(int version, int blockLength, boolean expectBehind) {
         encodeFollowerResponse(timing(100, 80));
-        new AppendReplyEncoder().wrap(leader.buffer(), HEADER_LENGTH).storageId(5).isBehind(1);
+        new AppendReplyEncoder()
+                .wrap(leader.buffer(), HEADER_LENGTH)
+                .storageId(5)
+                .isBehind(1);
         RaftAdapter adapter = new RaftAdapter();
 
-        assertThat(adapter.wrap(leader.buffer(), 0, truncateTo(version, blockLength))).isEqualTo(AppendReplyDecoder.TEMPLATE_ID);
+        assertThat(adapter.wrap(leader.buffer(), 0, truncateTo(version, blockLength)))
+                .isEqualTo(AppendReplyDecoder.TEMPLATE_ID);
 
         assertThat(adapter.appendReply.storageId()).isEqualTo(5);
         assertThat(adapter.appendReply.isBehind() == 1).isEqualTo(expectBehind);

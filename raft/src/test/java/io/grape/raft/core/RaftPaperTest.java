@@ -1,8 +1,8 @@
 package io.grape.raft.core;
 
 import static io.grape.raft.core.TestReplica.MS;
-import static io.grape.raft.core.TestReplica.single;
 import static io.grape.raft.core.TestReplica.ofType;
+import static io.grape.raft.core.TestReplica.single;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.AppendOutcome;
@@ -157,7 +157,8 @@ class RaftPaperTest {
                     .mapToLong(Long::parseLong)
                     .toArray();
             TestReplica follower = new TestReplica(3).withLog(new HardState(7, -1, 0), log);
-            SentMessage.AppendReply reply = single(follower.append(1, 8, prev, prevTerm, 0, 8), SentMessage.AppendReply.class);
+            SentMessage.AppendReply reply =
+                    single(follower.append(1, 8, prev, prevTerm, 0, 8), SentMessage.AppendReply.class);
             assertThat(reply.outcome()).isEqualTo(outcome == 0 ? ACCEPTED : CONFLICT);
             assertThat(follower.group.lastIndex())
                     .as("an accepted append overwrites conflicts; a rejected one removes nothing")
@@ -220,7 +221,9 @@ class RaftPaperTest {
             leader.sync();
             leader.appendAccepted(3, 3, 2);
             leader.appendAccepted(4, 3, 2);
-            assertThat(leader.group.commitIndex()).as("a majority of the new voters is not enough").isEqualTo(2);
+            assertThat(leader.group.commitIndex())
+                    .as("a majority of the new voters is not enough")
+                    .isEqualTo(2);
             leader.appendAccepted(1, 3, 3);
             assertThat(leader.group.commitIndex()).isEqualTo(3);
             assertThat(leader.group.membership()).isEqualTo(Membership.ofVoters(List.of(0, 3, 4)));
@@ -282,7 +285,9 @@ class RaftPaperTest {
             assertThat(single(sent, SentMessage.TimeoutNow.class)).isEqualTo(new SentMessage.TimeoutNow(1, false, 1));
             TestReplica target = new TestReplica(3);
             target.append(1, 1, 0, 0, 0, 1, 1);
-            assertThat(target.timeoutNow(2, 1)).as("the sender is not the leader").isEmpty();
+            assertThat(target.timeoutNow(2, 1))
+                    .as("the sender is not the leader")
+                    .isEmpty();
             List<SentMessage.VoteRequest> requests = ofType(target.timeoutNow(1, 1), SentMessage.VoteRequest.class);
             assertThat(requests).hasSize(2).allMatch(r -> r.transfer() && !r.preVote() && r.onceDurable());
             assertThat(target.group.roleReason()).isEqualTo(RoleReason.TRANSFER);

@@ -1,8 +1,8 @@
 package io.grape.raft.core;
 
 import static io.grape.raft.core.TestReplica.MS;
-import static io.grape.raft.core.TestReplica.single;
 import static io.grape.raft.core.TestReplica.ofType;
+import static io.grape.raft.core.TestReplica.single;
 import static io.grape.raft.core.TestReplica.singleTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,7 +29,8 @@ class RaftPitfallsTest extends PitfallTests {
     @Test
     void pitfall01VoteReplyWaitsUntilTermAndVoteAreDurable() {
         TestReplica replica = replica(3);
-        SentMessage.VoteReply reply = single(replica.voteRequest(1, 1, 0, 0, false, false), SentMessage.VoteReply.class);
+        SentMessage.VoteReply reply =
+                single(replica.voteRequest(1, 1, 0, 0, false, false), SentMessage.VoteReply.class);
         assertThat(reply.granted()).isTrue();
         assertThat(reply.onceDurable()).isTrue();
         assertThat(replica.log.recovered()).isEqualTo(new HardState(1, 1, 0));
@@ -46,10 +47,12 @@ class RaftPitfallsTest extends PitfallTests {
     @Test
     void pitfall03AcksWaitUntilEntriesAreDurable() {
         TestReplica replica = replica(3);
-        assertThat(single(replica.append(1, 1, 0, 0, 0, 1), SentMessage.AppendReply.class).onceDurable())
+        assertThat(single(replica.append(1, 1, 0, 0, 0, 1), SentMessage.AppendReply.class)
+                        .onceDurable())
                 .isTrue();
         // The response to an empty append acknowledges the preceding entries, so it must wait too.
-        assertThat(single(replica.append(1, 1, 1, 1, 0), SentMessage.AppendReply.class).onceDurable())
+        assertThat(single(replica.append(1, 1, 1, 1, 0), SentMessage.AppendReply.class)
+                        .onceDurable())
                 .isTrue();
     }
 
@@ -130,9 +133,11 @@ class RaftPitfallsTest extends PitfallTests {
     @Test
     void pitfall12PreVotesChangeNothingAndMixedTermsDoNotDeadlock() {
         TestReplica replica = replica(3).withLog(new HardState(5, -1, 0), 5);
-        SentMessage.VoteReply granted = single(replica.voteRequest(1, 6, 1, 5, true, false), SentMessage.VoteReply.class);
+        SentMessage.VoteReply granted =
+                single(replica.voteRequest(1, 6, 1, 5, true, false), SentMessage.VoteReply.class);
         assertThat(granted).isEqualTo(new SentMessage.VoteReply(1, false, 6, true, true));
-        SentMessage.VoteReply rejected = single(replica.voteRequest(1, 4, 9, 3, true, false), SentMessage.VoteReply.class);
+        SentMessage.VoteReply rejected =
+                single(replica.voteRequest(1, 4, 9, 3, true, false), SentMessage.VoteReply.class);
         assertThat(rejected).isEqualTo(new SentMessage.VoteReply(1, false, 5, false, true));
         assertThat(replica.log.stagedCount()).isZero();
         assertThat(replica.group.term()).isEqualTo(5);
@@ -161,7 +166,8 @@ class RaftPitfallsTest extends PitfallTests {
             TestReplica replica = replica(3).withLog(new HardState(1, -1, 0), 1, 1, 1, 1, 1);
             long[] terms = new long[(int) c[2]];
             java.util.Arrays.fill(terms, 1);
-            SentMessage.AppendReply reply = single(replica.append(1, 1, c[0], c[1], 9, terms), SentMessage.AppendReply.class);
+            SentMessage.AppendReply reply =
+                    single(replica.append(1, 1, c[0], c[1], 9, terms), SentMessage.AppendReply.class);
             assertThat(reply.matchIndex()).isEqualTo(c[3]);
             assertThat(replica.group.commitIndex())
                     .as("min(leaderCommit, last new)")
@@ -282,7 +288,8 @@ class RaftPitfallsTest extends PitfallTests {
         TestReplica leader = leaseholder();
         assertThat(leader.group.leaseReadIndex(leader.nowNs)).isEqualTo(1);
         assertThat(leader.group.holdsLease(leader.nowNs + 80 * MS)).isFalse();
-        long requestId = singleTo(leader.tick(30 * MS), 1, SentMessage.Append.class).requestId();
+        long requestId =
+                singleTo(leader.tick(30 * MS), 1, SentMessage.Append.class).requestId();
         leader.nowNs += 70 * MS;
         leader.appendAccepted(1, 1, requestId);
         assertThat(leader.group.holdsLease(leader.nowNs)).isTrue();
@@ -332,7 +339,8 @@ class RaftPitfallsTest extends PitfallTests {
         TestReplica other = leaseholder();
         assertThat(other.group.transferLeadership(1, other.nowNs)).isTrue();
         assertThat(other.group.holdsLease(other.nowNs)).isFalse();
-        long requestId = singleTo(other.tick(60 * MS), 1, SentMessage.Append.class).requestId();
+        long requestId =
+                singleTo(other.tick(60 * MS), 1, SentMessage.Append.class).requestId();
         assertThat(other.propose(1)).isEqualTo(RaftGroup.NOT_READY);
         other.appendAccepted(1, 1, requestId);
         requestId = singleTo(other.tick(50 * MS), 1, SentMessage.Append.class).requestId();

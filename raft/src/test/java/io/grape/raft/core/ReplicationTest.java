@@ -1,8 +1,8 @@
 package io.grape.raft.core;
 
 import static io.grape.raft.core.TestReplica.MS;
-import static io.grape.raft.core.TestReplica.single;
 import static io.grape.raft.core.TestReplica.ofType;
+import static io.grape.raft.core.TestReplica.single;
 import static io.grape.raft.core.TestReplica.singleTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -85,7 +85,8 @@ class ReplicationTest {
         assertThat(sent).extracting(SentMessage.Append::prevLogIndex).containsExactly(1L, 9L, 17L, 25L);
         assertThat(sent).extracting(SentMessage.Append::requestId).isSorted().doesNotHaveDuplicates();
         assertThat(ofType(leader.endBatch(), SentMessage.Append.class)).isEmpty();
-        List<SentMessage.Append> next = ofType(leader.appendAccepted(1, 17, sent.get(1).requestId()), SentMessage.Append.class);
+        List<SentMessage.Append> next =
+                ofType(leader.appendAccepted(1, 17, sent.get(1).requestId()), SentMessage.Append.class);
         assertThat(next).hasSize(2).allMatch(a -> a.to() == 1);
     }
 

@@ -2,10 +2,10 @@ package io.grape.raft.core;
 
 import io.grape.codecs.sbe.AppendEntriesDecoder;
 import io.grape.codecs.sbe.AppendReplyDecoder;
-import io.grape.codecs.sbe.InstallSnapshotDecoder;
-import io.grape.codecs.sbe.InstallSnapshotReplyDecoder;
 import io.grape.codecs.sbe.IdentityExchangeDecoder;
 import io.grape.codecs.sbe.IdentityVerdict;
+import io.grape.codecs.sbe.InstallSnapshotDecoder;
+import io.grape.codecs.sbe.InstallSnapshotReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.TimeoutNowDecoder;
 import io.grape.codecs.sbe.VoteReplyDecoder;
@@ -56,7 +56,8 @@ sealed interface SentMessage {
             int mayHaveLostEntries)
             implements SentMessage {}
 
-    record IdentityExchange(int to, boolean onceDurable, IdentityVerdict verdict, long subjectStorageId, long subjectIncarnation)
+    record IdentityExchange(
+            int to, boolean onceDurable, IdentityVerdict verdict, long subjectStorageId, long subjectIncarnation)
             implements SentMessage {}
 
     record Chunk(
@@ -93,7 +94,13 @@ sealed interface SentMessage {
     private static Chunk chunk(InstallSnapshotDecoder decoder, int to, boolean onceDurable) {
         decoder.skipConfiguration();
         return new Chunk(
-                to, onceDurable, decoder.requestId(), decoder.snapshotIndex(), decoder.totalLength(), decoder.chunkOffset(), decoder.chunkLength());
+                to,
+                onceDurable,
+                decoder.requestId(),
+                decoder.snapshotIndex(),
+                decoder.totalLength(),
+                decoder.chunkOffset(),
+                decoder.chunkLength());
     }
 
     private static SentMessage decode(DirectBuffer buffer, int offset, int to, boolean onceDurable) {
@@ -112,7 +119,8 @@ sealed interface SentMessage {
             }
             case VoteReplyDecoder.TEMPLATE_ID -> {
                 VoteReplyDecoder decoder = new VoteReplyDecoder().wrapAndApplyHeader(buffer, offset, header);
-                yield new VoteReply(to, onceDurable, decoder.term(), decoder.grantedRaw() == 1, decoder.preVoteRaw() == 1);
+                yield new VoteReply(
+                        to, onceDurable, decoder.term(), decoder.grantedRaw() == 1, decoder.preVoteRaw() == 1);
             }
             case AppendEntriesDecoder.TEMPLATE_ID -> {
                 AppendEntriesDecoder decoder = new AppendEntriesDecoder().wrapAndApplyHeader(buffer, offset, header);
@@ -145,15 +153,18 @@ sealed interface SentMessage {
             case InstallSnapshotReplyDecoder.TEMPLATE_ID -> {
                 InstallSnapshotReplyDecoder decoder =
                         new InstallSnapshotReplyDecoder().wrapAndApplyHeader(buffer, offset, header);
-                yield new ChunkReply(to, onceDurable, decoder.snapshotIndex(), decoder.nextOffset(), decoder.installedRaw() == 1);
+                yield new ChunkReply(
+                        to, onceDurable, decoder.snapshotIndex(), decoder.nextOffset(), decoder.installedRaw() == 1);
             }
             case TimeoutNowDecoder.TEMPLATE_ID -> {
                 TimeoutNowDecoder decoder = new TimeoutNowDecoder().wrapAndApplyHeader(buffer, offset, header);
                 yield new TimeoutNow(to, onceDurable, decoder.term());
             }
             case IdentityExchangeDecoder.TEMPLATE_ID -> {
-                IdentityExchangeDecoder decoder = new IdentityExchangeDecoder().wrapAndApplyHeader(buffer, offset, header);
-                yield new IdentityExchange(to, onceDurable, decoder.verdict(), decoder.subjectStorageId(), decoder.subjectIncarnation());
+                IdentityExchangeDecoder decoder =
+                        new IdentityExchangeDecoder().wrapAndApplyHeader(buffer, offset, header);
+                yield new IdentityExchange(
+                        to, onceDurable, decoder.verdict(), decoder.subjectStorageId(), decoder.subjectIncarnation());
             }
             default -> new Other(to, onceDurable, header.templateId());
         };

@@ -92,7 +92,8 @@ final class SimCluster {
                     : NodeIncarnation.ofIncarnation(1);
             RaftConfig config = new RaftConfig(7, id, initialMembers, effectiveTiming, LIMITS, seed, identity);
             boolean coalesceHeartbeats = seed % 2 == 0;
-            SimReplica replica = new SimReplica(config, rules, coalesceHeartbeats, this::send, checker::afterBatch, recorder);
+            SimReplica replica =
+                    new SimReplica(config, rules, coalesceHeartbeats, this::send, checker::afterBatch, recorder);
             replicas.add(replica);
             checker.watch(replica);
         }

@@ -1,9 +1,9 @@
 package io.grape.raft.core;
 
 import io.grape.raft.core.identity.Incarnation;
+import io.grape.raft.core.liveness.FrameSink;
 import io.grape.raft.core.liveness.HeartbeatAdapter;
 import io.grape.raft.core.liveness.HeartbeatPublisher;
-import io.grape.raft.core.liveness.FrameSink;
 import io.grape.raft.core.liveness.NodeLiveness;
 import io.grape.raft.spec.TraceRecorder;
 import java.util.ArrayDeque;
@@ -134,7 +134,10 @@ final class SimReplica {
     void restart(long nowNs) {
         NodeIncarnation identity = config.identity();
         long incarnation = identity.isTracked() ? nextIncarnation(identity.incarnation()) : identity.incarnation() + 1;
-        restartAs(new NodeIncarnation(identity.storageId(), incarnation, identity.bootstrapPolicy(), identity.mayLoseWrites()), nowNs);
+        restartAs(
+                new NodeIncarnation(
+                        identity.storageId(), incarnation, identity.bootstrapPolicy(), identity.mayLoseWrites()),
+                nowNs);
     }
 
     private long nextIncarnation(long incarnation) {
@@ -174,7 +177,12 @@ final class SimReplica {
         if (identity().isTracked()) {
             long storageId = identity().storageId() + 100;
             restartAs(
-                    new NodeIncarnation(storageId, Incarnation.of(1, ++totalStarts), identity().bootstrapPolicy(), identity().mayLoseWrites()), nowNs);
+                    new NodeIncarnation(
+                            storageId,
+                            Incarnation.of(1, ++totalStarts),
+                            identity().bootstrapPolicy(),
+                            identity().mayLoseWrites()),
+                    nowNs);
         } else {
             restartAs(NodeIncarnation.ofIncarnation(0), nowNs);
         }
@@ -186,7 +194,12 @@ final class SimReplica {
         log.restore(copy);
         long incarnation = nextIncarnation(copyIdentity.incarnation());
         restartAs(
-                new NodeIncarnation(copyIdentity.storageId(), incarnation, copyIdentity.bootstrapPolicy(), copyIdentity.mayLoseWrites()), nowNs);
+                new NodeIncarnation(
+                        copyIdentity.storageId(),
+                        incarnation,
+                        copyIdentity.bootstrapPolicy(),
+                        copyIdentity.mayLoseWrites()),
+                nowNs);
     }
 
     /** Takes a snapshot at the commit index and compacts the log up to {@code compactTo}. */
@@ -238,7 +251,8 @@ final class SimReplica {
             if (heartbeatPublisher.sendHeartbeats(out.heartbeats(), liveness.nodeId(i), due, sink) > 0) {
                 liveness.onFrameSent(i, nowNs);
             }
-            heartbeatPublisher.sendResponses(out.heartbeatResponses(), liveness.nodeId(i), liveness.pollResponsePending(i), sink);
+            heartbeatPublisher.sendResponses(
+                    out.heartbeatResponses(), liveness.nodeId(i), liveness.pollResponsePending(i), sink);
         }
     }
 

@@ -20,7 +20,8 @@ class SnapshotSenderTest {
     @BeforeEach
     void sendFirstChunk() {
         leader.appendAccepted(1, 6, 1);
-        leader.snapshots.save(new MemorySnapshots.Snapshot(4, 1, leader.group.membership(), new byte[10 * CHUNK_BYTES]));
+        leader.snapshots.save(
+                new MemorySnapshots.Snapshot(4, 1, leader.group.membership(), new byte[10 * CHUNK_BYTES]));
         leader.group.compactTo(4, leader.nowNs);
         firstChunk = chunkIn(leader.appendConflict(PEER, 1, -1, 1));
         assertThat(firstChunk.length()).isEqualTo(CHUNK_BYTES);
@@ -49,7 +50,8 @@ class SnapshotSenderTest {
         assertThat(chunkIn(leader.chunkStored(firstChunk, CHUNK_BYTES)))
                 .returns((long) CHUNK_BYTES, SentMessage.Chunk::chunkOffset)
                 .returns(CHUNK_BYTES, SentMessage.Chunk::length);
-        assertThat(ofType(leader.chunkStored(probe, CHUNK_BYTES), SentMessage.Chunk.class)).isEmpty();
+        assertThat(ofType(leader.chunkStored(probe, CHUNK_BYTES), SentMessage.Chunk.class))
+                .isEmpty();
     }
 
     @Test

@@ -3,13 +3,13 @@ package io.grape.raft.core;
 import io.grape.codecs.sbe.AppendEntriesEncoder;
 import io.grape.codecs.sbe.AppendOutcome;
 import io.grape.codecs.sbe.AppendReplyEncoder;
-import io.grape.codecs.sbe.HeartbeatState;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.EntryType;
-import io.grape.codecs.sbe.InstallSnapshotEncoder;
-import io.grape.codecs.sbe.InstallSnapshotReplyEncoder;
+import io.grape.codecs.sbe.HeartbeatState;
 import io.grape.codecs.sbe.IdentityExchangeEncoder;
 import io.grape.codecs.sbe.IdentityVerdict;
+import io.grape.codecs.sbe.InstallSnapshotEncoder;
+import io.grape.codecs.sbe.InstallSnapshotReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.TimeoutNowEncoder;
 import io.grape.codecs.sbe.VoteReplyEncoder;
@@ -148,16 +148,18 @@ final class TestReplica {
         List<SentMessage> sent = SentMessage.of(out);
         HeartbeatBatch list = out.heartbeats();
         for (int i = 0; i < list.count(); i++) {
-            sentHeartbeats.add("to " + list.nodeId(i) + " term " + list.term(i) + " " + list.index(i) + "@" + list.indexTerm(i)
-                    + " request " + list.requestId(i) + " read " + list.readId(i) + stateSuffix(list.state(i)));
+            sentHeartbeats.add(
+                    "to " + list.nodeId(i) + " term " + list.term(i) + " " + list.index(i) + "@" + list.indexTerm(i)
+                            + " request " + list.requestId(i) + " read " + list.readId(i) + stateSuffix(list.state(i)));
         }
         list = out.heartbeatResponses();
         for (int i = 0; i < list.count(); i++) {
-            sentResponses.add("to " + list.nodeId(i) + " term " + list.term(i) + " request " + list.requestId(i) + " read "
-                    + list.readId(i) + stateSuffix(list.state(i)));
+            sentResponses.add("to " + list.nodeId(i) + " term " + list.term(i) + " request " + list.requestId(i)
+                    + " read " + list.readId(i) + stateSuffix(list.state(i)));
         }
         for (int i = 0; i < out.reads().confirmedCount(); i++) {
-            confirmedReads.add(out.reads().confirmedToken(i) + " at " + out.reads().confirmedIndex(i));
+            confirmedReads.add(
+                    out.reads().confirmedToken(i) + " at " + out.reads().confirmedIndex(i));
         }
         out.clear();
         return sent;
@@ -190,7 +192,8 @@ final class TestReplica {
             int source, long term, long index, long indexTerm, long requestId, long readId, HeartbeatState state) {
         HeartbeatBatch list = new HeartbeatBatch();
         list.add(config.nodeId(), groupId, term, index, indexTerm, requestId, readId, state.value());
-        new HeartbeatPublisher(source, incarnation, storageId).sendHeartbeats(list, config.nodeId(), false, this::stepFrame);
+        new HeartbeatPublisher(source, incarnation, storageId)
+                .sendHeartbeats(list, config.nodeId(), false, this::stepFrame);
         return endBatch();
     }
 
@@ -202,7 +205,8 @@ final class TestReplica {
     List<SentMessage> heartbeatResponse(int source, long term, long requestId, long readId, HeartbeatState state) {
         HeartbeatBatch list = new HeartbeatBatch();
         list.add(config.nodeId(), groupId, term, 0, 0, requestId, readId, state.value());
-        new HeartbeatPublisher(source, incarnation, storageId).sendResponses(list, config.nodeId(), false, this::stepFrame);
+        new HeartbeatPublisher(source, incarnation, storageId)
+                .sendResponses(list, config.nodeId(), false, this::stepFrame);
         return endBatch();
     }
 
@@ -215,7 +219,8 @@ final class TestReplica {
         }
     }
 
-    List<SentMessage> voteRequest(int source, long term, long lastIndex, long lastTerm, boolean preVote, boolean transfer) {
+    List<SentMessage> voteRequest(
+            int source, long term, long lastIndex, long lastTerm, boolean preVote, boolean transfer) {
         new VoteRequestEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .groupId(groupId)
@@ -268,7 +273,8 @@ final class TestReplica {
         return append.limit();
     }
 
-    List<SentMessage> identityExchange(int source, IdentityVerdict verdict, long subjectStorageId, long subjectIncarnation) {
+    List<SentMessage> identityExchange(
+            int source, IdentityVerdict verdict, long subjectStorageId, long subjectIncarnation) {
         new IdentityExchangeEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .groupId(groupId)
@@ -329,7 +335,8 @@ final class TestReplica {
     }
 
     /** Delivers an AppendEntries request with one configuration entry. */
-    List<SentMessage> appendConfiguration(int source, long term, long prevLogIndex, long prevLogTerm, Membership membership) {
+    List<SentMessage> appendConfiguration(
+            int source, long term, long prevLogIndex, long prevLogTerm, Membership membership) {
         DirectBuffer payload = ConfigurationCodec.encode(membership);
         AppendEntriesEncoder append = new AppendEntriesEncoder().wrapAndApplyHeader(buffer, 0, header);
         append.groupId(groupId)

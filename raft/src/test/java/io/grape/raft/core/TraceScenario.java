@@ -3,9 +3,9 @@ package io.grape.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.raft.core.membership.Membership;
-import io.grape.raft.spec.TraceValidator;
 import io.grape.raft.spec.TraceModule;
 import io.grape.raft.spec.TraceRecorder;
+import io.grape.raft.spec.TraceValidator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,7 +55,13 @@ class TraceScenario {
          * @param transferPerMille probability of a leadership transfer per step, in thousandths
          * @param changePerMille probability of a membership change per step, in thousandths
          */
-        Schedule(int size, int voters, SimFaults faults, int transferPerMille, int changePerMille, String... requiredEvents) {
+        Schedule(
+                int size,
+                int voters,
+                SimFaults faults,
+                int transferPerMille,
+                int changePerMille,
+                String... requiredEvents) {
             this.size = size;
             this.voters = voters;
             this.faults = faults;
@@ -84,7 +90,9 @@ class TraceScenario {
                 .filter(trace -> trace.eventCounts().keySet().containsAll(schedule.requiredEvents))
                 .limit(SEEDS)
                 .toList();
-        assertThat(traces).as("seeds whose trace contains %s", schedule.requiredEvents).hasSize(SEEDS);
+        assertThat(traces)
+                .as("seeds whose trace contains %s", schedule.requiredEvents)
+                .hasSize(SEEDS);
         TraceValidator check = new TraceValidator(tempDir);
         for (TraceModule trace : traces) {
             check.assertAccepted(trace);

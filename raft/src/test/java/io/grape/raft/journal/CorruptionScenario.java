@@ -35,7 +35,8 @@ class CorruptionScenario {
             for (long index = log.firstIndex(); index <= log.lastIndex(); index++) {
                 terms.add(log.termAt(index));
             }
-            return new ExpectedState(log.hardState(), log.isUnderRepair(), log.repairThrough(), log.firstIndex(), terms);
+            return new ExpectedState(
+                    log.hardState(), log.isUnderRepair(), log.repairThrough(), log.firstIndex(), terms);
         }
 
         long lastIndex() {
@@ -135,7 +136,9 @@ class CorruptionScenario {
                 }
                 Journals.append(
                         log,
-                        isCommitted ? committedTerms.get((int) next - 1) : log.hardState().term(),
+                        isCommitted
+                                ? committedTerms.get((int) next - 1)
+                                : log.hardState().term(),
                         20 + random.nextInt(200));
                 if (random.nextBoolean()) {
                     log.hardState(log.hardState().term(), log.hardState().votedFor(), log.lastIndex());
@@ -182,8 +185,8 @@ class CorruptionScenario {
                     GroupLog log = journal.group(groupId);
                     String description = label + " open " + attempt + " group " + groupId;
                     check(log, expectedStates.get(groupId - 1), affected.contains(groupId), description);
-                    String state =
-                            log.hardState() + " " + log.isUnderRepair() + log.repairThrough() + " " + ExpectedState.of(log);
+                    String state = log.hardState() + " " + log.isUnderRepair() + log.repairThrough() + " "
+                            + ExpectedState.of(log);
                     if (attempt == 0) {
                         firstStates.add(state);
                     } else {
@@ -201,8 +204,12 @@ class CorruptionScenario {
         assertThat(state.term()).as(description).isGreaterThanOrEqualTo(log.termAt(log.lastIndex()));
         assertThat(state.commitIndex()).as(description).isLessThanOrEqualTo(log.lastIndex());
         if (!affected) {
-            assertThat(state.term()).as(description).isEqualTo(expected.hardState().term());
-            assertThat(state.votedFor()).as(description).isEqualTo(expected.hardState().votedFor());
+            assertThat(state.term())
+                    .as(description)
+                    .isEqualTo(expected.hardState().term());
+            assertThat(state.votedFor())
+                    .as(description)
+                    .isEqualTo(expected.hardState().votedFor());
         }
         if (affected && state.equals(INITIAL_STATE)) {
             // Every record of this group was corrupted, which is a documented limitation of repair.

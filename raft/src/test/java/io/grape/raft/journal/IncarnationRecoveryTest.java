@@ -27,8 +27,8 @@ class IncarnationRecoveryTest {
         IncarnationTable incarnations = log.incarnations();
         List<String> descriptions = new ArrayList<>();
         for (int slot = 0; slot < incarnations.count(); slot++) {
-            descriptions.add(incarnations.nodeId(slot) + ":" + incarnations.storageId(slot) + "/" + incarnations.incarnation(slot) + "/"
-                    + incarnations.state(slot));
+            descriptions.add(incarnations.nodeId(slot) + ":" + incarnations.storageId(slot) + "/"
+                    + incarnations.incarnation(slot) + "/" + incarnations.state(slot));
         }
         return descriptions;
     }
@@ -48,7 +48,9 @@ class IncarnationRecoveryTest {
         }
         try (Journal journal = open()) {
             assertThat(describeIncarnations(journal.group(GROUP))).containsExactly("1:11/101/1", "2:22/202/2");
-            assertThat(describeIncarnations(journal.group(GROUP + 1))).as("other group").isEmpty();
+            assertThat(describeIncarnations(journal.group(GROUP + 1)))
+                    .as("other group")
+                    .isEmpty();
         }
     }
 
@@ -65,7 +67,9 @@ class IncarnationRecoveryTest {
             assertThat(log.areIncarnationsDurable()).isTrue();
             log.hardState(1, 2, 0);
             journal.flush();
-            assertThat(log.areIncarnationsDurable()).as("later unsynced batches do not matter").isTrue();
+            assertThat(log.areIncarnationsDurable())
+                    .as("later unsynced batches do not matter")
+                    .isTrue();
         }
     }
 

@@ -202,7 +202,8 @@ class JournalFaultTest {
 
     @Test
     void nonePolicyAcknowledgesWithoutSync() {
-        JournalConfig config = Journals.smallConfig(directory, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.NONE, 1);
+        JournalConfig config =
+                Journals.smallConfig(directory, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.NONE, 1);
         try (Journal journal = Journal.open(config, files)) {
             JournalSyncAgent agent = new JournalSyncAgent(journal, () -> Long.MAX_VALUE, new RecordingListener());
             append(journal.group(1), 1, 10);

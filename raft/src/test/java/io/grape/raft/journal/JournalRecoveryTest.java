@@ -357,8 +357,8 @@ class JournalRecoveryTest {
     @ValueSource(strings = {"async", "none"})
     void relaxedPoliciesTruncateAtFirstUnsyncedGap(String policy) throws IOException {
         Path directory = root.resolve(policy);
-        JournalConfig config =
-                Journals.smallConfig(directory, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.ofConfigName(policy), 1_000);
+        JournalConfig config = Journals.smallConfig(directory, JournalBackEnd.WRITE)
+                .withSyncPolicy(SyncPolicy.ofConfigName(policy), 1_000);
         try (Journal journal = Journal.open(config)) {
             for (int i = 0; i < 20; i++) {
                 append(journal.group(1), 1, 400);

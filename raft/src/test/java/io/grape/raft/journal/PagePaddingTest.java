@@ -16,10 +16,10 @@ class PagePaddingTest {
     private static final int BATCHES = 100;
 
     @Test
-    void onlyFirstBatchInPageIsZeroPadded(@TempDir Path directory)
-            throws IOException {
+    void onlyFirstBatchInPageIsZeroPadded(@TempDir Path directory) throws IOException {
         FaultyFiles files = new FaultyFiles();
-        JournalConfig config = Journals.smallConfig(directory, JournalBackEnd.WRITE).withSizes(1 << 18, 1 << 14, 1 << 13);
+        JournalConfig config =
+                Journals.smallConfig(directory, JournalBackEnd.WRITE).withSizes(1 << 18, 1 << 14, 1 << 13);
         try (Journal journal = Journal.open(config, files)) {
             Path segment = Journals.segments(directory).getFirst();
             int covered = PAGE_BYTES;

@@ -90,7 +90,8 @@ class RecyclingTest {
     @Test
     void entriesOfAnIdleGroupAreCopiedForward() {
         VirtualFiles files = new VirtualFiles();
-        JournalConfig config = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
+        JournalConfig config =
+                Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
         try (Journal journal = Journal.open(config, files)) {
             GroupLog idle = journal.group(1);
             write(journal, idle, 6);
@@ -147,7 +148,8 @@ class RecyclingTest {
     @Test
     void committedButUnappliedEntriesAreNotMoved() {
         VirtualFiles files = new VirtualFiles();
-        JournalConfig config = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
+        JournalConfig config =
+                Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
         try (Journal journal = Journal.open(config, files)) {
             GroupLog idle = journal.group(1);
             append(idle, 1, 400);
@@ -178,7 +180,8 @@ class RecyclingTest {
     @Test
     void copyOfEntryReplacedInSameBatchIsIgnored() {
         VirtualFiles files = new VirtualFiles();
-        JournalConfig config = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
+        JournalConfig config =
+                Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withMaxAmplification(2);
         try (Journal journal = Journal.open(config, files)) {
             GroupLog idle = journal.group(1);
             append(idle, 1, 100);
@@ -211,7 +214,8 @@ class RecyclingTest {
 
     @Test
     void nonePolicySyncsOncePerSegmentToAllowRecycling() {
-        JournalConfig config = Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.NONE, 1);
+        JournalConfig config =
+                Journals.smallConfig(DIRECTORY, JournalBackEnd.WRITE).withSyncPolicy(SyncPolicy.NONE, 1);
         try (Journal journal = Journal.open(config, new VirtualFiles())) {
             JournalSyncAgent agent = new JournalSyncAgent(journal, () -> 0, new NoOpListener());
             GroupLog log = journal.group(1);
@@ -237,7 +241,8 @@ class RecyclingTest {
             while (journal.checkAdmission() == ErrorCode.OK) {
                 append(log, 1, 400);
                 journal.flush();
-                await(() -> journal.segmentAvailability() != io.grape.raft.journal.segment.SegmentPool.Availability.PREPARING);
+                await(() -> journal.segmentAvailability()
+                        != io.grape.raft.journal.segment.SegmentPool.Availability.PREPARING);
                 files.usableBytes = 1_000;
                 assertThat(log.lastIndex()).isLessThan(50);
             }

@@ -65,9 +65,7 @@ class ConsensusAgentTest {
                 .as("the batch may still grow")
                 .isEqualTo(written);
         node.step(false);
-        assertThat(node.journal.writtenPosition())
-                .as("after an idle cycle")
-                .isGreaterThan(written);
+        assertThat(node.journal.writtenPosition()).as("after an idle cycle").isGreaterThan(written);
         assertThat(node.appliedTexts).as("nothing is synced").isEmpty();
 
         long secondWriteEnd = node.journal.writtenPosition();
@@ -75,7 +73,9 @@ class ConsensusAgentTest {
         for (int cycle = 0; cycle < 3; cycle++) {
             node.step(false);
         }
-        assertThat(node.journal.writtenPosition()).as("only one batch queues behind a sync").isEqualTo(secondWriteEnd);
+        assertThat(node.journal.writtenPosition())
+                .as("only one batch queues behind a sync")
+                .isEqualTo(secondWriteEnd);
 
         runSteps(5, true);
         assertThat(node.appliedTexts).containsExactly("being synced", "arrives meanwhile", "arrives later");

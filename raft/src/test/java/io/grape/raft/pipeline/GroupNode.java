@@ -6,10 +6,10 @@ import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftLimits;
 import io.grape.raft.core.RaftTiming;
 import io.grape.raft.journal.FaultyFiles;
-import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
+import io.grape.raft.journal.JournalSyncAgent;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +66,13 @@ final class GroupNode implements AutoCloseable, RequestSink {
         for (int slot = 0; slot < groupCount; slot++) {
             GroupLog log = journal.group(groupId(slot));
             RaftConfig config = new RaftConfig(
-                    groupId(slot), nodeId, identity.members(), timing, LIMITS, nodeId * 31L + 5, identity.incarnation());
+                    groupId(slot),
+                    nodeId,
+                    identity.members(),
+                    timing,
+                    LIMITS,
+                    nodeId * 31L + 5,
+                    identity.incarnation());
             raftGroups.add(new RaftGroup(config, log, log.hardState(), clock.nanoTime()));
         }
         groups = GroupTable.of(journal, raftGroups);

@@ -96,10 +96,11 @@ class HeartbeatCoalescerTest {
             return true;
         };
         try (GroupNode node = new GroupNode(NODE, 2, GroupNode.TIMING, directory, () -> 1_000, sender)) {
-            new HeartbeatPublisher(1, 1, 0).sendHeartbeats(new HeartbeatBatch(), 0, true, (to, frame, offset, length) -> {
-                node.inbound.offerRaft(0, frame, offset, length);
-                node.inbound.offerRaft(0, frame, offset, length - 1);
-            });
+            new HeartbeatPublisher(1, 1, 0)
+                    .sendHeartbeats(new HeartbeatBatch(), 0, true, (to, frame, offset, length) -> {
+                        node.inbound.offerRaft(0, frame, offset, length);
+                        node.inbound.offerRaft(0, frame, offset, length - 1);
+                    });
             node.step();
             assertThat(sent).containsExactly("1 68 32");
             assertThat(node.consensus.counters().malformedFrames()).isEqualTo(1);

@@ -21,7 +21,8 @@ class LeaderFailureDetectorTest {
     @TempDir
     Path directory;
 
-    private GroupCluster startStableCluster(int groups, RaftTiming timing, boolean downLinksReportClosed) throws Exception {
+    private GroupCluster startStableCluster(int groups, RaftTiming timing, boolean downLinksReportClosed)
+            throws Exception {
         GroupCluster cluster = new GroupCluster(3, groups, timing, directory);
         cluster.reportClosedPorts(downLinksReportClosed);
         cluster.awaitLeaders(3_000);
@@ -49,7 +50,8 @@ class LeaderFailureDetectorTest {
     @ParameterizedTest(name = "hibernating: {0}")
     @ValueSource(booleans = {false, true})
     void idleGroupsOfKilledNodeFailOverWithinTwoHeartbeats(boolean hibernate) throws Exception {
-        try (GroupCluster cluster = startStableCluster(64, GroupNode.TIMING.withHibernationAfter(hibernate ? 100 * MS : 0), false)) {
+        try (GroupCluster cluster =
+                startStableCluster(64, GroupNode.TIMING.withHibernationAfter(hibernate ? 100 * MS : 0), false)) {
             assertThat(leader(cluster).consensus.allIdle()).isEqualTo(hibernate);
             cluster.kill(leader(cluster).nodeId);
             assertThat(cluster.awaitLeaders(3_000)).isLessThan(80);
@@ -124,7 +126,8 @@ class LeaderFailureDetectorTest {
         try (GroupCluster cluster = startStableCluster(1, GroupNode.TIMING, false)) {
             GroupNode oldLeader = leader(cluster);
             GroupNode preferred = cluster.node((oldLeader.nodeId + 1) % 3);
-            cluster.runningNodes().forEach(node -> node.consensus.placement().prefer(GroupNode.groupId(SLOT), preferred.nodeId));
+            cluster.runningNodes()
+                    .forEach(node -> node.consensus.placement().prefer(GroupNode.groupId(SLOT), preferred.nodeId));
             cluster.run(5_000);
             assertThat(preferred.isLeader(SLOT)).isTrue();
             long before = cluster.frames();

@@ -60,12 +60,16 @@ class LeaderSelectionTest {
         GroupNode lagging = cluster.node((leader().nodeId + 1) % 3);
         lagging.applyEnabled = false;
         preferOnAll(lagging);
-        assertThat(becomesLeaderWithin(lagging, 10_000, true)).as("while lagging").isFalse();
+        assertThat(becomesLeaderWithin(lagging, 10_000, true))
+                .as("while lagging")
+                .isFalse();
         assertThat(becomesLeaderWithin(lagging, 10_000, false))
                 .as("while lagging without writes")
                 .isFalse();
         lagging.applyEnabled = true;
-        assertThat(becomesLeaderWithin(lagging, 10_000, true)).as("after catching up").isTrue();
+        assertThat(becomesLeaderWithin(lagging, 10_000, true))
+                .as("after catching up")
+                .isTrue();
     }
 
     @Test
@@ -79,7 +83,9 @@ class LeaderSelectionTest {
             AtomicBoolean isWarm = new AtomicBoolean();
             cold.consensus.placement().setWarmCheck(isWarm::get);
             preferOnAll(cold);
-            assertThat(becomesLeaderWithin(cold, 10_000, true)).as("while it is cold").isFalse();
+            assertThat(becomesLeaderWithin(cold, 10_000, true))
+                    .as("while it is cold")
+                    .isFalse();
             isWarm.set(warmsUp);
             assertThat(becomesLeaderWithin(cold, warmsUp ? 10_000 : 310_000, true))
                     .as("after warm-up or timeout")
@@ -100,7 +106,8 @@ class LeaderSelectionTest {
             GroupNode restarted = cluster.node(id);
             restarted.applyEnabled = false;
             preferOnAll(restarted);
-            assertThat(becomesLeaderWithin(restarted, 3_000 + startedAfterMs, true)).isFalse();
+            assertThat(becomesLeaderWithin(restarted, 3_000 + startedAfterMs, true))
+                    .isFalse();
             cluster.kill(id);
         }
     }
@@ -114,7 +121,9 @@ class LeaderSelectionTest {
             lagging.applyEnabled = false;
             assertThat(becomesLeaderWithin(lagging, 300, true)).isFalse();
             cluster.isolate(leader.nodeId, true);
-            assertThat(becomesLeaderWithin(upToDate, 1_000, false)).as("round " + round).isTrue();
+            assertThat(becomesLeaderWithin(upToDate, 1_000, false))
+                    .as("round " + round)
+                    .isTrue();
             lagging.applyEnabled = true;
             cluster.isolate(leader.nodeId, false);
             cluster.run(500);

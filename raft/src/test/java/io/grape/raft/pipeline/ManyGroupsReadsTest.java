@@ -24,7 +24,8 @@ class ManyGroupsReadsTest {
                     .max(Comparator.comparingInt(GroupNode::leaderCount))
                     .orElseThrow();
             return new LeaderGroups(
-                    node, IntStream.range(0, GROUPS).filter(node::isLeader).boxed().toList());
+                    node,
+                    IntStream.range(0, GROUPS).filter(node::isLeader).boxed().toList());
         }
 
         void read(GroupCluster cluster) {
@@ -47,7 +48,8 @@ class ManyGroupsReadsTest {
             long before = cluster.frames();
             leaderGroups.read(cluster);
             cluster.run(4);
-            assertThat(leaderGroups.node().responses).containsExactlyInAnyOrderElementsOf(leaderGroups.expectedResponses());
+            assertThat(leaderGroups.node().responses)
+                    .containsExactlyInAnyOrderElementsOf(leaderGroups.expectedResponses());
             assertThat(cluster.frames() - before)
                     .as(
                             "a frame to each of two peers, and a reply from each, for %d reads",
@@ -66,7 +68,8 @@ class ManyGroupsReadsTest {
             long before = cluster.frames();
             leaderGroups.read(cluster);
             leaderGroups.node().step();
-            assertThat(leaderGroups.node().responses).containsExactlyInAnyOrderElementsOf(leaderGroups.expectedResponses());
+            assertThat(leaderGroups.node().responses)
+                    .containsExactlyInAnyOrderElementsOf(leaderGroups.expectedResponses());
             assertThat(cluster.frames()).as("no frames sent").isEqualTo(before);
 
             // The duty cycle reads the clock, then the process pauses for an election timeout.
@@ -75,9 +78,13 @@ class ManyGroupsReadsTest {
             leaderGroups.read(cluster);
             cluster.pauseAfterNextClockRead(GroupNode.TIMING.electionTimeoutNs());
             leaderGroups.node().step();
-            assertThat(leaderGroups.node().responses).as("another node may be leader by now").isEmpty();
+            assertThat(leaderGroups.node().responses)
+                    .as("another node may be leader by now")
+                    .isEmpty();
             cluster.run(300);
-            assertThat(leaderGroups.node().responses).hasSameSizeAs(leaderGroups.slots()).allMatch(response -> response.startsWith("rejected "));
+            assertThat(leaderGroups.node().responses)
+                    .hasSameSizeAs(leaderGroups.slots())
+                    .allMatch(response -> response.startsWith("rejected "));
         }
     }
 

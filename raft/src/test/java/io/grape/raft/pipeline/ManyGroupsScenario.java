@@ -104,7 +104,8 @@ class ManyGroupsScenario {
     }
 
     /** Asserts that every group soon has a leader again, and that the elections are spread over time. */
-    private static void assertStaggeredElections(GroupCluster cluster, int groups, int lostLeaderships) throws Exception {
+    private static void assertStaggeredElections(GroupCluster cluster, int groups, int lostLeaderships)
+            throws Exception {
         boolean[] hasLeader = new boolean[groups];
         Set<Integer> electionTimesMs = new HashSet<>();
         int leaderless = 0;
@@ -125,7 +126,9 @@ class ManyGroupsScenario {
             }
         }
         assertThat(remaining).as("groups without a leader after 3 s").isZero();
-        assertThat(electionTimesMs.size()).as("distinct milliseconds in which leaders were elected").isGreaterThan(Math.min(lostLeaderships / 3, 30));
+        assertThat(electionTimesMs.size())
+                .as("distinct milliseconds in which leaders were elected")
+                .isGreaterThan(Math.min(lostLeaderships / 3, 30));
     }
 
     @Test

@@ -9,10 +9,10 @@ import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftLimits;
 import io.grape.raft.core.RaftTiming;
 import io.grape.raft.journal.FaultyFiles;
-import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
+import io.grape.raft.journal.JournalSyncAgent;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,13 @@ final class PipelineNode implements AutoCloseable, RequestSink, EntryApplier {
         this(nodeId, members, directory, clock, peers, NodeIncarnation.ofIncarnation(1));
     }
 
-    PipelineNode(int nodeId, List<Integer> members, Path directory, NanoClock clock, PeerSender peers, NodeIncarnation incarnation) {
+    PipelineNode(
+            int nodeId,
+            List<Integer> members,
+            Path directory,
+            NanoClock clock,
+            PeerSender peers,
+            NodeIncarnation incarnation) {
         this.nodeId = nodeId;
         JournalConfig journalConfig = JournalConfig.defaults(directory, nodeId, 0)
                 .withSizes(4 << 20, 1 << 20, 256 << 10)

@@ -41,7 +41,8 @@ class StopAndRepairTest {
         PeerSender sender = (to, message, offset, length) ->
                 to >= nodes.size() || nodes.get(to).inbound.offerRaft(PipelineNode.GROUP, message, offset, length);
         starts[id]++;
-        NodeIncarnation incarnation = new NodeIncarnation(id + 1, Incarnation.of(starts[id], id), BootstrapPolicy.ALL_MEMBERS, false);
+        NodeIncarnation incarnation =
+                new NodeIncarnation(id + 1, Incarnation.of(starts[id], id), BootstrapPolicy.ALL_MEMBERS, false);
         return new PipelineNode(id, MEMBERS, directory.resolve("n" + id), () -> nowNs, sender, incarnation);
     }
 
@@ -93,7 +94,9 @@ class StopAndRepairTest {
             runSteps(1);
         }
         PipelineNode successor = awaitLeader();
-        assertThat(nowNs - requestedAtNs).as("the election timeout is at least 100 ms").isLessThan(50 * MS);
+        assertThat(nowNs - requestedAtNs)
+                .as("the election timeout is at least 100 ms")
+                .isLessThan(50 * MS);
         assertThat(successor).isNotSameAs(leader);
         assertThat(successor.consensus.status().term()).as("one election").isEqualTo(term + 1);
         propose(successor, "after");
@@ -177,7 +180,9 @@ class StopAndRepairTest {
             corruptedNode.step(true);
         }
         assertThat(other.appliedTexts).doesNotContain("with two");
-        assertThat(leader.appliedTexts).as("the repaired member counts towards the quorum").contains("with two");
+        assertThat(leader.appliedTexts)
+                .as("the repaired member counts towards the quorum")
+                .contains("with two");
     }
 
     /** Flips a bit in the already synced entry that contains {@code text}. */

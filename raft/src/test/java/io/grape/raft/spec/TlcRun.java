@@ -64,7 +64,8 @@ public record TlcRun(String output) {
                     .start();
             try {
                 if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                    throw new IllegalStateException("TLC timed out after " + TIMEOUT_SECONDS + " s on module " + module);
+                    throw new IllegalStateException(
+                            "TLC timed out after " + TIMEOUT_SECONDS + " s on module " + module);
                 }
             } finally {
                 process.destroyForcibly();

@@ -22,8 +22,8 @@ public record TraceEvent(
     public record View(String role, long term, int vote, long commit, long lastIndex, long lastTerm, long durable) {
         @Override
         public String toString() {
-            return "<<\"" + role + "\", " + term + ", " + (vote < 0 ? "Nil" : vote) + ", " + commit + ", " + lastIndex + ", "
-                    + lastTerm + ", " + durable + ">>";
+            return "<<\"" + role + "\", " + term + ", " + (vote < 0 ? "Nil" : vote) + ", " + commit + ", " + lastIndex
+                    + ", " + lastTerm + ", " + durable + ">>";
         }
 
         /** Returns a copy with the given commit index. */

@@ -13,12 +13,14 @@ import java.util.stream.IntStream;
  * @param nodes number of nodes, with ids starting at 0
  * @param initialVoters number of initial voters
  */
-public record TraceModule(String name, int nodes, int initialVoters, List<TraceEvent> events, List<TraceMutant> mutants) {
+public record TraceModule(
+        String name, int nodes, int initialVoters, List<TraceEvent> events, List<TraceMutant> mutants) {
     private static final int MUTANTS_PER_KIND = 4;
 
     /** Creates a module with the trace and all applicable kinds of mutant. */
     public static TraceModule of(String name, int nodes, int initialVoters, List<TraceEvent> events) {
-        return new TraceModule(name, nodes, initialVoters, events, new TraceMutator(events, MUTANTS_PER_KIND).generate());
+        return new TraceModule(
+                name, nodes, initialVoters, events, new TraceMutator(events, MUTANTS_PER_KIND).generate());
     }
 
     /** Counts the occurrences of each action, each kind of mutant, and log truncations (key {@code cut}). */

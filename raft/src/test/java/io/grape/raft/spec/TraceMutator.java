@@ -123,8 +123,7 @@ public final class TraceMutator {
     /** Returns the position at which an acknowledgement of this sync's entries is first received, or -1. */
     private int firstReceiveOfNewAckOf(int sync) {
         TraceEvent.View view = events.get(sync).view();
-        boolean isNew =
-                previous(sync) >= 0 && events.get(previous(sync)).view().durable() < view.durable();
+        boolean isNew = previous(sync) >= 0 && events.get(previous(sync)).view().durable() < view.durable();
         for (int i = sync + 1; isNew && i < events.size(); i++) {
             TraceEvent event = events.get(i);
             if (event.receives("AppendReply")

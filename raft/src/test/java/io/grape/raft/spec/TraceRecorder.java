@@ -149,19 +149,26 @@ public final class TraceRecorder {
         }
 
         @Override
-        public void heartbeatReceived(boolean isResponse, int fromNodeId, long heartbeatTerm, long index, long indexTerm) {
-            open("receive", Map.of(), TraceMessage.heartbeat(isResponse, fromNodeId, nodeId, heartbeatTerm, index, indexTerm));
+        public void heartbeatReceived(
+                boolean isResponse, int fromNodeId, long heartbeatTerm, long index, long indexTerm) {
+            open(
+                    "receive",
+                    Map.of(),
+                    TraceMessage.heartbeat(isResponse, fromNodeId, nodeId, heartbeatTerm, index, indexTerm));
         }
 
         @Override
         public void heartbeatSent(boolean isResponse, int toNodeId, long heartbeatTerm, long index, long indexTerm) {
-            TraceMessage heartbeat = TraceMessage.heartbeat(isResponse, nodeId, toNodeId, heartbeatTerm, index, indexTerm);
+            TraceMessage heartbeat =
+                    TraceMessage.heartbeat(isResponse, nodeId, toNodeId, heartbeatTerm, index, indexTerm);
             if (!isResponse) {
                 open("heartbeat", Map.of(), heartbeat);
             } else if (!events.get(openEventIndex).receives("Heartbeat")) {
                 // This is a wake-up rather than a response. The specification orders it before the message that woke
                 // the follower.
-                events.add(openEventIndex++, new TraceEvent("speakUp", nodeId, Map.of(), heartbeat, List.of(heartbeat), view()));
+                events.add(
+                        openEventIndex++,
+                        new TraceEvent("speakUp", nodeId, Map.of(), heartbeat, List.of(heartbeat), view()));
                 return;
             }
             events.get(openEventIndex).sent().add(heartbeat);
@@ -206,7 +213,8 @@ public final class TraceRecorder {
             if (role.equals("leader") && type == EntryType.CONFIGURATION.value()) {
                 String members = "Members(" + TraceMessage.members(payload, offset, length) + ")";
                 open("configuration", Map.of("members", members), null);
-            } else if (role.equals("leader") && !(isNoOp && events.get(openEventIndex).is("leader"))) {
+            } else if (role.equals("leader")
+                    && !(isNoOp && events.get(openEventIndex).is("leader"))) {
                 String command = Integer.toString(TraceMessage.command(payload, offset, length));
                 open("command", Map.of("command", command), null);
             }

@@ -11,7 +11,8 @@ package io.grape.shards.load;
  * @param deletedRows deleted or overwritten rows awaiting compaction at the last count
  * @param storedBytes size of vectors and payloads at the last count
  */
-public record ShardLoad(int shard, int groupId, Rates shortTerm, Rates longTerm, long rows, long deletedRows, long storedBytes) {
+public record ShardLoad(
+        int shard, int groupId, Rates shortTerm, Rates longTerm, long rows, long deletedRows, long storedBytes) {
     private static final double RELATIVE_TOLERANCE = 0.1;
     private static final double ABSOLUTE_TOLERANCE = 0.01;
 
@@ -85,11 +86,16 @@ public record ShardLoad(int shard, int groupId, Rates shortTerm, Rates longTerm,
     }
 
     private static boolean differ(double current, double reported, double tolerance) {
-        return Math.abs(current - reported) > RELATIVE_TOLERANCE * Math.max(Math.abs(current), Math.abs(reported)) + tolerance;
+        return Math.abs(current - reported)
+                > RELATIVE_TOLERANCE * Math.max(Math.abs(current), Math.abs(reported)) + tolerance;
     }
 
     /** Returns whether all rates and sizes are zero. */
     public boolean isEmpty() {
-        return rows == 0 && deletedRows == 0 && storedBytes == 0 && shortTerm.equals(Rates.NONE) && longTerm.equals(Rates.NONE);
+        return rows == 0
+                && deletedRows == 0
+                && storedBytes == 0
+                && shortTerm.equals(Rates.NONE)
+                && longTerm.equals(Rates.NONE);
     }
 }

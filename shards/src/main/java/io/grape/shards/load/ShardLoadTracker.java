@@ -56,7 +56,8 @@ public final class ShardLoadTracker {
      */
     public ShardLoadTracker(int shardCount, long nowNs) {
         if (shardCount < 1) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "shard count must be at least 1, but was " + shardCount);
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION, "shard count must be at least 1, but was " + shardCount);
         }
         this.shards = new ShardRates[shardCount];
         this.lastSampleNs = nowNs;

@@ -83,7 +83,8 @@ public final class ByteCursor {
     public int getCount(int elementBytes) {
         int count = getInt();
         if (count < 0 || (long) count * elementBytes > end - position) {
-            throw new IllegalArgumentException("element count " + count + " is invalid for the remaining " + (end - position) + " bytes");
+            throw new IllegalArgumentException(
+                    "element count " + count + " is invalid for the remaining " + (end - position) + " bytes");
         }
         return count;
     }
@@ -92,13 +93,15 @@ public final class ByteCursor {
     public void requireVersion(int version, String formatName) {
         int found = getInt();
         if (found != version) {
-            throw new IllegalArgumentException("unsupported " + formatName + " format version " + found + ", expected " + version);
+            throw new IllegalArgumentException(
+                    "unsupported " + formatName + " format version " + found + ", expected " + version);
         }
     }
 
     private void requireRemaining(int bytes) {
         if (bytes > end - position) {
-            throw new IllegalArgumentException("input is truncated at offset " + end + ", inside the field at offset " + position);
+            throw new IllegalArgumentException(
+                    "input is truncated at offset " + end + ", inside the field at offset " + position);
         }
     }
 }

@@ -8,7 +8,8 @@ package io.grape.shards.migration;
  * @param lastRoundRows rows and deletions in the last completed round
  * @param verification result of comparing the copy with the sealed source
  */
-public record DestinationView(ShardOwnershipState ownership, int rounds, long lastRoundRows, Verification verification) {
+public record DestinationView(
+        ShardOwnershipState ownership, int rounds, long lastRoundRows, Verification verification) {
     /** Result of comparing the staged copy with the sealed source. */
     public enum Verification {
         /** The copy has not been verified yet. */

@@ -43,7 +43,8 @@ public final class MigrationCoordinator {
         };
     }
 
-    private static MigrationStep nextCopyStep(long id, SourceView source, DestinationView destination, MigrationLimits limits) {
+    private static MigrationStep nextCopyStep(
+            long id, SourceView source, DestinationView destination, MigrationLimits limits) {
         ShardOwnershipState sourceState = source.ownership();
         ShardOwnershipState destinationState = destination.ownership();
         if (destinationState.staging() != id) {

@@ -22,7 +22,9 @@ public record MigrationLimits(long sealBelowRows, int maxRounds, long maxSealRow
 
     public MigrationLimits {
         if (sealBelowRows < 0 || maxRounds < 1 || maxSealRows < sealBelowRows || chunkBytes < 1) {
-            throw new IllegalArgumentException("invalid migration limits: sealBelowRows=" + sealBelowRows + " maxRounds=" + maxRounds + " maxSealRows=" + maxSealRows + " chunkBytes=" + chunkBytes + "; a shard could never be sealed");
+            throw new IllegalArgumentException("invalid migration limits: sealBelowRows=" + sealBelowRows
+                    + " maxRounds=" + maxRounds + " maxSealRows=" + maxSealRows + " chunkBytes=" + chunkBytes
+                    + "; a shard could never be sealed");
         }
     }
 

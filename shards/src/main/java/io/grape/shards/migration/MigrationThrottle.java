@@ -84,7 +84,8 @@ public final class MigrationThrottle {
      */
     public MigrationThrottle(long maxBytesPerSecond, long nowNs) {
         if (maxBytesPerSecond < MIN_RATE_DIVISOR) {
-            throw new IllegalArgumentException("migration rate must be at least " + MIN_RATE_DIVISOR + " bytes per second, but was " + maxBytesPerSecond);
+            throw new IllegalArgumentException("migration rate must be at least " + MIN_RATE_DIVISOR
+                    + " bytes per second, but was " + maxBytesPerSecond);
         }
         this.maxBytesPerSecond = (double) maxBytesPerSecond;
         this.bytesPerSecond = this.maxBytesPerSecond;
@@ -111,7 +112,9 @@ public final class MigrationThrottle {
      */
     @HotPath
     public boolean tryAcquireBoth(long bytes, long nowNs) {
-        return outbound.canAcquire(bytes, nowNs) && inbound.tryAcquire(bytes, nowNs) && outbound.tryAcquire(bytes, nowNs);
+        return outbound.canAcquire(bytes, nowNs)
+                && inbound.tryAcquire(bytes, nowNs)
+                && outbound.tryAcquire(bytes, nowNs);
     }
 
     /**
@@ -127,7 +130,9 @@ public final class MigrationThrottle {
         if (!isMigrating) {
             bytesPerSecond = maxBytesPerSecond;
             if (requests >= MIN_REQUESTS) {
-                baselineNs = baselineNs == 0 ? (double) p99Ns : baselineNs + BASELINE_SMOOTHING * ((double) p99Ns - baselineNs);
+                baselineNs = baselineNs == 0
+                        ? (double) p99Ns
+                        : baselineNs + BASELINE_SMOOTHING * ((double) p99Ns - baselineNs);
             }
             return;
         }

@@ -74,8 +74,9 @@ public record ShardOwnershipState(
 
     /** Step 9: the destination takes ownership of the staged rows and serves reads. Writes remain blocked. */
     public ShardOwnershipState takeOwnership(long migrationId, boolean migrationCommitted, MigrationGuards guards) {
-        boolean applies =
-                staging == migrationId && guards.mayOwn(migrationCommitted) && guards.isActive(migrationId, closedThrough);
+        boolean applies = staging == migrationId
+                && guards.mayOwn(migrationCommitted)
+                && guards.isActive(migrationId, closedThrough);
         return applies ? closed(true, migrationId).sealedFor(migrationId) : this;
     }
 

@@ -8,4 +8,5 @@ package io.grape.shards.migration;
  * @param sealedDigest digest of the shard's rows at the seal; valid only while sealed
  * @param isPurgePending whether the shard has been released but its rows are not yet deleted
  */
-public record SourceView(ShardOwnershipState ownership, boolean hasOverflowed, ContentDigest sealedDigest, boolean isPurgePending) {}
+public record SourceView(
+        ShardOwnershipState ownership, boolean hasOverflowed, ContentDigest sealedDigest, boolean isPurgePending) {}

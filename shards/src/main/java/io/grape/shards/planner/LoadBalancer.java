@@ -41,7 +41,8 @@ final class LoadBalancer {
                 .mapToInt(Integer::intValue)
                 .toArray();
         double total = Arrays.stream(nodeLoads).sum();
-        double totalWeight = topology.nodes().stream().mapToDouble(NodeSpec::weight).sum();
+        double totalWeight =
+                topology.nodes().stream().mapToDouble(NodeSpec::weight).sum();
         this.shares = topology.nodes().stream()
                 .mapToDouble(node -> total * node.weight() / totalWeight)
                 .toArray();
@@ -49,8 +50,10 @@ final class LoadBalancer {
 
     /** Returns the fraction by which the most loaded node exceeds its share. */
     double deviation() {
-        double hottest =
-                IntStream.range(0, shares.length).mapToDouble(this::loadRatio).max().orElse(0);
+        double hottest = IntStream.range(0, shares.length)
+                .mapToDouble(this::loadRatio)
+                .max()
+                .orElse(0);
         return Math.max(0, hottest - 1);
     }
 
@@ -86,7 +89,8 @@ final class LoadBalancer {
     /** Performs the best valid swap between two nodes. Returns false if none achieves the minimum gain. */
     private boolean trySwap(int hot, int[] hotUnits, int cold) {
         // The load transfer that would equalize the two nodes' load ratios.
-        double idealTransfer = (nodeLoads[hot] * shares[cold] - nodeLoads[cold] * shares[hot]) / (shares[hot] + shares[cold]);
+        double idealTransfer =
+                (nodeLoads[hot] * shares[cold] - nodeLoads[cold] * shares[hot]) / (shares[hot] + shares[cold]);
         int[] coldUnits = placement.unitsOf(cold, unitsByLoad);
         double bestError = idealTransfer - MIN_GAIN * shares[hot];
         int hotUnit = MutablePlacement.NONE;
@@ -96,7 +100,9 @@ final class LoadBalancer {
             for (int direction = -1; direction <= 1; direction += 2) {
                 // Scan outwards from the ideal partner until a swap is valid or none can beat the best so far.
                 int index = direction < 0 ? idealIndex - 1 : idealIndex;
-                while (index >= 0 && index < coldUnits.length && swapError(unit, coldUnits[index], idealTransfer) < bestError) {
+                while (index >= 0
+                        && index < coldUnits.length
+                        && swapError(unit, coldUnits[index], idealTransfer) < bestError) {
                     if (canSwap(unit, hot, coldUnits[index], cold)) {
                         bestError = swapError(unit, coldUnits[index], idealTransfer);
                         hotUnit = unit;

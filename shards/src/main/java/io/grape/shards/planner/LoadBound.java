@@ -25,7 +25,8 @@ final class LoadBound {
             descending[descending.length - 1 - i] = load;
         }
         int replicas = topology.effectiveReplicas(replicationFactor);
-        double totalWeight = topology.nodes().stream().mapToDouble(NodeSpec::weight).sum();
+        double totalWeight =
+                topology.nodes().stream().mapToDouble(NodeSpec::weight).sum();
         double maxWeight =
                 topology.nodes().stream().mapToDouble(NodeSpec::weight).max().orElse(1);
         double largestShare = Arrays.stream(loads).sum() * replicas * maxWeight / totalWeight;

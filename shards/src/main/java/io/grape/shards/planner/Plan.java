@@ -69,7 +69,8 @@ public record Plan(
             }
             if (isLoadTargetUnreachable()) {
                 text.format("Some units exceed a node's share of the load. Moving data cannot bring the deviation%n");
-                text.format("below %.0f %%. Read replicas or a split of the hottest units would help.%n", 100 * loadBound);
+                text.format(
+                        "below %.0f %%. Read replicas or a split of the hottest units would help.%n", 100 * loadBound);
             }
             return text.toString();
         }

@@ -14,7 +14,8 @@ import io.grape.shards.table.Topology;
 public record PlanRequest(Topology topology, Placement current, UnitStats stats, PlannerLimits limits) {
     public PlanRequest {
         if (stats.unitCount() != current.unitCount()) {
-            throw new IllegalArgumentException("placement has " + current.unitCount() + " units, but the statistics cover " + stats.unitCount());
+            throw new IllegalArgumentException(
+                    "placement has " + current.unitCount() + " units, but the statistics cover " + stats.unitCount());
         }
     }
 

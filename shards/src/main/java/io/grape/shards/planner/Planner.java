@@ -76,7 +76,8 @@ public final class Planner {
             int node = topology.indexOf(request.current().node(unit, slot));
             replicasInZone += node >= 0 && topology.zoneOf(node) == zone ? 1 : 0;
         }
-        boolean exceedsZoneLimit = replicasInZone > topology.zoneLimit(request.current().replicationFactor());
+        boolean exceedsZoneLimit =
+                replicasInZone > topology.zoneLimit(request.current().replicationFactor());
         return exceedsZoneLimit ? MoveReason.ZONE : MoveReason.COUNT;
     }
 

@@ -22,7 +22,9 @@ public record PlannerLimits(double startDeviation, double stopDeviation, double 
         if (!ordered || !(maxMovingFraction > 0 && maxMovingFraction <= 1) || coolDownNs < 0) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "invalid planner limits: startDeviation=" + startDeviation + " stopDeviation=" + stopDeviation + " maxMovingFraction=" + maxMovingFraction + " coolDownNs=" + coolDownNs + "; expected 0 < stop <= start, a fraction in (0, 1] and a non-negative cool-down");
+                    "invalid planner limits: startDeviation=" + startDeviation + " stopDeviation=" + stopDeviation
+                            + " maxMovingFraction=" + maxMovingFraction + " coolDownNs=" + coolDownNs
+                            + "; expected 0 < stop <= start, a fraction in (0, 1] and a non-negative cool-down");
         }
     }
 

@@ -89,13 +89,17 @@ final class ReplicaCountBalancer {
         int source = augment(Arrays.copyOf(candidates, count));
         boolean fits = source != MutablePlacement.NONE && placement.canPlace(unit, MutablePlacement.NONE, source);
         // If that failed, exceed a quota rather than leave the unit under-replicated.
-        placement.set(unit, placement.slotOf(unit, MutablePlacement.NONE), fits ? source : leastLoaded(unit, candidates, count));
+        placement.set(
+                unit,
+                placement.slotOf(unit, MutablePlacement.NONE),
+                fits ? source : leastLoaded(unit, candidates, count));
     }
 
     private int leastLoaded(int unit, int[] candidates, int count) {
         int best = MutablePlacement.NONE;
         for (int i = 0; i < count; i++) {
-            boolean lower = best == MutablePlacement.NONE || placement.replicaCount(candidates[i]) < placement.replicaCount(best);
+            boolean lower = best == MutablePlacement.NONE
+                    || placement.replicaCount(candidates[i]) < placement.replicaCount(best);
             if (lower && placement.canPlace(unit, MutablePlacement.NONE, candidates[i])) {
                 best = candidates[i];
             }

@@ -13,7 +13,8 @@ public final class UnitStats {
      */
     public UnitStats(double[] loads, long[] bytes) {
         if (loads.length != bytes.length) {
-            throw new IllegalArgumentException("array lengths differ: " + loads.length + " loads and " + bytes.length + " sizes");
+            throw new IllegalArgumentException(
+                    "array lengths differ: " + loads.length + " loads and " + bytes.length + " sizes");
         }
         for (double load : loads) {
             if (!(load >= 0) || Double.isInfinite(load)) {

@@ -26,7 +26,11 @@ public record RebalanceProgress(List<MoveState> states, List<RebalanceMove> next
 
     /** Computes progress with no byte limit and with every group in the table eligible to own shards. */
     public static RebalanceProgress of(
-            RebalanceRun run, ShardTable table, List<MigrationTable.Entry> migrations, int maxConcurrent, boolean canStart) {
+            RebalanceRun run,
+            ShardTable table,
+            List<MigrationTable.Entry> migrations,
+            int maxConcurrent,
+            boolean canStart) {
         List<Integer> owners = table.groups().stream().map(ShardGroup::groupId).toList();
         return of(run, table, owners, migrations, new ConcurrencyLimits(maxConcurrent, Long.MAX_VALUE), canStart);
     }
@@ -72,7 +76,9 @@ public record RebalanceProgress(List<MoveState> states, List<RebalanceMove> next
             bytes += state == MoveState.RUNNING ? move.bytes() : 0;
         }
         List<RebalanceMove> nextMoves = new ArrayList<>();
-        for (int i = 0; i < states.size() && startsMoves && activeMigrations + nextMoves.size() < limits.shards(); i++) {
+        for (int i = 0;
+                i < states.size() && startsMoves && activeMigrations + nextMoves.size() < limits.shards();
+                i++) {
             RebalanceMove move = run.moves().get(i);
             boolean withinBudget = bytes == 0 || bytes + move.bytes() <= limits.bytes();
             if (states.get(i) == MoveState.PENDING && withinBudget) {

@@ -76,7 +76,8 @@ public final class RebalanceState {
     /** Serializes the state deterministically. */
     public byte[] encode() {
         RebalanceRun current = run;
-        ExpandableArrayBuffer out = new ExpandableArrayBuffer(24 + current.moves().size() * MOVE_BYTES);
+        ExpandableArrayBuffer out =
+                new ExpandableArrayBuffer(24 + current.moves().size() * MOVE_BYTES);
         ByteCursor bytes = new ByteCursor(out)
                 .putInt(VERSION)
                 .putLong(current.runId())

@@ -42,7 +42,8 @@ public record GroupReplicas(
 
     /** Creates an entry with no reported membership. */
     static GroupReplicas unreported(int groupId, int homeNodeId, GroupPhase phase, List<Integer> desiredVoters) {
-        return new GroupReplicas(groupId, homeNodeId, phase, false, desiredVoters, NEVER_REPORTED, List.of(), List.of(), List.of());
+        return new GroupReplicas(
+                groupId, homeNodeId, phase, false, desiredVoters, NEVER_REPORTED, List.of(), List.of(), List.of());
     }
 
     /** Returns whether a leader has reported the group's membership. */
@@ -64,7 +65,16 @@ public record GroupReplicas(
     }
 
     GroupReplicas withPhase(GroupPhase next) {
-        return new GroupReplicas(groupId, homeNodeId, next, isPinned, desiredVoters, configurationIndex, voters, learners, formerTargets);
+        return new GroupReplicas(
+                groupId,
+                homeNodeId,
+                next,
+                isPinned,
+                desiredVoters,
+                configurationIndex,
+                voters,
+                learners,
+                formerTargets);
     }
 
     GroupReplicas withDesiredVoters(List<Integer> nodes, boolean pinned) {
@@ -72,15 +82,32 @@ public record GroupReplicas(
         superseded.addAll(desiredVoters);
         nodes.forEach(superseded::remove);
         return new GroupReplicas(
-                groupId, homeNodeId, phase, pinned, nodes, configurationIndex, voters, learners, List.copyOf(superseded));
+                groupId,
+                homeNodeId,
+                phase,
+                pinned,
+                nodes,
+                configurationIndex,
+                voters,
+                learners,
+                List.copyOf(superseded));
     }
 
     GroupReplicas withReportedMembers(long index, List<Integer> newVoters, List<Integer> newLearners) {
-        GroupReplicas next =
-                new GroupReplicas(groupId, homeNodeId, phase, isPinned, desiredVoters, index, newVoters, newLearners, List.of());
+        GroupReplicas next = new GroupReplicas(
+                groupId, homeNodeId, phase, isPinned, desiredVoters, index, newVoters, newLearners, List.of());
         return next.isConverged()
                 ? next
-                : new GroupReplicas(groupId, homeNodeId, phase, isPinned, desiredVoters, index, newVoters, newLearners, formerTargets);
+                : new GroupReplicas(
+                        groupId,
+                        homeNodeId,
+                        phase,
+                        isPinned,
+                        desiredVoters,
+                        index,
+                        newVoters,
+                        newLearners,
+                        formerTargets);
     }
 
     /** Returns a copy in the {@code LOST} phase, with no actual or desired members. */
@@ -93,6 +120,14 @@ public record GroupReplicas(
     GroupReplicas reusedFor(int node, List<Integer> nodes) {
         GroupReplicas next = withDesiredVoters(nodes, false);
         return new GroupReplicas(
-                groupId, node, GroupPhase.FORMING, false, nodes, configurationIndex, voters, learners, next.formerTargets());
+                groupId,
+                node,
+                GroupPhase.FORMING,
+                false,
+                nodes,
+                configurationIndex,
+                voters,
+                learners,
+                next.formerTargets());
     }
 }

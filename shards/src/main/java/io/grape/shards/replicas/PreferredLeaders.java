@@ -50,7 +50,8 @@ public final class PreferredLeaders {
     }
 
     private static Placement balanceLeaders(Map<Integer, List<Integer>> candidates) {
-        int maxCandidates = candidates.values().stream().mapToInt(List::size).max().orElse(1);
+        int maxCandidates =
+                candidates.values().stream().mapToInt(List::size).max().orElse(1);
         int[] slots = new int[candidates.size() * maxCandidates];
         Arrays.fill(slots, Placement.VACANT);
         int unit = 0;

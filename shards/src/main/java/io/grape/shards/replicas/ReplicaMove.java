@@ -13,7 +13,8 @@ public record ReplicaMove(int groupId, int from, int to) {
 
     public ReplicaMove {
         if (from == to) {
-            throw new IllegalArgumentException("cannot move a replica of group " + groupId + " from node " + from + " to itself");
+            throw new IllegalArgumentException(
+                    "cannot move a replica of group " + groupId + " from node " + from + " to itself");
         }
     }
 }

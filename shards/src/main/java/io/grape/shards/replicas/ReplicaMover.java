@@ -60,7 +60,8 @@ public final class ReplicaMover {
         if (replaces && members.leader() == move.from() && !isSoleVoter) {
             return transfer(members, anotherVoter(members, move.from()));
         }
-        List<Integer> retainedVoters = replaces && !isSoleVoter ? without(members.voters(), move.from()) : members.voters();
+        List<Integer> retainedVoters =
+                replaces && !isSoleVoter ? without(members.voters(), move.from()) : members.voters();
         return change(members, with(retainedVoters, move.to()), without(members.learners(), move.to()));
     }
 

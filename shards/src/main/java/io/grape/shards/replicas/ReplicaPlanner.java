@@ -74,7 +74,8 @@ public record ReplicaPlanner(
     public List<Integer> eligibleNodes() {
         List<Integer> retained = new ArrayList<>(nodes);
         drains.forEach(drain -> retained.remove(Integer.valueOf(drain.nodeId())));
-        retained.removeIf(node -> unreachable.contains(node) && groups.stream().noneMatch(group -> isVoter(group, node)));
+        retained.removeIf(
+                node -> unreachable.contains(node) && groups.stream().noneMatch(group -> isVoter(group, node)));
         return retained;
     }
 
@@ -124,7 +125,9 @@ public record ReplicaPlanner(
         String zone = spec(nodeId).zone();
         return zone.isEmpty()
                 ? 0
-                : selected.stream().filter(node -> zone.equals(spec(node).zone())).count();
+                : selected.stream()
+                        .filter(node -> zone.equals(spec(node).zone()))
+                        .count();
     }
 
     /** Selects the members of a new group: the home node, then others by zone diversity and lowest replica count. */
@@ -147,7 +150,8 @@ public record ReplicaPlanner(
                     candidates,
                     Comparator.<Integer, Boolean>comparing(node -> !preferred.contains(node))
                             .thenComparingLong(node -> countInSameZone(selected, node))
-                            .thenComparingDouble(node -> replicaCount(node) / spec(node).weight()));
+                            .thenComparingDouble(
+                                    node -> replicaCount(node) / spec(node).weight()));
             candidates.removeIf(best::equals);
             selected.add(best);
         }
@@ -172,7 +176,9 @@ public record ReplicaPlanner(
     }
 
     private long replicaCount(int nodeId) {
-        return groups.stream().filter(group -> group.desiredVoters().contains(nodeId)).count();
+        return groups.stream()
+                .filter(group -> group.desiredVoters().contains(nodeId))
+                .count();
     }
 
     private int targetReplicaCount(int eligibleCount) {
@@ -185,8 +191,8 @@ public record ReplicaPlanner(
         List<Integer> eligible = eligibleNodes();
         eligible.remove(Integer.valueOf(nodeId));
         List<GroupReplicas> hostedGroups = groups.stream()
-                .filter(group ->
-                        group.phase() != GroupPhase.PARKED && group.desiredVoters().contains(nodeId))
+                .filter(group -> group.phase() != GroupPhase.PARKED
+                        && group.desiredVoters().contains(nodeId))
                 .toList();
         if (eligible.isEmpty()) {
             return hostedGroups.stream().map(GroupReplicas::groupId).toList();
@@ -197,8 +203,10 @@ public record ReplicaPlanner(
         List<NodeSpec> specs = new ArrayList<>(eligible.stream().map(this::spec).toList());
         specs.add(spec(nodeId));
         int[] ids = hostedGroups.stream().mapToInt(GroupReplicas::groupId).toArray();
-        Placement placement = placement(hostedGroups, specs.stream().map(NodeSpec::nodeId).toList(), targetReplicaCount(specs.size()));
-        return DrainPlanner.plan(specs, ids, placement, new long[ids.length], nodeId).unplaceableGroups();
+        Placement placement = placement(
+                hostedGroups, specs.stream().map(NodeSpec::nodeId).toList(), targetReplicaCount(specs.size()));
+        return DrainPlanner.plan(specs, ids, placement, new long[ids.length], nodeId)
+                .unplaceableGroups();
     }
 
     private Map<Integer, List<Integer>> targets(List<Integer> eligible) {
@@ -228,7 +236,8 @@ public record ReplicaPlanner(
 
     /** A parked group keeps all its eligible voters, because with one replica a single failure would lose the group. */
     private static List<Integer> parkedGroupTargets(GroupReplicas group, List<Integer> eligible) {
-        List<Integer> retained = group.voters().stream().filter(eligible::contains).toList();
+        List<Integer> retained =
+                group.voters().stream().filter(eligible::contains).toList();
         return retained.isEmpty() ? List.of(eligible.getFirst()) : retained;
     }
 
@@ -236,7 +245,10 @@ public record ReplicaPlanner(
         Set<Integer> target = new LinkedHashSet<>(retainedNodes(group, eligible));
         target.addAll(eligible);
         target.removeIf(node -> isUnreachableNonVoter(group, node));
-        return target.stream().limit(targetReplicaCount(eligible.size())).sorted().toList();
+        return target.stream()
+                .limit(targetReplicaCount(eligible.size()))
+                .sorted()
+                .toList();
     }
 
     private Placement planPlacement(List<GroupReplicas> activeGroups, List<Integer> eligible) {

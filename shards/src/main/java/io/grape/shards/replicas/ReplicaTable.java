@@ -125,7 +125,8 @@ public final class ReplicaTable {
 
     /** Starts a drain or changes its target. An automatic drain never overrides a manual one. */
     public boolean drain(Drain drain) {
-        boolean isIgnored = drain.nodeId() == drain.targetNodeId() || (drain.isAutomatic() && hasManualDrain(drain.nodeId()));
+        boolean isIgnored =
+                drain.nodeId() == drain.targetNodeId() || (drain.isAutomatic() && hasManualDrain(drain.nodeId()));
         return !isIgnored && !drain.equals(drains.put(drain.nodeId(), drain));
     }
 
@@ -156,9 +157,11 @@ public final class ReplicaTable {
         }
         GroupReplicas parked = groups.get(groupId);
         if (parked != null) {
-            return parked.phase() == GroupPhase.PARKED && replace(parked, activateIfConverged(parked.reusedFor(home, nodes)));
+            return parked.phase() == GroupPhase.PARKED
+                    && replace(parked, activateIfConverged(parked.reusedFor(home, nodes)));
         }
-        boolean isNextId = groupId == (groups.isEmpty() ? METADATA_GROUP_ID : groups.lastKey()) + 1 && groupId <= Short.MAX_VALUE;
+        boolean isNextId =
+                groupId == (groups.isEmpty() ? METADATA_GROUP_ID : groups.lastKey()) + 1 && groupId <= Short.MAX_VALUE;
         if (isNextId) {
             put(GroupReplicas.unreported(groupId, home, GroupPhase.FORMING, nodes));
         }
@@ -245,7 +248,8 @@ public final class ReplicaTable {
     public void decode(ByteBuffer in) {
         int version = in.getInt();
         if (version != VERSION && version != VERSION_WITHOUT_FORMER_TARGETS) {
-            throw new IllegalArgumentException("unsupported replica table format version " + version + ", expected " + VERSION);
+            throw new IllegalArgumentException(
+                    "unsupported replica table format version " + version + ", expected " + VERSION);
         }
         List<GroupReplicas> decodedGroups = new ArrayList<>();
         int groupCount = readCount(in);
@@ -280,7 +284,8 @@ public final class ReplicaTable {
     private static int readCount(ByteBuffer in) {
         int count = in.getInt();
         if (count < 0 || count > in.remaining() / Integer.BYTES) {
-            throw new IllegalArgumentException("replica table is corrupt: it declares " + count + " entries, but " + in.remaining() + " bytes remain");
+            throw new IllegalArgumentException("replica table is corrupt: it declares " + count + " entries, but "
+                    + in.remaining() + " bytes remain");
         }
         return count;
     }

@@ -30,7 +30,8 @@ public final class InitialShardTable {
         if (groupCount < 1 || groupCount > shardCount) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "the number of groups must be between 1 and the number of shards (" + shardCount + "), but was " + groupCount);
+                    "the number of groups must be between 1 and the number of shards (" + shardCount + "), but was "
+                            + groupCount);
         }
         List<ShardGroup> groups = new ArrayList<>();
         for (int group = 0; group <= groupCount; group++) {

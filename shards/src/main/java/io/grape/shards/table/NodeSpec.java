@@ -15,7 +15,8 @@ public record NodeSpec(int nodeId, double weight, String zone) {
         if (nodeId < 0 || !(weight > 0) || Double.isInfinite(weight)) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "invalid node " + nodeId + " with weight " + weight + ": the id must be non-negative and the weight must be positive and finite");
+                    "invalid node " + nodeId + " with weight " + weight
+                            + ": the id must be non-negative and the weight must be positive and finite");
         }
     }
 

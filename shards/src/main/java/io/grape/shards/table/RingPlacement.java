@@ -75,7 +75,8 @@ public final class RingPlacement {
             }
         }
         if (count != replicas) {
-            throw new IllegalStateException("cannot place unit " + unit + ": selected " + count + " nodes, expected " + replicas);
+            throw new IllegalStateException(
+                    "cannot place unit " + unit + ": selected " + count + " nodes, expected " + replicas);
         }
         int next = 0;
         for (int nodeId : preferred) {

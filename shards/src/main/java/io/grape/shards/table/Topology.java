@@ -79,7 +79,8 @@ public final class Topology {
     public ConsistentHashRing ring() {
         ConsistentHashRing result = ring;
         if (result == null) {
-            result = ConsistentHashRing.of(nodes.stream().collect(Collectors.toMap(NodeSpec::nodeId, NodeSpec::weight)));
+            result =
+                    ConsistentHashRing.of(nodes.stream().collect(Collectors.toMap(NodeSpec::nodeId, NodeSpec::weight)));
             ring = result;
         }
         return result;
@@ -128,7 +129,8 @@ public final class Topology {
     /** Returns each node's unrounded, weighted share of the replicas. Deviation is measured against these shares. */
     public double[] shares(int units, int replicationFactor) {
         int limit = zoneLimit(replicationFactor);
-        double[] zoneShares = Quotas.shares(units * effectiveReplicas(replicationFactor), zoneWeights(), zoneCaps(units, limit));
+        double[] zoneShares =
+                Quotas.shares(units * effectiveReplicas(replicationFactor), zoneWeights(), zoneCaps(units, limit));
         double[] shares = new double[size()];
         for (int zone = 0; zone < zoneCount(); zone++) {
             int[] members = members(zone);
@@ -156,8 +158,10 @@ public final class Topology {
         int[] quotas = new int[size()];
         for (int zone = 0; zone < zoneCount(); zone++) {
             int[] members = members(zone);
-            int[] memberCounts = Arrays.stream(members).map(node -> replicaCounts[node]).toArray();
-            int[] memberQuotas = Quotas.apportion(zoneQuotas[zone], weights(members), filled(members.length, units), memberCounts);
+            int[] memberCounts =
+                    Arrays.stream(members).map(node -> replicaCounts[node]).toArray();
+            int[] memberQuotas =
+                    Quotas.apportion(zoneQuotas[zone], weights(members), filled(members.length, units), memberCounts);
             for (int i = 0; i < members.length; i++) {
                 quotas[members[i]] = memberQuotas[i];
             }

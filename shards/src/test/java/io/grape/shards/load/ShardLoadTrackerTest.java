@@ -31,7 +31,8 @@ class ShardLoadTrackerTest {
         recordLoad(0, 1000);
         tracker.sample(2 * SECOND_NS);
         assertThat(tracker.shortTermRate(0, LoadMetric.WRITES)).isCloseTo(1000 * (1 - Math.exp(-0.1)), within(1e-6));
-        assertThat(tracker.longTermRate(0, LoadMetric.WRITES)).isCloseTo(1000 * (1 - Math.exp(-1 / 300.0)), within(1e-6));
+        assertThat(tracker.longTermRate(0, LoadMetric.WRITES))
+                .isCloseTo(1000 * (1 - Math.exp(-1 / 300.0)), within(1e-6));
     }
 
     @Test
@@ -46,7 +47,8 @@ class ShardLoadTrackerTest {
             sampledOften.sample(second * SECOND_NS);
         }
         sampledRarely.sample(21 * SECOND_NS);
-        assertThat(sampledRarely.shortTermRate(0, LoadMetric.READS)).isCloseTo(sampledOften.shortTermRate(0, LoadMetric.READS), within(1e-9));
+        assertThat(sampledRarely.shortTermRate(0, LoadMetric.READS))
+                .isCloseTo(sampledOften.shortTermRate(0, LoadMetric.READS), within(1e-9));
     }
 
     @Test

@@ -38,7 +38,8 @@ final class MigrationModel {
     }
 
     /** Global state of the model. */
-    record ModelState(List<Group> groups, int tableOwner, List<MigrationRecord> migrations, List<SentMessages> sent, int acked) {
+    record ModelState(
+            List<Group> groups, int tableOwner, List<MigrationRecord> migrations, List<SentMessages> sent, int acked) {
         static ModelState initial() {
             Group source = new Group(ShardOwnershipState.owned(), 0, 0);
             Group destination = new Group(ShardOwnershipState.none(), 0, 0);
@@ -135,12 +136,17 @@ final class MigrationModel {
         MigrationRecord committed = migration.commit(guards);
         if (committed.state() == State.COMMITTED) {
             out.accept(state.with(migrationIndex, committed, committed.destination())
-                    .with(migrationIndex, new SentMessages(sent.operations(), sent.sealedIndex(), sent.ready(), true, sent.abort())));
+                    .with(
+                            migrationIndex,
+                            new SentMessages(sent.operations(), sent.sealedIndex(), sent.ready(), true, sent.abort())));
         }
         MigrationRecord aborted = migration.abort(guards);
         if (aborted.state() == State.ABORTED) {
             out.accept(state.with(migrationIndex, aborted, aborted.source())
-                    .with(migrationIndex, new SentMessages(sent.operations(), sent.sealedIndex(), sent.ready(), sent.commit(), true)));
+                    .with(
+                            migrationIndex,
+                            new SentMessages(
+                                    sent.operations(), sent.sealedIndex(), sent.ready(), sent.commit(), true)));
         }
     }
 
@@ -154,7 +160,8 @@ final class MigrationModel {
         if (ownership.exporting() == id) {
             int operations = sent.operations() | group.data();
             out.accept(state.with(
-                    migrationIndex, new SentMessages(operations, sent.sealedIndex(), sent.ready(), sent.commit(), sent.abort())));
+                    migrationIndex,
+                    new SentMessages(operations, sent.sealedIndex(), sent.ready(), sent.commit(), sent.abort())));
         }
         ShardOwnershipState sealed = ownership.seal(id, group.lastIndex());
         if (sealed.sealedFor() == id) {
@@ -171,8 +178,8 @@ final class MigrationModel {
         if (sent.commit()) {
             ShardOwnershipState dropped = ownership.drop(id, guards);
             boolean released = ownership.owner() && !dropped.owner();
-            out.accept(
-                    state.with(migration.source(), released ? new Group(dropped, 0, group.staged()) : group.with(dropped)));
+            out.accept(state.with(
+                    migration.source(), released ? new Group(dropped, 0, group.staged()) : group.with(dropped)));
         }
         // A timeout can fire at any point; the guard decides whether it unseals the shard.
         out.accept(state.with(migration.source(), group.with(ownership.unseal(id, sent.abort(), guards))));
@@ -200,8 +207,9 @@ final class MigrationModel {
             }
         }
         if (ownership.isReady(id, sent.sealedIndex(), guards)) {
-            out.accept(
-                    state.with(migrationIndex, new SentMessages(sent.operations(), sent.sealedIndex(), true, sent.commit(), sent.abort())));
+            out.accept(state.with(
+                    migrationIndex,
+                    new SentMessages(sent.operations(), sent.sealedIndex(), true, sent.commit(), sent.abort())));
         }
         if (sent.ready() || sent.commit()) {
             ShardOwnershipState owning = ownership.takeOwnership(id, sent.commit(), guards);
@@ -211,7 +219,8 @@ final class MigrationModel {
         }
         if (sent.commit()) {
             // Reading the source's state directly is valid because a closed migration stays closed.
-            boolean sourceReleased = state.groups().get(migration.source()).ownership().closedThrough() >= id;
+            boolean sourceReleased =
+                    state.groups().get(migration.source()).ownership().closedThrough() >= id;
             out.accept(state.with(groupId, group.with(ownership.open(id, sourceReleased, guards))));
         }
         if (sent.abort()) {

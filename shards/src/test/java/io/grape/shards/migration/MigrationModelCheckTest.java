@@ -54,10 +54,12 @@ class MigrationModelCheckTest {
             });
         }
         Set<ModelState> recoverable = new HashSet<>();
-        predecessors.keySet().stream().filter(MigrationModelCheckTest::isQuiescent).forEach(quiescent -> {
-            recoverable.add(quiescent);
-            queue.add(quiescent);
-        });
+        predecessors.keySet().stream()
+                .filter(MigrationModelCheckTest::isQuiescent)
+                .forEach(quiescent -> {
+                    recoverable.add(quiescent);
+                    queue.add(quiescent);
+                });
         while (!queue.isEmpty()) {
             predecessors.get(queue.remove()).stream().filter(recoverable::add).forEach(queue::add);
         }
@@ -68,11 +70,15 @@ class MigrationModelCheckTest {
         List<ShardOwnershipState> ownershipStates =
                 state.groups().stream().map(MigrationModel.Group::ownership).toList();
         return state.migrations().stream().allMatch(MigrationRecord::isClosed)
-                && ownershipStates.stream().filter(ShardOwnershipState::acceptsWrites).count() == 1
-                && ownershipStates.stream().allMatch(ownership -> ownership.staging() == 0 && ownership.exporting() == 0)
+                && ownershipStates.stream()
+                                .filter(ShardOwnershipState::acceptsWrites)
+                                .count()
+                        == 1
+                && ownershipStates.stream()
+                        .allMatch(ownership -> ownership.staging() == 0 && ownership.exporting() == 0)
                 && state.groups().stream()
-                        .allMatch(
-                                group -> group.staged() == 0 && (group.ownership().owner() || group.data() == 0));
+                        .allMatch(group ->
+                                group.staged() == 0 && (group.ownership().owner() || group.data() == 0));
     }
 
     @Test

@@ -36,13 +36,17 @@ class MigrationThrottleTest {
     void localCopyAcquiresFromBothBucketsOrNeither() {
         long burstBytes = RATE / 4;
         assertThat(throttle.tryAcquireInbound(burstBytes, 0)).isTrue();
-        assertThat(throttle.tryAcquireBoth(CHUNK_BYTES, 0)).as("inbound bucket is empty").isFalse();
+        assertThat(throttle.tryAcquireBoth(CHUNK_BYTES, 0))
+                .as("inbound bucket is empty")
+                .isFalse();
         assertThat(throttle.tryAcquireOutbound(burstBytes, 0))
                 .as("failed attempt consumed no outbound tokens")
                 .isTrue();
         assertThat(throttle.tryAcquireBoth(CHUNK_BYTES, 0)).isFalse();
         assertThat(throttle.tryAcquireBoth(CHUNK_BYTES, 6 * MS / 10)).isTrue();
-        assertThat(throttle.tryAcquireInbound(CHUNK_BYTES, 6 * MS / 10)).as("local copy consumed the inbound tokens").isFalse();
+        assertThat(throttle.tryAcquireInbound(CHUNK_BYTES, 6 * MS / 10))
+                .as("local copy consumed the inbound tokens")
+                .isFalse();
     }
 
     @Test
@@ -52,7 +56,9 @@ class MigrationThrottleTest {
         }
         assertThat(throttle.baselineNs()).isEqualTo((double) (2 * MS));
         throttle.recordLatency(3 * MS, 1000, true);
-        assertThat(throttle.bytesPerSecond()).as("latency exactly at the threshold is not slow").isEqualTo((double) RATE);
+        assertThat(throttle.bytesPerSecond())
+                .as("latency exactly at the threshold is not slow")
+                .isEqualTo((double) RATE);
         throttle.recordLatency(3 * MS + 1, 1000, true);
         throttle.recordLatency(30 * MS, 1000, true);
         assertThat(throttle.bytesPerSecond()).isEqualTo((double) RATE / 4);

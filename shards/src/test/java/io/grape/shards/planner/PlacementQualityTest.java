@@ -43,7 +43,8 @@ class PlacementQualityTest {
         Plan leave = Planner.plan(PlanRequest.of(topology(nodes), join.after()));
         int minLeaveMoves = MoveLowerBound.minMoves(topology(nodes), join.after());
         report(
-                "%3d nodes %5d shards: replicas %.3f %% leaders %.3f %%, ring-preferred %.1f %%, " + "join moves %d (min %d), leave moves %d (min %d)%n",
+                "%3d nodes %5d shards: replicas %.3f %% leaders %.3f %%, ring-preferred %.1f %%, "
+                        + "join moves %d (min %d), leave moves %d (min %d)%n",
                 nodes,
                 shards,
                 100 * replicas,

@@ -53,7 +53,8 @@ class PlannerProperty {
         for (Move move : plan.moves()) {
             assertThat(replicas.get(move.unit())).doesNotContain(move.to());
             if (move.from() != Placement.VACANT) {
-                assertThat(replicas.get(move.unit()).remove((Integer) move.from())).isTrue();
+                assertThat(replicas.get(move.unit()).remove((Integer) move.from()))
+                        .isTrue();
             }
             replicas.get(move.unit()).add(move.to());
         }
@@ -90,7 +91,8 @@ class PlannerProperty {
         Topology after = RingPlacementProperty.randomTopology(random);
         Placement initial = RingPlacement.place(before, 128, 3);
         double[] loads = random.doubles(128).toArray();
-        return Planner.plan(new PlanRequest(after, initial, new UnitStats(loads, new long[128]), PlannerLimits.DEFAULT));
+        return Planner.plan(
+                new PlanRequest(after, initial, new UnitStats(loads, new long[128]), PlannerLimits.DEFAULT));
     }
 
     private static void assertMeetsQuotas(Topology after, Placement initial, Plan plan) {

@@ -89,7 +89,8 @@ class PlannerTest {
         double[] loads = new double[100];
         loads[7] = 1;
         UnitStats stats = new UnitStats(loads, new long[100]);
-        Plan plan = Planner.plan(new PlanRequest(topology(10), RingPlacement.place(topology(10), 100, 3), stats, LIMITS));
+        Plan plan =
+                Planner.plan(new PlanRequest(topology(10), RingPlacement.place(topology(10), 100, 3), stats, LIMITS));
         assertThat(plan.moves()).isEmpty();
         assertThat(plan.isLoadTargetUnreachable()).isTrue();
         assertThat(plan.loadBound()).isEqualTo(10.0 / 3 - 1);

@@ -36,8 +36,7 @@ class RebalanceRunProperty {
     }
 
     @SeededTest(cases = 200)
-    void runTerminatesWithinConcurrencyLimit(
-            @Range(min = 2, max = 7) int groups, long seed) {
+    void runTerminatesWithinConcurrencyLimit(@Range(min = 2, max = 7) int groups, long seed) {
         Random random = new Random(seed);
         ShardTable table = skewedTable(random, groups);
         List<Integer> ids = new ArrayList<>();
@@ -45,7 +44,8 @@ class RebalanceRunProperty {
             ids.add(group);
         }
         MigrationTable migrations = new MigrationTable();
-        ShardRebalancePlan plan = ShardRebalancePlan.of(table, ids, migrations.all(), UnitStats.unknown(SHARDS), PlannerLimits.DEFAULT);
+        ShardRebalancePlan plan =
+                ShardRebalancePlan.of(table, ids, migrations.all(), UnitStats.unknown(SHARDS), PlannerLimits.DEFAULT);
         assertThat(plan.plan().replicas().after())
                 .isLessThanOrEqualTo(plan.plan().replicas().before());
         RebalanceState state = new RebalanceState();
@@ -54,8 +54,10 @@ class RebalanceRunProperty {
         boolean anyAborted = false;
         for (int step = 0; step < 10_000 && state.currentRun().isRunning(); step++) {
             state = roundTrip(state);
-            RebalanceProgress progress = RebalanceProgress.of(state.currentRun(), table, migrations.all(), maxConcurrent, random.nextInt(5) > 0);
-            assertThat(progress.activeMigrations() + progress.nextMoves().size()).isLessThanOrEqualTo(maxConcurrent);
+            RebalanceProgress progress = RebalanceProgress.of(
+                    state.currentRun(), table, migrations.all(), maxConcurrent, random.nextInt(5) > 0);
+            assertThat(progress.activeMigrations() + progress.nextMoves().size())
+                    .isLessThanOrEqualTo(maxConcurrent);
             for (RebalanceMove move : progress.nextMoves()) {
                 if (random.nextBoolean()) {
                     assertThat(migrations.start(table, move.shard(), move.from(), move.to(), move.migrationId()))
@@ -77,8 +79,8 @@ class RebalanceRunProperty {
         }
         assertThat(state.currentRun().isRunning()).isFalse();
         if (!anyAborted && !plan.moves().isEmpty()) {
-            ShardRebalancePlan secondPlan =
-                    ShardRebalancePlan.of(table, ids, migrations.all(), UnitStats.unknown(SHARDS), PlannerLimits.DEFAULT);
+            ShardRebalancePlan secondPlan = ShardRebalancePlan.of(
+                    table, ids, migrations.all(), UnitStats.unknown(SHARDS), PlannerLimits.DEFAULT);
             assertThat(secondPlan.moves()).isEmpty();
             assertThat(secondPlan.deviation()).isEqualTo(plan.plan().replicas().after());
         }
@@ -97,23 +99,29 @@ class RebalanceRunProperty {
     void pausedRunStartsNoMovesAndOutOfSequenceRunIsIgnored(long seed) {
         ShardTable table = skewedTable(new Random(seed), 2);
         RebalanceState state = new RebalanceState();
-        List<RebalanceMove> moves = List.of(new RebalanceMove(0, table.groupOf(0), 3 - table.groupOf(0), MoveReason.COUNT, 7, 1));
+        List<RebalanceMove> moves =
+                List.of(new RebalanceMove(0, table.groupOf(0), 3 - table.groupOf(0), MoveReason.COUNT, 7, 1));
         assertThat(state.start(2, moves)).isFalse();
         assertThat(state.finish(0)).isFalse();
         state.setPaused(true);
         assertThat(state.start(1, moves)).isTrue();
         assertThat(state.start(2, moves)).isFalse();
-        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(), 5, true).nextMoves())
+        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(), 5, true)
+                        .nextMoves())
                 .isEmpty();
         state.setPaused(false);
-        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(), 5, true).nextMoves())
+        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(), 5, true)
+                        .nextMoves())
                 .isEqualTo(moves);
-        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(), 5, false).nextMoves())
+        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(), 5, false)
+                        .nextMoves())
                 .isEmpty();
-        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(), 5, true).count(MoveState.PENDING))
+        assertThat(RebalanceProgress.of(state.currentRun(), table, List.of(), 5, true)
+                        .count(MoveState.PENDING))
                 .isEqualTo(1);
         ShardTable reassigned = table.withOwner(0, 3 - table.groupOf(0));
-        assertThat(RebalanceProgress.of(state.currentRun(), reassigned, List.of(), 5, true).states())
+        assertThat(RebalanceProgress.of(state.currentRun(), reassigned, List.of(), 5, true)
+                        .states())
                 .containsExactly(MoveState.ABORTED);
     }
 
@@ -124,10 +132,12 @@ class RebalanceRunProperty {
         ShardTable twoGroups = oneGroup.withGroups(skewedTable(new Random(1), 2).groups());
         RebalanceState state = new RebalanceState();
         state.start(1, List.of(new RebalanceMove(0, 1, 2, MoveReason.COUNT, 7, 1)));
-        assertThat(RebalanceProgress.of(state.currentRun(), twoGroups, List.of(), 5, false).states())
+        assertThat(RebalanceProgress.of(state.currentRun(), twoGroups, List.of(), 5, false)
+                        .states())
                 .as("while a group is under-replicated")
                 .containsExactly(MoveState.PENDING);
-        RebalanceProgress parked = RebalanceProgress.of(state.currentRun(), twoGroups.withGroups(oneGroup.groups()), List.of(), 5, true);
+        RebalanceProgress parked =
+                RebalanceProgress.of(state.currentRun(), twoGroups.withGroups(oneGroup.groups()), List.of(), 5, true);
         assertThat(parked.states()).containsExactly(MoveState.ABORTED);
         assertThat(parked.nextMoves()).isEmpty();
         assertThat(parked.isFinished()).isTrue();
@@ -136,11 +146,14 @@ class RebalanceRunProperty {
     /** The shard would have to migrate again immediately, which delays the drain. */
     @Test
     void moveToRetiringGroupIsAbortedUnlessStarted() {
-        ShardTable table =
-                skewedTable(new Random(1), 1).withGroups(skewedTable(new Random(1), 2).groups());
+        ShardTable table = skewedTable(new Random(1), 1)
+                .withGroups(skewedTable(new Random(1), 2).groups());
         RebalanceState state = new RebalanceState();
         state.start(
-                1, List.of(new RebalanceMove(0, 1, 2, MoveReason.COUNT, 7, 1), new RebalanceMove(1, 1, 2, MoveReason.COUNT, 7, 1)));
+                1,
+                List.of(
+                        new RebalanceMove(0, 1, 2, MoveReason.COUNT, 7, 1),
+                        new RebalanceMove(1, 1, 2, MoveReason.COUNT, 7, 1)));
         MigrationTable migrations = new MigrationTable();
         migrations.start(table, 0, 1, 2, 1);
         RebalanceProgress.ConcurrencyLimits limits = new RebalanceProgress.ConcurrencyLimits(5, 100);
@@ -152,8 +165,8 @@ class RebalanceRunProperty {
     /** The limit exists because the destination stages incomplete copies on the heap. */
     @Test
     void byteLimitRestrictsConcurrentMoves() {
-        ShardTable table =
-                skewedTable(new Random(1), 1).withGroups(skewedTable(new Random(1), 2).groups());
+        ShardTable table = skewedTable(new Random(1), 1)
+                .withGroups(skewedTable(new Random(1), 2).groups());
         RebalanceState state = new RebalanceState();
         List<RebalanceMove> moves = List.of(
                 new RebalanceMove(0, 1, 2, MoveReason.COUNT, 300, 1),

@@ -32,7 +32,8 @@ class ReplicaMoveSelectorTest {
         GroupReplicas first = convergedGroup(1, 1, List.of(1, 2, 3));
         GroupReplicas second = convergedGroup(2, 2, List.of(1, 2, 3));
         GroupReplicas third = convergedGroup(3, 3, List.of(1, 2, 3));
-        assertThat(PreferredLeaders.of(List.of(first, second, third), List.of())).isEqualTo(Map.of(1, 1, 2, 2, 3, 3));
+        assertThat(PreferredLeaders.of(List.of(first, second, third), List.of()))
+                .isEqualTo(Map.of(1, 1, 2, 2, 3, 3));
         Map<Integer, Integer> drained =
                 PreferredLeaders.of(List.of(first, second, third), List.of(new Drain(3, ReplicaMove.NO_NODE, false)));
         assertThat(drained).containsEntry(1, 1).containsEntry(2, 2);

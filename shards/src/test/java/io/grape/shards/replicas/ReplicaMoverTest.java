@@ -33,14 +33,16 @@ class ReplicaMoverTest {
     void singleVoterGroupPromotesReplacementFirst() {
         assertThat(next(members(List.of(1), List.of(4), 1, List.of(4))))
                 .isEqualTo(new ReplicaStep.ChangeMembership(10, List.of(1, 4), List.of()));
-        assertThat(next(members(List.of(1, 4), List.of(), 1, List.of()))).isEqualTo(new ReplicaStep.TransferLeadership(10, 4));
+        assertThat(next(members(List.of(1, 4), List.of(), 1, List.of())))
+                .isEqualTo(new ReplicaStep.TransferLeadership(10, 4));
         assertThat(next(members(List.of(1, 4), List.of(), 4, List.of())))
                 .isEqualTo(new ReplicaStep.ChangeMembership(10, List.of(4), List.of()));
     }
 
     @Test
     void filesAreDeletedOnlyAfterRemoval() {
-        GroupMembers afterRemoval = new GroupMembers(10, false, List.of(2, 3, 4), List.of(), 2, List.of(), List.of(1, 2, 3, 4));
+        GroupMembers afterRemoval =
+                new GroupMembers(10, false, List.of(2, 3, 4), List.of(), 2, List.of(), List.of(1, 2, 3, 4));
         assertThat(next(afterRemoval)).isEqualTo(new ReplicaStep.DeleteReplica(1));
         assertThat(next(members(List.of(2, 3, 4), List.of(), 2, List.of()))).isEqualTo(new ReplicaStep.Done(true));
     }
@@ -89,7 +91,10 @@ class ReplicaMoverTest {
                 group.apply(ReplicaMover.next(move, group.view(), false));
             }
             assertThat(ReplicaMover.next(move, group.view(), false)).isEqualTo(new ReplicaStep.Done(true));
-            assertThat(group.voters).hasSize(group.initialVoterCount).contains(100).doesNotContain(0);
+            assertThat(group.voters)
+                    .hasSize(group.initialVoterCount)
+                    .contains(100)
+                    .doesNotContain(0);
         }
     }
 
@@ -147,7 +152,13 @@ class ReplicaMoverTest {
         GroupMembers view() {
             List<Integer> caughtUp = learnersCaughtUp ? List.copyOf(learners) : List.of();
             return new GroupMembers(
-                    configurationIndex, false, List.copyOf(voters), List.copyOf(learners), leader, caughtUp, List.copyOf(nodesWithData));
+                    configurationIndex,
+                    false,
+                    List.copyOf(voters),
+                    List.copyOf(learners),
+                    leader,
+                    caughtUp,
+                    List.copyOf(nodesWithData));
         }
 
         void apply(ReplicaStep step) {

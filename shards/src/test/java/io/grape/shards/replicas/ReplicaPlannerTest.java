@@ -49,7 +49,8 @@ class ReplicaPlannerTest {
 
     private static Map<Integer, Integer> replicasByNode(ReplicaTable table) {
         Map<Integer, Integer> replicaCounts = new TreeMap<>();
-        table.groups().forEach(group -> group.desiredVoters().forEach(node -> replicaCounts.merge(node, 1, Integer::sum)));
+        table.groups()
+                .forEach(group -> group.desiredVoters().forEach(node -> replicaCounts.merge(node, 1, Integer::sum)));
         return replicaCounts;
     }
 
@@ -73,7 +74,8 @@ class ReplicaPlannerTest {
 
     @Test
     void limitsConcurrentGroupMoves() {
-        assertThat(planner(table(32, 1, 2, 3), ALL_NODES, 1, 2, 3, 4).nextAssignments()).hasSize(4);
+        assertThat(planner(table(32, 1, 2, 3), ALL_NODES, 1, 2, 3, 4).nextAssignments())
+                .hasSize(4);
     }
 
     @Test
@@ -94,7 +96,9 @@ class ReplicaPlannerTest {
         table.reportMembers(1, 2, List.of(1), List.of());
         assertThat(planner(table, ALL_NODES, 1, 2).nextAssignments()).isEmpty();
         table.drain(new Drain(1, ReplicaMove.NO_NODE, false));
-        assertThat(planner(table, ALL_NODES, 1, 2).nextAssignments()).extracting(Assignment::nodes).containsExactly(List.of(2), List.of(2));
+        assertThat(planner(table, ALL_NODES, 1, 2).nextAssignments())
+                .extracting(Assignment::nodes)
+                .containsExactly(List.of(2), List.of(2));
     }
 
     @Test
@@ -150,7 +154,9 @@ class ReplicaPlannerTest {
         assertThat(planner(table, ALL_NODES, 1, 2, 3, 4).nextAssignments())
                 .extracting(Assignment::groupId)
                 .containsExactly(1);
-        assertThat(planner(table, 3, 1, 2, 4).nextAssignments()).extracting(Assignment::groupId).containsExactly(1);
+        assertThat(planner(table, 3, 1, 2, 4).nextAssignments())
+                .extracting(Assignment::groupId)
+                .containsExactly(1);
     }
 
     @Test
@@ -182,7 +188,10 @@ class ReplicaPlannerTest {
                 () -> new ReplicaPlanner(table.groups(), nodes, table.drains(), 3, List.of(), nodeSpecs);
         applyAssignments(table, planners);
         for (GroupReplicas group : table.groups()) {
-            assertThat(group.desiredVoters()).extracting(zones::get).as("%s", group).containsExactlyInAnyOrder("a", "b", "c");
+            assertThat(group.desiredVoters())
+                    .extracting(zones::get)
+                    .as("%s", group)
+                    .containsExactlyInAnyOrder("a", "b", "c");
         }
         assertThat(replicasByNode(table).values()).containsOnly(3);
         assertThat(planners.get().nodesForNewGroup(2)).extracting(zones::get).containsExactlyInAnyOrder("a", "b", "c");
@@ -192,8 +201,8 @@ class ReplicaPlannerTest {
     void replicaCountIsProportionalToWeight() {
         ReplicaTable table = table(12, 1, 2, 3);
         Map<Integer, NodeSpec> nodeSpecs = Map.of(5, new NodeSpec(5, 2, ""));
-        Supplier<ReplicaPlanner> planners =
-                () -> new ReplicaPlanner(table.groups(), List.of(1, 2, 3, 4, 5), table.drains(), 2, List.of(), nodeSpecs);
+        Supplier<ReplicaPlanner> planners = () ->
+                new ReplicaPlanner(table.groups(), List.of(1, 2, 3, 4, 5), table.drains(), 2, List.of(), nodeSpecs);
         applyAssignments(table, planners);
         assertThat(replicasByNode(table)).isEqualTo(Map.of(1, 4, 2, 4, 3, 4, 4, 4, 5, 8));
         assertThat(planners.get().nodesForNewGroup(1)).hasSize(2).startsWith(1);
@@ -202,11 +211,15 @@ class ReplicaPlannerTest {
     @Test
     void assignmentsToUnreachableNodeAreWithdrawn() {
         ReplicaTable table = table(8, 1, 2, 3);
-        assertThat(plannerWithUnreachable(table, ALL_NODES, 4).eligibleNodes()).as("node 4 never started").containsExactly(1, 2, 3);
+        assertThat(plannerWithUnreachable(table, ALL_NODES, 4).eligibleNodes())
+                .as("node 4 never started")
+                .containsExactly(1, 2, 3);
         for (Assignment assignment : planner(table, ALL_NODES, 1, 2, 3, 4).nextAssignments()) {
             table.assign(assignment.groupId(), assignment.expectedIndex(), assignment.nodes(), false);
         }
-        assertThat(planner(table, ALL_NODES, 1, 2, 3, 4).nextAssignments()).as("four groups are already moving").isEmpty();
+        assertThat(planner(table, ALL_NODES, 1, 2, 3, 4).nextAssignments())
+                .as("four groups are already moving")
+                .isEmpty();
         assertThat(plannerWithUnreachable(table, ALL_NODES, 4).nextAssignments())
                 .extracting(Assignment::nodes)
                 .hasSize(4)
@@ -223,9 +236,14 @@ class ReplicaPlannerTest {
         ReplicaTable table = table(2, 1, 2, 3);
         table.assign(1, 1, List.of(1, 2), false);
         table.reportMembers(1, 2, List.of(1, 2), List.of());
-        assertThat(plannerWithUnreachable(table, ALL_NODES, 3).nextAssignments()).as("the unreachable node receives no new replicas").isEmpty();
-        assertThat(plannerWithUnreachable(table, ALL_NODES, 3).nodesForNewGroup(1)).containsExactly(1, 2);
-        assertThat(planner(table, ALL_NODES, 1, 2, 3).nextAssignments()).extracting(Assignment::groupId).containsExactly(1);
+        assertThat(plannerWithUnreachable(table, ALL_NODES, 3).nextAssignments())
+                .as("the unreachable node receives no new replicas")
+                .isEmpty();
+        assertThat(plannerWithUnreachable(table, ALL_NODES, 3).nodesForNewGroup(1))
+                .containsExactly(1, 2);
+        assertThat(planner(table, ALL_NODES, 1, 2, 3).nextAssignments())
+                .extracting(Assignment::groupId)
+                .containsExactly(1);
     }
 
     @Test
@@ -241,15 +259,17 @@ class ReplicaPlannerTest {
         assertThat(table.groups()).allMatch(group -> group.desiredVoters().size() == 3);
         assertThat(replicasByNode(table)).doesNotContainKey(1);
         assertThat(before)
-                .allSatisfy(
-                        group -> assertThat(table.get(group.groupId()).desiredVoters().contains(4))
-                                .isEqualTo(group.desiredVoters().contains(4)));
+                .allSatisfy(group -> assertThat(
+                                table.get(group.groupId()).desiredVoters().contains(4))
+                        .isEqualTo(group.desiredVoters().contains(4)));
     }
 
     private static ReplicaPlanner plannerWithUnreachable(ReplicaTable table, int replicas, int unreachableNode) {
         return new ReplicaPlanner(
                 table.groups(),
-                List.of(1, 2, 3, Math.max(3, unreachableNode)).stream().distinct().toList(),
+                List.of(1, 2, 3, Math.max(3, unreachableNode)).stream()
+                        .distinct()
+                        .toList(),
                 table.drains(),
                 replicas,
                 List.of(unreachableNode),
@@ -273,7 +293,8 @@ class ReplicaPlannerTest {
         }
         table.drain(new Drain(1, ReplicaMove.NO_NODE, false));
         List<Integer> nodes = List.of(1, 2);
-        ReplicaPlanner peerUnreachable = new ReplicaPlanner(table.groups(), nodes, table.drains(), 1, List.of(2), Map.of());
+        ReplicaPlanner peerUnreachable =
+                new ReplicaPlanner(table.groups(), nodes, table.drains(), 1, List.of(2), Map.of());
         assertThat(peerUnreachable.nextAssignments()).isEmpty();
         assertThat(planner(table, 1, 1, 2).nextAssignments()).containsExactly(new Assignment(1, 2, List.of(2)));
     }
@@ -282,7 +303,8 @@ class ReplicaPlannerTest {
     void drainTargetTakesPrecedenceOverOtherFreeNodes() {
         ReplicaTable table = table(1, 1, 2, 3, 4, 5, 6, 7, 8, 9);
         table.drain(new Drain(3, 11, false));
-        List<Assignment> assignments = planner(table, ALL_NODES, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11).nextAssignments();
+        List<Assignment> assignments =
+                planner(table, ALL_NODES, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11).nextAssignments();
         assertThat(assignments).containsExactly(new Assignment(1, 1, List.of(1, 2, 4, 5, 6, 7, 8, 9, 11)));
     }
 }

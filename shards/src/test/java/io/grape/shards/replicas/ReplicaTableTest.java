@@ -27,7 +27,9 @@ class ReplicaTableTest {
         assertThat(table.groups()).extracting(GroupReplicas::homeNodeId).containsExactly(1, 2, 3);
         assertThat(group(2).desiredVoters()).isEqualTo(INITIAL_MEMBERS);
         assertThat(group(2).isReported()).isFalse();
-        assertThat(group(2).isConverged()).as("membership has not been reported").isFalse();
+        assertThat(group(2).isConverged())
+                .as("membership has not been reported")
+                .isFalse();
     }
 
     @Test
@@ -39,8 +41,12 @@ class ReplicaTableTest {
         assertThat(group(1).desiredVoters()).containsExactly(1, 2, 4);
         assertThat(group(1).isPinned()).isTrue();
         assertThat(group(1).isConverged()).isFalse();
-        assertThat(table.assign(1, 7, List.of(4, 2, 1), true)).as("duplicate command").isFalse();
-        assertThat(table.assign(9, 7, INITIAL_MEMBERS, false)).as("no such group").isFalse();
+        assertThat(table.assign(1, 7, List.of(4, 2, 1), true))
+                .as("duplicate command")
+                .isFalse();
+        assertThat(table.assign(9, 7, INITIAL_MEMBERS, false))
+                .as("no such group")
+                .isFalse();
         assertThat(table.assign(1, 7, List.of(), false)).isFalse();
         assertThat(table.assign(1, 7, List.of(1, 1), false)).isFalse();
         assertThat(table.assign(1, 7, List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10), false))
@@ -59,8 +65,12 @@ class ReplicaTableTest {
 
     @Test
     void newGroupServesOnceMembershipConverges() {
-        assertThat(table.create(5, 4, List.of(1, 4))).as("the next group id is 4").isFalse();
-        assertThat(table.create(4, 4, List.of(1, 2))).as("voters exclude the home node").isFalse();
+        assertThat(table.create(5, 4, List.of(1, 4)))
+                .as("the next group id is 4")
+                .isFalse();
+        assertThat(table.create(4, 4, List.of(1, 2)))
+                .as("voters exclude the home node")
+                .isFalse();
         assertThat(table.create(4, 4, List.of(4, 1))).isTrue();
         assertThat(table.create(4, 4, List.of(4, 1))).as("duplicate command").isFalse();
         assertThat(group(4).phase()).isEqualTo(GroupPhase.FORMING);
@@ -100,9 +110,7 @@ class ReplicaTableTest {
         assertThat(table.abandon(1, 7)).as("group is serving").isFalse();
         assertThat(table.abandon(9, 7)).as("no such group").isFalse();
         table.create(4, 4, List.of(4, 1));
-        assertThat(table.abandon(4, 3))
-                .as("stale configuration index")
-                .isFalse();
+        assertThat(table.abandon(4, 3)).as("stale configuration index").isFalse();
         assertThat(table.abandon(4, GroupReplicas.NEVER_REPORTED)).isTrue();
         assertThat(group(4).references(4) || group(4).references(1)).isFalse();
         assertThat(group(4).isConverged()).isTrue();

@@ -37,6 +37,7 @@ class QuotasProperty {
     @Test
     void excessOverCapIsRedistributedByWeight() {
         int[] caps = {10, 100, 100};
-        assertThat(Quotas.apportion(70, new double[] {5, 1, 2}, caps, new int[3])).containsExactly(10, 20, 40);
+        assertThat(Quotas.apportion(70, new double[] {5, 1, 2}, caps, new int[3]))
+                .containsExactly(10, 20, 40);
     }
 }

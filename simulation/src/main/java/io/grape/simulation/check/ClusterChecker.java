@@ -29,7 +29,8 @@ public final class ClusterChecker implements NodeObserver {
      * @param migrations receives the commands of shard migrations
      * @param replicas receives membership and placement entries
      */
-    public ClusterChecker(int groups, ShardTable initialTable, MigrationTracker migrations, ReplicaMoveTracker replicas) {
+    public ClusterChecker(
+            int groups, ShardTable initialTable, MigrationTracker migrations, ReplicaMoveTracker replicas) {
         this.migrations = new MigrationChecker(groups, initialTable);
         this.migrationTracker = migrations;
         this.replicaMoveTracker = replicas;
@@ -65,7 +66,8 @@ public final class ClusterChecker implements NodeObserver {
 
     @Override
     public void onExecuted(int nodeId, int groupId, long index, long clientId, long sequence) {
-        executions.add(nodeId, clientId, sequence, new ExecutedWrites.Execution(groupId, index, migrations.epochsOf(groupId)));
+        executions.add(
+                nodeId, clientId, sequence, new ExecutedWrites.Execution(groupId, index, migrations.epochsOf(groupId)));
     }
 
     @Override
@@ -89,7 +91,9 @@ public final class ClusterChecker implements NodeObserver {
     public LongUnaryOperator acknowledged(int collectionId, int groupId, long clientId, long sequence, long index) {
         groups.get(groupId).acknowledged(clientId, sequence, index);
         ExecutedWrites.Execution execution = executions.get(clientId, sequence);
-        return key -> execution == null ? index : migrations.versionOf(execution.epochs(), collectionId, key, execution.index());
+        return key -> execution == null
+                ? index
+                : migrations.versionOf(execution.epochs(), collectionId, key, execution.index());
     }
 
     /** Maps a group's log index to a position in the point's version order. */

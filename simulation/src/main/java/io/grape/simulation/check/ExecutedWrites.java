@@ -26,7 +26,10 @@ final class ExecutedWrites {
         if (previous != null && (previous.groupId() != execution.groupId() || previous.index() != execution.index())) {
             throw new Violation(
                     Violation.Invariant.EXACTLY_ONCE,
-                    "node " + nodeId + " executed write " + sequence + " of client " + clientId + " at entry " + execution.index() + " of group " + execution.groupId() + ", but it was already executed at entry " + previous.index() + " of group " + previous.groupId());
+                    "node " + nodeId + " executed write " + sequence + " of client " + clientId + " at entry "
+                            + execution.index() + " of group " + execution.groupId()
+                            + ", but it was already executed at entry " + previous.index() + " of group "
+                            + previous.groupId());
         }
     }
 

@@ -53,7 +53,12 @@ final class GroupChecker {
      * @param migrations receives the commands of shard migrations
      * @param replicaMoves receives membership and placement entries
      */
-    GroupChecker(int groupId, EventHash events, ExecutedWrites executions, MigrationTracker migrations, ReplicaMoveTracker replicaMoves) {
+    GroupChecker(
+            int groupId,
+            EventHash events,
+            ExecutedWrites executions,
+            MigrationTracker migrations,
+            ReplicaMoveTracker replicaMoves) {
         this.replicaMoves = replicaMoves;
         this.groupId = groupId;
         this.events = events;
@@ -103,7 +108,9 @@ final class GroupChecker {
         }
         replica.checkedCommit(after.commitIndex());
         if (replica.raft().counters().commitConflicts() != 0) {
-            throw new Violation(STATE_MACHINE_SAFETY, "node " + nodeId + " received an append that conflicts with a committed entry");
+            throw new Violation(
+                    STATE_MACHINE_SAFETY,
+                    "node " + nodeId + " received an append that conflicts with a committed entry");
         }
         checkApplied();
     }
@@ -118,7 +125,9 @@ final class GroupChecker {
             return;
         }
         if (existingLeader != NONE) {
-            throw new Violation(ELECTION_SAFETY, "nodes " + existingLeader + " and " + replica.nodeId() + " are both leaders in term " + term);
+            throw new Violation(
+                    ELECTION_SAFETY,
+                    "nodes " + existingLeader + " and " + replica.nodeId() + " are both leaders in term " + term);
         }
         leaderByTerm.put(term, replica.nodeId());
         elections++;
@@ -130,7 +139,8 @@ final class GroupChecker {
             if (!replica.log().contains(index, committed.term(index))) {
                 throw new Violation(
                         LEADER_COMPLETENESS,
-                        "node " + replica.nodeId() + " is leader in term " + term + " but lacks committed entry " + index + " of term " + committed.term(index));
+                        "node " + replica.nodeId() + " is leader in term " + term + " but lacks committed entry "
+                                + index + " of term " + committed.term(index));
             }
         }
     }
@@ -142,7 +152,9 @@ final class GroupChecker {
             if (committed.term(index) != term || committed.hash(index) != hash) {
                 throw new Violation(
                         STATE_MACHINE_SAFETY,
-                        "node " + replica.nodeId() + " committed entry " + index + " of term " + term + ", but a different entry of term " + committed.term(index) + " is already committed there");
+                        "node " + replica.nodeId() + " committed entry " + index + " of term " + term
+                                + ", but a different entry of term " + committed.term(index)
+                                + " is already committed there");
             }
             return;
         }
@@ -153,7 +165,9 @@ final class GroupChecker {
         if (!isOnMajority(index, term, members) && !isOnPreviousMajority(replica, index, term)) {
             throw new Violation(
                     COMMITTED_IS_DURABLE,
-                    "node " + replica.nodeId() + " committed entry " + index + " of term " + term + ", which is durable only on nodes " + nodesWithEntry(index, term) + "; membership: " + members);
+                    "node " + replica.nodeId() + " committed entry " + index + " of term " + term
+                            + ", which is durable only on nodes " + nodesWithEntry(index, term) + "; membership: "
+                            + members);
         }
     }
 
@@ -190,7 +204,11 @@ final class GroupChecker {
             if (applied.index > committed.lastIndex() || committed.hash(applied.index) != applied.entryHash) {
                 throw new Violation(
                         STATE_MACHINE_SAFETY,
-                        "node " + applied.nodeId + " applied entry " + applied.index + ", " + (applied.index > committed.lastIndex() ? "but the commit index is " + committed.lastIndex() : "which differs from the entry committed in term " + committed.term(applied.index)));
+                        "node " + applied.nodeId + " applied entry " + applied.index + ", "
+                                + (applied.index > committed.lastIndex()
+                                        ? "but the commit index is " + committed.lastIndex()
+                                        : "which differs from the entry committed in term "
+                                                + committed.term(applied.index)));
             }
         }
         appliedInCycle.clear();
@@ -205,7 +223,8 @@ final class GroupChecker {
             events.mix(nodeId, index, entryHash, stateHash, 0);
         } else if (expectedHash != hash) {
             throw new Violation(
-                    STATE_MACHINE_SAFETY, "state of node " + nodeId + " diverged from another replica after entry " + index);
+                    STATE_MACHINE_SAFETY,
+                    "state of node " + nodeId + " diverged from another replica after entry " + index);
         }
     }
 
@@ -224,7 +243,12 @@ final class GroupChecker {
         if (index > committed.lastIndex() || !matches) {
             throw new Violation(
                     ACKNOWLEDGED_IS_COMMITTED,
-                    "client " + clientId + " received an acknowledgement of write " + sequence + " at entry " + index + " of group " + groupId + ", but the commit index is " + committed.lastIndex() + " and the write is " + (execution == null ? "not applied anywhere" : "entry " + execution.index() + " of group " + execution.groupId()));
+                    "client " + clientId + " received an acknowledgement of write " + sequence + " at entry " + index
+                            + " of group " + groupId + ", but the commit index is " + committed.lastIndex()
+                            + " and the write is "
+                            + (execution == null
+                                    ? "not applied anywhere"
+                                    : "entry " + execution.index() + " of group " + execution.groupId()));
         }
     }
 

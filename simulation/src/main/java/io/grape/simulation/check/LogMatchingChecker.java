@@ -22,7 +22,8 @@ final class LogMatchingChecker {
         if (previous != null && !previous.equals(content)) {
             throw new Violation(
                     LOG_MATCHING,
-                    "node " + nodeId + " has a conflicting entry " + index + " of term " + term + ": found " + content + ", previously observed " + previous);
+                    "node " + nodeId + " has a conflicting entry " + index + " of term " + term + ": found " + content
+                            + ", previously observed " + previous);
         }
     }
 }

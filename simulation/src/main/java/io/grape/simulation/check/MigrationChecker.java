@@ -137,7 +137,8 @@ final class MigrationChecker {
         if (writers.size() > 1 || (!writers.isEmpty() && !writers.equals(readers))) {
             throw new Violation(
                     Violation.Invariant.ONE_OWNER,
-                    "shard " + shard + " is writable in groups " + writers + " and readable in groups " + readers + " after entry " + index + " of group " + groupId + ", " + command);
+                    "shard " + shard + " is writable in groups " + writers + " and readable in groups " + readers
+                            + " after entry " + index + " of group " + groupId + ", " + command);
         }
         if (shards.views(shard).destination().verification() == DestinationView.Verification.DIFFERENT) {
             throw violation(command, "has a copy that was reported complete but differs from the sealed source");
@@ -147,7 +148,8 @@ final class MigrationChecker {
             epochs[groupId][shard] = shards.shardEpoch(shard);
         }
         long epoch = epochs[groupId][shard];
-        TreeMap<Long, OwnershipPeriod> periods = ownershipHistory.computeIfAbsent(new GroupShard(groupId, shard), _ -> new TreeMap<>());
+        TreeMap<Long, OwnershipPeriod> periods =
+                ownershipHistory.computeIfAbsent(new GroupShard(groupId, shard), _ -> new TreeMap<>());
         if (ownership.acceptsWrites()) {
             periods.put(index, new OwnershipPeriod(epoch, OwnershipPeriod.WRITABLE));
         }
@@ -187,7 +189,9 @@ final class MigrationChecker {
         long hash = 0;
         for (Collection collection : state.catalog().all()) {
             try (StoreReader reader = collection.store().newReader()) {
-                for (PointReader.IterationResult visit = reader.next(1); visit != PointReader.IterationResult.END; visit = reader.next(1)) {
+                for (PointReader.IterationResult visit = reader.next(1);
+                        visit != PointReader.IterationResult.END;
+                        visit = reader.next(1)) {
                     if (visit == PointReader.IterationResult.POINT
                             && shardOf(collection.id(), reader.idHigh(), reader.idLow()) == shard) {
                         rows++;
@@ -254,7 +258,9 @@ final class MigrationChecker {
             if (ownership.acceptsWrites() != isOwner || !isSettled) {
                 throw new Violation(
                         Violation.Invariant.MIGRATION_SAFETY,
-                        "all migrations have finished and shard " + shard + " is assigned to group " + table.groupOf(shard) + ", but node " + nodeId + " has unexpected state in group " + groupId + ": " + shards.views(shard));
+                        "all migrations have finished and shard " + shard + " is assigned to group "
+                                + table.groupOf(shard) + ", but node " + nodeId + " has unexpected state in group "
+                                + groupId + ": " + shards.views(shard));
             }
         }
         for (Collection collection : state.catalog().all()) {
@@ -264,12 +270,15 @@ final class MigrationChecker {
 
     private void checkRows(int nodeId, int groupId, ShardTable table, Collection collection) {
         try (StoreReader reader = collection.store().newReader()) {
-            for (PointReader.IterationResult visit = reader.next(1); visit != PointReader.IterationResult.END; visit = reader.next(1)) {
+            for (PointReader.IterationResult visit = reader.next(1);
+                    visit != PointReader.IterationResult.END;
+                    visit = reader.next(1)) {
                 int shard = shardOf(collection.id(), reader.idHigh(), reader.idLow());
                 if (visit == PointReader.IterationResult.POINT && table.groupOf(shard) != groupId) {
                     throw new Violation(
                             Violation.Invariant.MIGRATION_SAFETY,
-                            "node " + nodeId + " has a row of shard " + shard + " in group " + groupId + ", but the shard is owned by group " + table.groupOf(shard));
+                            "node " + nodeId + " has a row of shard " + shard + " in group " + groupId
+                                    + ", but the shard is owned by group " + table.groupOf(shard));
                 }
             }
         }

@@ -1,8 +1,8 @@
 package io.grape.simulation.check;
 
-import static io.grape.simulation.check.Violation.Invariant.SYNCED_IS_DURABLE;
 import static io.grape.simulation.check.Violation.Invariant.LEADER_APPEND_ONLY;
 import static io.grape.simulation.check.Violation.Invariant.REPLICA_INVARIANT;
+import static io.grape.simulation.check.Violation.Invariant.SYNCED_IS_DURABLE;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.raft.core.HardState;
@@ -42,7 +42,12 @@ final class ReplicaChecker {
     private long checkedCommit;
     private HardState durableState = HardState.NEW;
 
-    ReplicaChecker(SimNode node, int groupId, LogMatchingChecker contents, MigrationTracker migrations, ReplicaMoveTracker replicaMoves) {
+    ReplicaChecker(
+            SimNode node,
+            int groupId,
+            LogMatchingChecker contents,
+            MigrationTracker migrations,
+            ReplicaMoveTracker replicaMoves) {
         this.migrations = migrations;
         this.replicaMoves = replicaMoves;
         this.node = node;
@@ -92,19 +97,24 @@ final class ReplicaChecker {
     void onStarted() {
         GroupLog recovered = node.log(groupId);
         HardState state = recovered.hardState();
-        for (long index = Math.max(durableLog.firstIndex(), recovered.firstIndex()); index <= durableLog.lastIndex(); index++) {
+        for (long index = Math.max(durableLog.firstIndex(), recovered.firstIndex());
+                index <= durableLog.lastIndex();
+                index++) {
             // A conflicting entry may have been overwritten since the last sync, and that write may have survived.
             boolean isReplaced = !log.contains(index, durableLog.term(index));
             if (recovered.termAt(index) != durableLog.term(index) && !isReplaced) {
                 throw new Violation(
                         SYNCED_IS_DURABLE,
-                        "node " + nodeId() + " restarted without synced entry " + index + " of term " + durableLog.term(index) + "; its last index is " + recovered.lastIndex());
+                        "node " + nodeId() + " restarted without synced entry " + index + " of term "
+                                + durableLog.term(index) + "; its last index is " + recovered.lastIndex());
             }
         }
         boolean isVotePreserved = state.term() > durableState.term()
                 || durableState.votedFor() == RaftGroup.NO_NODE
                 || state.votedFor() == durableState.votedFor();
-        if (state.term() < durableState.term() || !isVotePreserved || recovered.firstIndex() < durableLog.firstIndex()) {
+        if (state.term() < durableState.term()
+                || !isVotePreserved
+                || recovered.firstIndex() < durableLog.firstIndex()) {
             throw new Violation(
                     SYNCED_IS_DURABLE,
                     "node " + nodeId() + " restarted with " + state + " after syncing " + durableState);
@@ -122,7 +132,9 @@ final class ReplicaChecker {
         GroupLog current = node.log(groupId);
         long first = current.firstIndex();
         long last = current.lastIndex();
-        if (last == log.lastIndex() && first == log.firstIndex() && (last < first || current.termAt(last) == log.term(last))) {
+        if (last == log.lastIndex()
+                && first == log.firstIndex()
+                && (last < first || current.termAt(last) == log.term(last))) {
             return;
         }
         long matchIndex = Math.min(last, log.lastIndex());
@@ -144,11 +156,11 @@ final class ReplicaChecker {
     private void checkTruncation(long fromIndex) {
         RaftGroup raft = node.raft(groupId);
         if (before.role() == Role.LEADER && raft.role() == Role.LEADER && before.term() == raft.term()) {
-            throw new Violation(LEADER_APPEND_ONLY, "node " + nodeId() + " truncated entry " + fromIndex + " while leader");
+            throw new Violation(
+                    LEADER_APPEND_ONLY, "node " + nodeId() + " truncated entry " + fromIndex + " while leader");
         }
         if (fromIndex <= before.commitIndex()) {
-            throw new Violation(
-                    REPLICA_INVARIANT, "node " + nodeId() + " truncated committed entry " + fromIndex);
+            throw new Violation(REPLICA_INVARIANT, "node " + nodeId() + " truncated committed entry " + fromIndex);
         }
     }
 
@@ -179,7 +191,8 @@ final class ReplicaChecker {
         long first = isStaged ? Math.min(durableLog.firstIndex(), log.firstIndex()) : log.firstIndex();
         boolean isReplaced = isStaged && log.lastIndex() < log.firstIndex();
         if (!isReplaced) {
-            durableLog.copy(log, Math.max(Math.min(firstChangedIndex, durableLog.lastIndex() + 1), first), writtenIndex);
+            durableLog.copy(
+                    log, Math.max(Math.min(firstChangedIndex, durableLog.lastIndex() + 1), first), writtenIndex);
             durableLog.setBounds(first, writtenIndex);
             firstChangedIndex = writtenIndex + 1;
         }

@@ -1,7 +1,7 @@
 package io.grape.simulation.cli;
 
-import io.grape.simulation.RunStats;
 import io.grape.simulation.RunResult;
+import io.grape.simulation.RunStats;
 import io.grape.simulation.Simulation;
 import io.grape.simulation.SimulationConfig;
 import io.grape.simulation.check.Violation;
@@ -148,7 +148,9 @@ final class SeedRunner {
     private void printSummary(RunStats total) {
         out.printf(
                 Locale.ROOT,
-                "All checks passed: %,d log entries, %,d acknowledged writes, %,d responses, %,d elections, " + "%,d node starts, %,d snapshots installed, %,d migrations committed, " + "%,d migrations aborted, %,d replica moves, %,d step-triggered faults%n",
+                "All checks passed: %,d log entries, %,d acknowledged writes, %,d responses, %,d elections, "
+                        + "%,d node starts, %,d snapshots installed, %,d migrations committed, "
+                        + "%,d migrations aborted, %,d replica moves, %,d step-triggered faults%n",
                 total.committed(),
                 total.acknowledged(),
                 total.operations(),
@@ -217,7 +219,8 @@ final class SeedRunner {
         trace.subList(Math.max(0, trace.size() - TRACE_LINES), trace.size()).forEach(out::println);
         Violation violation = result.violation();
         out.println(violation == null ? "All checks passed" : violation.getMessage());
-        out.println("Seed " + result.seed() + ", event hash " + Long.toHexString(result.eventHash()) + ", " + result.stats().steps() + " steps");
+        out.println("Seed " + result.seed() + ", event hash " + Long.toHexString(result.eventHash()) + ", "
+                + result.stats().steps() + " steps");
         out.flush();
     }
 }

@@ -23,10 +23,15 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Simulates a cluster under seeded faults and checks invariants after every step.",
-            "Network, disks and clocks are virtual. On a violation, prints the seed, a minimized " + "fault script and the most recent events, and exits with code 1."
+            "Network, disks and clocks are virtual. On a violation, prints the seed, a minimized "
+                    + "fault script and the most recent events, and exits with code 1."
         })
 final class SimulateCommand implements Callable<Integer> {
-    @Option(names = "--seeds", paramLabel = "N", defaultValue = "100", description = "Number of seeds to run (default: 100)")
+    @Option(
+            names = "--seeds",
+            paramLabel = "N",
+            defaultValue = "100",
+            description = "Number of seeds to run (default: 100)")
     private int seeds;
 
     @Option(
@@ -39,10 +44,17 @@ final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--seed", paramLabel = "SEED", description = "Run a single seed and print its event trace")
     private @Nullable Long seed;
 
-    @Option(names = "--script", paramLabel = "FILE", description = "Fault script to use with --seed instead of the generated one")
+    @Option(
+            names = "--script",
+            paramLabel = "FILE",
+            description = "Fault script to use with --seed instead of the generated one")
     private @Nullable Path script;
 
-    @Option(names = "--nodes", paramLabel = "N", defaultValue = "3", description = "Initial number of nodes (default: 3)")
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            defaultValue = "3",
+            description = "Initial number of nodes (default: 3)")
     private int nodes;
 
     @Option(
@@ -84,7 +96,8 @@ final class SimulateCommand implements Callable<Integer> {
             names = "--replicas",
             paramLabel = "N",
             defaultValue = "" + PlacementConfig.FIXED_MEMBERS,
-            description = "Replicas per group, or 0 for one on every node; enables automatic placement" + " (default: -1, only the fault script changes membership)")
+            description = "Replicas per group, or 0 for one on every node; enables automatic placement"
+                    + " (default: -1, only the fault script changes membership)")
     private int replicas;
 
     @Option(
@@ -103,14 +116,14 @@ final class SimulateCommand implements Callable<Integer> {
 
     @Option(
             names = "--each-step",
-            description =
-                    "Instead of random faults, cut power in a separate run for each step, phase and victim" + " of a replica move and a shard migration; requires --replicas")
+            description = "Instead of random faults, cut power in a separate run for each step, phase and victim"
+                    + " of a replica move and a shard migration; requires --replicas")
     private boolean eachStep;
 
     @Option(
             names = "--crash-each-step",
-            description =
-                    "Instead of random faults, cut power to each victim at each step of a replica move and a" + " shard migration in a single run; fails if a step is not reached; requires --replicas")
+            description = "Instead of random faults, cut power to each victim at each step of a replica move and a"
+                    + " shard migration in a single run; fails if a step is not reached; requires --replicas")
     private boolean crashEachStep;
 
     @Option(names = "--clients", paramLabel = "N", defaultValue = "3", description = "Number of clients (default: 3)")
@@ -161,7 +174,8 @@ final class SimulateCommand implements Callable<Integer> {
         boolean hasFreeNode = replicas > 0 && replicas < Math.min(nodes, nodes + joins - leaves);
         if (groups < 2 || !hasFreeNode) {
             throw new picocli.CommandLine.ParameterException(
-                    spec.commandLine(), "--crash-each-step requires at least 2 --groups, and --replicas above 0 and below the node count");
+                    spec.commandLine(),
+                    "--crash-each-step requires at least 2 --groups, and --replicas above 0 and below the node count");
         }
         if (seed == null) {
             return runner.sweepCrashPoints(firstSeed, seeds);
@@ -176,8 +190,7 @@ final class SimulateCommand implements Callable<Integer> {
             PlacementConfig placement = new PlacementConfig(joins, leaves, replicas, replicaMoves, transientNodes);
             return new SimulationConfig(nodes, groups, shards, migrations, clients, faultDurationMs, defect, placement);
         } catch (IllegalArgumentException e) {
-            throw new picocli.CommandLine.ParameterException(
-                    spec.commandLine(), String.valueOf(e.getMessage()), e);
+            throw new picocli.CommandLine.ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -185,8 +198,7 @@ final class SimulateCommand implements Callable<Integer> {
         try {
             return FaultScript.parse(Files.readString(file));
         } catch (IllegalArgumentException e) {
-            throw new picocli.CommandLine.ParameterException(
-                    spec.commandLine(), file + ": " + e.getMessage(), e);
+            throw new picocli.CommandLine.ParameterException(spec.commandLine(), file + ": " + e.getMessage(), e);
         }
     }
 }

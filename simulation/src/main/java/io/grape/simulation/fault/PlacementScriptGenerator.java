@@ -31,7 +31,14 @@ public final class PlacementScriptGenerator {
      * @param durationMs duration of the fault injection phase
      */
     public record Params(
-            int initialMembers, int joins, int leaves, int moves, int transientNodes, int groups, int steps, int durationMs) {}
+            int initialMembers,
+            int joins,
+            int leaves,
+            int moves,
+            int transientNodes,
+            int groups,
+            int steps,
+            int durationMs) {}
 
     /** Creates a generator that takes all random choices from {@code random}. */
     public PlacementScriptGenerator(SplittableRandom random, Params params) {
@@ -52,7 +59,8 @@ public final class PlacementScriptGenerator {
         for (int i = 0; i < params.moves(); i++) {
             int from = random.nextBoolean() ? Fault.MoveReplica.LEADER : Fault.MoveReplica.FOLLOWER;
             int group = 1 + random.nextInt(params.groups());
-            addWithCrashes(faults, randomTimeMs(10, 90), new Fault.MoveReplica(group, from, Fault.MoveReplica.ANY_NODE));
+            addWithCrashes(
+                    faults, randomTimeMs(10, 90), new Fault.MoveReplica(group, from, Fault.MoveReplica.ANY_NODE));
         }
         for (int i = 0; i < params.transientNodes(); i++) {
             Fault.Join join = new Fault.Join(params.initialMembers() + params.joins() - 1 - i);

@@ -161,13 +161,17 @@ public final class ScriptGenerator {
 
     private void addPauses() {
         for (int i = randomCount(5); i > 0; i--) {
-            add(randomTimeMs(), new Fault.Pause(randomNode(), chance(70) ? randomBetween(1, 120) : randomBetween(120, 1_000)));
+            add(
+                    randomTimeMs(),
+                    new Fault.Pause(randomNode(), chance(70) ? randomBetween(1, 120) : randomBetween(120, 1_000)));
         }
     }
 
     private void addClockFaults() {
         for (int i = randomCount(4); i > 0; i--) {
-            add(randomTimeMs(), new Fault.ClockJump(randomNode(), chance(70) ? randomBetween(1, 200) : randomBetween(200, 5_000)));
+            add(
+                    randomTimeMs(),
+                    new Fault.ClockJump(randomNode(), chance(70) ? randomBetween(1, 200) : randomBetween(200, 5_000)));
             add(randomTimeMs(), new Fault.ClockDrift(randomNode(), randomBetween(-50_000, 50_000)));
         }
     }

@@ -31,7 +31,9 @@ public final class ScriptMinimizer {
             boolean isSmaller = false;
             for (int from = 0; from < remaining.size() && remainingRuns > 0; ) {
                 List<TimedFault> candidate = new ArrayList<>(remaining);
-                candidate.subList(from, Math.min(remaining.size(), from + chunkSize)).clear();
+                candidate
+                        .subList(from, Math.min(remaining.size(), from + chunkSize))
+                        .clear();
                 if (stillFails(candidate)) {
                     remaining = candidate;
                     isSmaller = true;

@@ -28,7 +28,8 @@ public final class StepScriptGenerator {
      * @param migrations number of migrations per script
      * @param migrationSteps number of steps in a migration
      */
-    public StepScriptGenerator(PlacementScriptGenerator.Params params, List<Integer> shards, int migrations, int migrationSteps) {
+    public StepScriptGenerator(
+            PlacementScriptGenerator.Params params, List<Integer> shards, int migrations, int migrationSteps) {
         this.params = params;
         this.shards = List.copyOf(shards);
         this.migrations = migrations;
@@ -46,7 +47,8 @@ public final class StepScriptGenerator {
             }
             for (int step = 0; step < (migrations > 0 ? migrationSteps : 0); step++) {
                 for (int victim = AtStep.SOURCE_LEADER; victim <= AtStep.ALL_NODES; victim++) {
-                    scripts.add(scriptFor(new AtStep(step, applied, AtStep.CRASH, victim, 1, DOWNTIME_MS), scripts.size()));
+                    scripts.add(
+                            scriptFor(new AtStep(step, applied, AtStep.CRASH, victim, 1, DOWNTIME_MS), scripts.size()));
                 }
             }
         }
@@ -60,7 +62,8 @@ public final class StepScriptGenerator {
             faults.add(new TimedFault(START_MS + windowMs / 10, new Fault.Join(params.initialMembers() + i)));
         }
         for (int i = 0; i < params.leaves(); i++) {
-            faults.add(new TimedFault(START_MS + windowMs / 2, new Fault.Leave((scriptIndex + i) % params.initialMembers())));
+            faults.add(new TimedFault(
+                    START_MS + windowMs / 2, new Fault.Leave((scriptIndex + i) % params.initialMembers())));
         }
         for (int i = 0; i < params.moves(); i++) {
             int from = i % 2 == 0 ? MoveReplica.LEADER : MoveReplica.FOLLOWER;

@@ -85,7 +85,8 @@ final class Counterexample {
             case Outcome.Missing _ -> write instanceof Call.Delete;
             case Outcome.Found found -> write instanceof Call.Upsert upsert && mayHaveRead(found, operation, upsert);
             case Outcome.Written written ->
-                isConditional(other) || (other.call() instanceof Call.Delete && written.changed() != Outcome.NOT_REPORTED);
+                isConditional(other)
+                        || (other.call() instanceof Call.Delete && written.changed() != Outcome.NOT_REPORTED);
             default -> isConditional(other);
         };
     }

@@ -32,7 +32,8 @@ final class PointModel {
             case Call.Upsert upsert -> write(state, operation, upsert, version);
             case Call.Delete delete -> write(state, operation, delete, version);
             case Call.Read _ -> read(state, operation.outcome());
-            case Call.ReadAt read -> isBelowMinPosition(read, operation.outcome()) ? null : read(state, operation.outcome());
+            case Call.ReadAt read ->
+                isBelowMinPosition(read, operation.outcome()) ? null : read(state, operation.outcome());
         };
     }
 
@@ -76,7 +77,8 @@ final class PointModel {
 
     private static @Nullable PointState mismatch(PointState state, Call.Write write, Outcome.Mismatch mismatch) {
         boolean isVersionKnown = mismatch.currentVersion() != Outcome.NOT_REPORTED;
-        if (state.satisfies(write.expectedVersion()) || (isVersionKnown && mismatch.currentVersion() != state.version())) {
+        if (state.satisfies(write.expectedVersion())
+                || (isVersionKnown && mismatch.currentVersion() != state.version())) {
             return null;
         }
         return state.markObserved();
@@ -99,7 +101,9 @@ final class PointModel {
         if (position == Outcome.NOT_REPORTED) {
             return state.markObserved();
         }
-        return exactPositions && state.floor() > position ? null : state.markObserved().withFloorAtLeast(position);
+        return exactPositions && state.floor() > position
+                ? null
+                : state.markObserved().withFloorAtLeast(position);
     }
 
     private static boolean isBelowMinPosition(Call.ReadAt read, Outcome outcome) {

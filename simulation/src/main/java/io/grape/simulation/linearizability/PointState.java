@@ -40,7 +40,10 @@ record PointState(long version, long value, long floor, boolean unobserved) {
      * result.
      */
     boolean subsumes(PointState other) {
-        return version == other.version && value == other.value && floor <= other.floor && (!unobserved || other.unobserved);
+        return version == other.version
+                && value == other.value
+                && floor <= other.floor
+                && (!unobserved || other.unobserved);
     }
 
     @Override

@@ -63,16 +63,25 @@ public record LoggedMigrationCommand(MigrationStage step, int shard, long migrat
     private static LoggedMigrationCommand decodeOne(DirectBuffer frame, int position, MessageHeaderDecoder header) {
         return switch (templateOf(frame, position)) {
             case MigrationCommandDecoder.TEMPLATE_ID -> {
-                MigrationCommandDecoder decoder = new MigrationCommandDecoder().wrapAndApplyHeader(frame, position, header);
-                yield new LoggedMigrationCommand(stepOf(decoder), decoder.shard(), decoder.migrationId(), decoder.source(), decoder.destination());
+                MigrationCommandDecoder decoder =
+                        new MigrationCommandDecoder().wrapAndApplyHeader(frame, position, header);
+                yield new LoggedMigrationCommand(
+                        stepOf(decoder),
+                        decoder.shard(),
+                        decoder.migrationId(),
+                        decoder.source(),
+                        decoder.destination());
             }
             case GroupMigrationCommandDecoder.TEMPLATE_ID -> {
-                GroupMigrationCommandDecoder decoder = new GroupMigrationCommandDecoder().wrapAndApplyHeader(frame, position, header);
-                yield new LoggedMigrationCommand(stepOf(decoder), decoder.shard(), decoder.migrationId(), NO_GROUP, NO_GROUP);
+                GroupMigrationCommandDecoder decoder =
+                        new GroupMigrationCommandDecoder().wrapAndApplyHeader(frame, position, header);
+                yield new LoggedMigrationCommand(
+                        stepOf(decoder), decoder.shard(), decoder.migrationId(), NO_GROUP, NO_GROUP);
             }
             default -> {
                 ImportChunkDecoder decoder = new ImportChunkDecoder().wrapAndApplyHeader(frame, position, header);
-                yield new LoggedMigrationCommand(MigrationStage.COPY, decoder.shard(), decoder.migrationId(), NO_GROUP, NO_GROUP);
+                yield new LoggedMigrationCommand(
+                        MigrationStage.COPY, decoder.shard(), decoder.migrationId(), NO_GROUP, NO_GROUP);
             }
         };
     }
@@ -104,7 +113,8 @@ public record LoggedMigrationCommand(MigrationStage step, int shard, long migrat
     }
 
     /** Encodes a migration command for a data group. */
-    public static byte[] encodeDataGroupCommand(GroupMigrationAction action, int shard, long migrationId, int otherGroup, long shardEpoch) {
+    public static byte[] encodeDataGroupCommand(
+            GroupMigrationAction action, int shard, long migrationId, int otherGroup, long shardEpoch) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
         GroupMigrationCommandEncoder command = new GroupMigrationCommandEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -123,7 +133,8 @@ public record LoggedMigrationCommand(MigrationStage step, int shard, long migrat
     }
 
     /** Encodes a migration command for the metadata group. */
-    public static byte[] encodeMetadataCommand(MigrationAction action, int shard, long migrationId, int source, int destination) {
+    public static byte[] encodeMetadataCommand(
+            MigrationAction action, int shard, long migrationId, int source, int destination) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(64);
         MigrationCommandEncoder command = new MigrationCommandEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())

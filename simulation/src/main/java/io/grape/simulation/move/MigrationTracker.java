@@ -73,7 +73,8 @@ public final class MigrationTracker {
     private boolean observe(int nodeId, int groupId, LoggedMigrationCommand command, boolean isApplied) {
         MigrationKey key = new MigrationKey(command.shard(), command.migrationId());
         if (command.step() == MigrationStage.START) {
-            participantsByMigration.putIfAbsent(key, new Participants(command.source(), command.destination(), new MutableBoolean(false)));
+            participantsByMigration.putIfAbsent(
+                    key, new Participants(command.source(), command.destination(), new MutableBoolean(false)));
         }
         Participants participants = participantsByMigration.get(key);
         if (participants == null) {
@@ -100,7 +101,8 @@ public final class MigrationTracker {
     private static MigrationStage refineStep(MigrationStage decodedStep, int groupId, Participants participants) {
         return switch (decodedStep) {
             case COPY -> participants.isSealed().get() ? MigrationStage.LAST_COPY : MigrationStage.COPY;
-            case CLEAN_SOURCE -> groupId == participants.source() ? MigrationStage.CLEAN_SOURCE : MigrationStage.CLEAN_DESTINATION;
+            case CLEAN_SOURCE ->
+                groupId == participants.source() ? MigrationStage.CLEAN_SOURCE : MigrationStage.CLEAN_DESTINATION;
             default -> decodedStep;
         };
     }

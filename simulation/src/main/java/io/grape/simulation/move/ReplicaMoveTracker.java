@@ -111,7 +111,11 @@ public final class ReplicaMoveTracker {
         }
         boolean isBootstrap = incomingVoters.size() == 1 && members.learnerCount() == 0 && entry.index() == 1;
         if (isBootstrap) {
-            observe(entry.nodeId(), placeholderMove(groupId, incomingVoters.getFirst()), ReplicaStage.BOOTSTRAP, isApplied);
+            observe(
+                    entry.nodeId(),
+                    placeholderMove(groupId, incomingVoters.getFirst()),
+                    ReplicaStage.BOOTSTRAP,
+                    isApplied);
         }
         Move move = moves.get(groupId);
         if (move == null || entry.index() <= move.configurationIndex()) {
@@ -154,7 +158,8 @@ public final class ReplicaMoveTracker {
             }
             case DRAIN ->
                 observe(nodeId, new Move(0, 0, 0, command.nodeId(), command.toNodeId()), ReplicaStage.DRAIN, isApplied);
-            case CREATE_GROUP -> observe(nodeId, placeholderMove(groupId, command.nodeId()), ReplicaStage.CREATE, isApplied);
+            case CREATE_GROUP ->
+                observe(nodeId, placeholderMove(groupId, command.nodeId()), ReplicaStage.CREATE, isApplied);
             case RETIRE_GROUP -> observe(nodeId, placeholderMove(groupId, NO_NODE), ReplicaStage.RETIRE, isApplied);
             case PARK_GROUP -> observe(nodeId, placeholderMove(groupId, NO_NODE), ReplicaStage.PARK, isApplied);
             default -> {}
@@ -165,8 +170,12 @@ public final class ReplicaMoveTracker {
     private void onAssignment(ReplicaEntry entry, int groupId, List<Integer> targetNodes, boolean isApplied) {
         Voters current = currentVoters(groupId);
         Move last = moves.get(groupId);
-        Move next =
-                new Move(entry.index(), current.index(), groupId, firstNotIn(current.nodes(), targetNodes), firstNotIn(targetNodes, current.nodes()));
+        Move next = new Move(
+                entry.index(),
+                current.index(),
+                groupId,
+                firstNotIn(current.nodes(), targetNodes),
+                firstNotIn(targetNodes, current.nodes()));
         boolean isNewer = last == null || entry.index() > last.assignmentIndex();
         boolean isSame = last != null && last.from() == next.from() && last.to() == next.to();
         if (!isApplied && isNewer && !isSame) {

@@ -49,7 +49,8 @@ final class CheckedApplier implements EntryApplier, Replies {
      * @param observer notified of each applied entry and executed write
      */
     @SuppressWarnings("NullAway.Init") // state is set later to break a circular dependency
-    CheckedApplier(int nodeId, int groupId, Replies replies, NodeObserver observer, Defect defect, ChunkLoss chunkLoss) {
+    CheckedApplier(
+            int nodeId, int groupId, Replies replies, NodeObserver observer, Defect defect, ChunkLoss chunkLoss) {
         this.nodeId = nodeId;
         this.groupId = groupId;
         this.replies = replies;
@@ -83,9 +84,11 @@ final class CheckedApplier implements EntryApplier, Replies {
             state.apply(index, entryType, payload, offset, length);
         }
         if (!state.sample(sample)) {
-            throw new IllegalStateException("cannot sample the state of node " + nodeId + ": entry " + index + " is still being applied");
+            throw new IllegalStateException(
+                    "cannot sample the state of node " + nodeId + ": entry " + index + " is still being applied");
         }
-        if (entryType == EntryType.COMMAND.value() && LoggedMigrationCommand.isMigrationTemplate(LoggedMigrationCommand.templateOf(payload, offset))) {
+        if (entryType == EntryType.COMMAND.value()
+                && LoggedMigrationCommand.isMigrationTemplate(LoggedMigrationCommand.templateOf(payload, offset))) {
             observer.onMigrationCommand(nodeId, groupId, index, payload, offset, length, state);
         }
         if (ReplicaMoveTracker.isPlacementEntry(entryType, payload, offset)) {

@@ -172,7 +172,8 @@ final class MemoryStore implements CollectionStore {
             Comparator<Hit> nearestFirst = metric == Metric.EUCLIDEAN
                     ? Comparator.comparingDouble(Hit::score)
                     : Comparator.comparingDouble(hit -> -hit.score);
-            candidates.sort(nearestFirst.thenComparing(hit -> hit.key.high, Long::compareUnsigned)
+            candidates.sort(nearestFirst
+                    .thenComparing(hit -> hit.key.high, Long::compareUnsigned)
                     .thenComparing(hit -> hit.key.low, Long::compareUnsigned));
             scanned = candidates.size();
             hits = candidates.subList(0, Math.min(k, candidates.size()));
@@ -265,7 +266,9 @@ final class MemoryStore implements CollectionStore {
                 return PointReader.IterationResult.END;
             }
             currentKey = iterator.next().getKey();
-            return get(currentKey.high, currentKey.low) ? PointReader.IterationResult.POINT : PointReader.IterationResult.PAUSE;
+            return get(currentKey.high, currentKey.low)
+                    ? PointReader.IterationResult.POINT
+                    : PointReader.IterationResult.PAUSE;
         }
 
         @Override

@@ -54,27 +54,40 @@ final class MigrationBugInjector implements PeriodicTask {
                         || migration.state() == MigrationRecord.State.COMMITTED;
                 boolean isSealed = views(source, shard).source().ownership().sealedFor() == id;
                 yield isReady && isSealed && isLeader(source)
-                        ? propose(source, LoggedMigrationCommand.encodeDataGroupCommand(GroupMigrationAction.CLEAN, shard, id, destination, 0))
+                        ? propose(
+                                source,
+                                LoggedMigrationCommand.encodeDataGroupCommand(
+                                        GroupMigrationAction.CLEAN, shard, id, destination, 0))
                         : 0;
             }
             case READY_TOO_EARLY -> {
                 boolean isExporting = views(source, shard).source().ownership().exporting() == id;
-                yield isExporting && migration.state() == MigrationRecord.State.STARTED && isLeader(HostedGroups.METADATA)
+                yield isExporting
+                                && migration.state() == MigrationRecord.State.STARTED
+                                && isLeader(HostedGroups.METADATA)
                         ? propose(
                                 HostedGroups.METADATA,
-                                LoggedMigrationCommand.encodeMetadataCommand(MigrationAction.READY, shard, id, source, destination))
+                                LoggedMigrationCommand.encodeMetadataCommand(
+                                        MigrationAction.READY, shard, id, source, destination))
                         : 0;
             }
             case OWNS_BEFORE_COMMIT -> {
                 boolean isCopied = views(destination, shard).destination().rounds() > 0;
                 yield isCopied && !migration.isClosed() && isLeader(destination)
-                        ? propose(destination, LoggedMigrationCommand.encodeDataGroupCommand(GroupMigrationAction.OWN, shard, id, source, nextEpoch))
+                        ? propose(
+                                destination,
+                                LoggedMigrationCommand.encodeDataGroupCommand(
+                                        GroupMigrationAction.OWN, shard, id, source, nextEpoch))
                         : 0;
             }
             case OPENS_TOO_EARLY -> {
-                boolean isOwned = views(destination, shard).destination().ownership().sealedFor() == id;
+                boolean isOwned =
+                        views(destination, shard).destination().ownership().sealedFor() == id;
                 yield isOwned && isLeader(destination)
-                        ? propose(destination, LoggedMigrationCommand.encodeDataGroupCommand(GroupMigrationAction.OPEN, shard, id, source, nextEpoch - 1))
+                        ? propose(
+                                destination,
+                                LoggedMigrationCommand.encodeDataGroupCommand(
+                                        GroupMigrationAction.OPEN, shard, id, source, nextEpoch - 1))
                         : 0;
             }
             default -> 0;

@@ -28,7 +28,8 @@ public interface NodeObserver {
      * @param frame the encoded command
      * @param state the group's state machine after the command
      */
-    void onMigrationCommand(int nodeId, int groupId, long index, DirectBuffer frame, int offset, int length, StateMachine state);
+    void onMigrationCommand(
+            int nodeId, int groupId, long index, DirectBuffer frame, int offset, int length, StateMachine state);
 
     /** Called after a node applies a Raft configuration or a placement command. */
     void onPlacementEntry(ReplicaMoveTracker.ReplicaEntry entry);

@@ -4,10 +4,10 @@ import com.lmax.disruptor.Sequence;
 import io.grape.cluster.Proposer;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataMembershipReconciler;
-import io.grape.cluster.placement.StorageIdentityCheck;
 import io.grape.cluster.placement.MetadataProposer;
 import io.grape.cluster.placement.PlacementController;
 import io.grape.cluster.placement.ReplicaReconciler;
+import io.grape.cluster.placement.StorageIdentityCheck;
 import io.grape.codecs.FaultException;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.raft.core.NodeIncarnation;
@@ -15,9 +15,9 @@ import io.grape.raft.core.RaftConfig;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.identity.Incarnation;
 import io.grape.raft.core.membership.Membership;
-import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
+import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.pipeline.ApplyAgent;
 import io.grape.raft.pipeline.ConsensusAgent;
 import io.grape.raft.pipeline.GroupSlot;
@@ -109,21 +109,23 @@ final class NodeProcess {
         initialTable = settings.initialTable();
         router = new ShardRouter(initialTable);
         clock = environment.clock();
-        JournalSyncAgent syncAgent = new JournalSyncAgent(journal, environment.clock()::nanoTime, new RethrowingListener());
+        JournalSyncAgent syncAgent =
+                new JournalSyncAgent(journal, environment.clock()::nanoTime, new RethrowingListener());
         boolean reportsSyncEarly = settings.defect() == Defect.SYNC_REPORTED_EARLY;
         journalSync = new SimJournalSync(
                 journal, syncAgent, random.split(), () -> environment.observer().onSynced(nodeId));
         LongSupplier durable = reportsSyncEarly ? journal::writtenPosition : journalSync::visiblePosition;
         SessionRegistry registry = new SessionRegistry();
-        NodeIncarnation nodeIncarnation =
-                new NodeIncarnation(nodeId + 1L, Incarnation.of(incarnation, random.nextInt()), BootstrapPolicy.ALL_MEMBERS, false);
+        NodeIncarnation nodeIncarnation = new NodeIncarnation(
+                nodeId + 1L, Incarnation.of(incarnation, random.nextInt()), BootstrapPolicy.ALL_MEMBERS, false);
         for (int groupId = 0; groupId <= settings.maxGroups(); groupId++) {
             groups.add(createGroup(environment, groupId, registry, nodeIncarnation, random));
         }
         ring = new InboundRing(settings.ringSlots(), settings.ringBytes());
         OneToOneRingBuffer queries = new OneToOneRingBuffer(new UnsafeBuffer(
                 ByteBuffer.allocateDirect(NodeSettings.QUERY_BYTES + RingBufferDescriptor.TRAILER_LENGTH)));
-        PipelinePorts ports = new PipelinePorts(streams, new RequestReplies(replies(registry), queries), environment.clock());
+        PipelinePorts ports =
+                new PipelinePorts(streams, new RequestReplies(replies(registry), queries), environment.clock());
         GroupTable table = GroupTable.of(
                 journal,
                 groups.stream().map(SimGroup::raft).toList(),
@@ -146,7 +148,11 @@ final class NodeProcess {
     }
 
     private SimGroup createGroup(
-            Environment environment, int groupId, SessionRegistry registry, NodeIncarnation nodeIncarnation, SplittableRandom random) {
+            Environment environment,
+            int groupId,
+            SessionRegistry registry,
+            NodeIncarnation nodeIncarnation,
+            SplittableRandom random) {
         NodeSettings settings = environment.settings();
         SimSnapshotStore snapshots = environment.snapshots().get(groupId);
         GroupLog log = journal.group(groupId);
@@ -175,7 +181,8 @@ final class NodeProcess {
                 NodeSettings.LIMITS.maxCollections(),
                 isMetadata
                         ? new ClusterState(router, settings.defect().guards())
-                        : new OwnedShards(groupId, initialTable, settings.defect().guards()));
+                        : new OwnedShards(
+                                groupId, initialTable, settings.defect().guards()));
         applier.state(state);
         SimSnapshotStore.Snapshot newest = snapshots.latest();
         if (newest != null) {
@@ -189,11 +196,18 @@ final class NodeProcess {
         SimSnapshotStore snapshots = environment.snapshots().get(slot);
         SimSnapshotStore.Snapshot newest = snapshots.latest();
         Membership initialMembership = newest == null
-                ? Membership.ofVoters(
-                        environment.settings().initialVoters(group.raft().config().groupId()))
+                ? Membership.ofVoters(environment
+                        .settings()
+                        .initialVoters(group.raft().config().groupId()))
                 : newest.membership();
         SimSnapshotter snapshotter = new SimSnapshotter(
-                journal, group.log(), group.raft(), group.state(), snapshots, group.applied(), group.applier(),
+                journal,
+                group.log(),
+                group.raft(),
+                group.state(),
+                snapshots,
+                group.applied(),
+                group.applier(),
                 initialMembership,
                 random.split());
         snapshots.begin(snapshotter::onInstalled);
@@ -237,7 +251,8 @@ final class NodeProcess {
         return new ReplyPublisher(registry, HostedGroups.METADATA);
     }
 
-    private Agent createInboundAgent(Environment environment, SessionRegistry registry, HostedGroups hosted, long firstSessionId) {
+    private Agent createInboundAgent(
+            Environment environment, SessionRegistry registry, HostedGroups hosted, long firstSessionId) {
         NodeSettings settings = environment.settings();
         Defect defect = settings.defect();
         boolean hasIngressDefect = defect == Defect.STALE_READS || defect == Defect.REPLY_BEFORE_COMMIT;

@@ -21,13 +21,16 @@ public record PlacementConfig(int joins, int leaves, int replicas, int moves, in
     /** Validates the parameters. */
     public PlacementConfig {
         if (joins < 0 || leaves < 0 || moves < 0 || replicas < FIXED_MEMBERS || replicas > 9) {
-            throw new IllegalArgumentException("counts must not be negative and replicas must be -1 to 9: joins=" + joins + " leaves=" + leaves + " moves=" + moves + " replicas=" + replicas);
+            throw new IllegalArgumentException("counts must not be negative and replicas must be -1 to 9: joins="
+                    + joins + " leaves=" + leaves + " moves=" + moves + " replicas=" + replicas);
         }
         if (transientNodes < 0 || transientNodes > joins) {
-            throw new IllegalArgumentException("transient nodes must be between 0 and the number of joins (" + joins + "): " + transientNodes);
+            throw new IllegalArgumentException(
+                    "transient nodes must be between 0 and the number of joins (" + joins + "): " + transientNodes);
         }
         if (replicas == FIXED_MEMBERS && (joins > 0 || leaves > 0 || moves > 0)) {
-            throw new IllegalArgumentException("joins, leaves and replica moves require a replica count; set --replicas");
+            throw new IllegalArgumentException(
+                    "joins, leaves and replica moves require a replica count; set --replicas");
         }
     }
 

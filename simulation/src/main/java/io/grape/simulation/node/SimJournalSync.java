@@ -1,7 +1,7 @@
 package io.grape.simulation.node;
 
-import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.journal.Journal;
+import io.grape.raft.journal.JournalSyncAgent;
 import java.util.SplittableRandom;
 
 /**

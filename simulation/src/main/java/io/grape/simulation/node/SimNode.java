@@ -156,7 +156,8 @@ public final class SimNode {
             if (termination.getCause() instanceof FaultException fault) {
                 return fault;
             }
-            throw new IllegalStateException("agent on node " + nodeId + " terminated: " + termination.getCause(), termination);
+            throw new IllegalStateException(
+                    "agent on node " + nodeId + " terminated: " + termination.getCause(), termination);
         } catch (Exception failure) {
             throw new IllegalStateException("node " + nodeId + " threw " + failure, failure);
         }

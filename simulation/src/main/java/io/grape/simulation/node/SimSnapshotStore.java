@@ -121,7 +121,8 @@ final class SimSnapshotStore implements SnapshotStore {
     public void install(long index, long term, Membership membership) {
         Installer current = installer;
         if (current == null || index != incomingIndex || receivedBytes != incomingLength) {
-            throw new IllegalStateException("snapshot " + index + " is incomplete: received " + receivedBytes + " of " + incomingLength + " bytes");
+            throw new IllegalStateException("snapshot " + index + " is incomplete: received " + receivedBytes + " of "
+                    + incomingLength + " bytes");
         }
         byte[] bytes = new byte[(int) incomingLength];
         new UnsafeBuffer(incoming.byteArray()).getBytes(0, bytes);

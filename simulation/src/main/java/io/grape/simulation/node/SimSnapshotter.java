@@ -48,7 +48,9 @@ final class SimSnapshotter implements EntryApplier {
             StateMachine stateMachine,
             SimSnapshotStore snapshots,
             Sequence applied,
-            EntryApplier delegate, Membership initialMembership, SplittableRandom random) {
+            EntryApplier delegate,
+            Membership initialMembership,
+            SplittableRandom random) {
         this.journal = journal;
         this.log = log;
         this.raft = raft;
@@ -91,7 +93,8 @@ final class SimSnapshotter implements EntryApplier {
         maintenance.doWork();
         long index = applied.get();
         if (index >= nextSnapshotIndex && raft.streamedSnapshotIndex(nowNs) == Long.MAX_VALUE) {
-            snapshots.add(new SimSnapshotStore.Snapshot(index, log.termAt(index), members, SimSnapshotCodec.save(stateMachine)));
+            snapshots.add(new SimSnapshotStore.Snapshot(
+                    index, log.termAt(index), members, SimSnapshotCodec.save(stateMachine)));
             nextSnapshotIndex = index + randomInterval();
         }
         long compactTo = snapshots.index() - TRAILING_ENTRIES;

@@ -43,7 +43,8 @@ final class PendingOperation implements ReplyHandler {
 
     private final Map<Integer, Long> indexByGroup = new HashMap<>();
 
-    PendingOperation(SimClient client, HistoryRecorder history, NanoClock clock, Kind kind, long[] keys, int[] operationIds) {
+    PendingOperation(
+            SimClient client, HistoryRecorder history, NanoClock clock, Kind kind, long[] keys, int[] operationIds) {
         this(client, history, clock, kind, keys, operationIds, new int[0]);
     }
 

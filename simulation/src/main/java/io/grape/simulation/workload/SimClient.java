@@ -261,7 +261,13 @@ public final class SimClient {
         }
         boolean isLinearizable = consistency == Consistency.LINEARIZABLE;
         PendingOperation operation = new PendingOperation(
-                this, history, globalClock, PendingOperation.Kind.READ, keys, operationIds, isLinearizable ? new int[0] : groups);
+                this,
+                history,
+                globalClock,
+                PendingOperation.Kind.READ,
+                keys,
+                operationIds,
+                isLinearizable ? new int[0] : groups);
         SearchGather gather = new SearchGather(operation, table, parts.length, KEYS * 2, true, isLinearizable);
         inFlight++;
         for (int part = 0; part < parts.length; part++) {

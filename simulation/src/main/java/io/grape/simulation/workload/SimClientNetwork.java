@@ -36,7 +36,8 @@ final class SimClientNetwork implements ClientNetwork {
         Operation operation = Operation.of(header.wrap(buffer, offset).templateId());
         if (operation != null && operation.kind() == Operation.Kind.WRITE) {
             int bodyOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH;
-            long correlationId = buffer.getLong(bodyOffset + UpsertDecoder.correlationIdEncodingOffset(), LITTLE_ENDIAN);
+            long correlationId =
+                    buffer.getLong(bodyOffset + UpsertDecoder.correlationIdEncodingOffset(), LITTLE_ENDIAN);
             long sequence = buffer.getLong(bodyOffset + UpsertDecoder.sequenceEncodingOffset(), LITTLE_ENDIAN);
             sequences.put(correlationId, sequence);
         }

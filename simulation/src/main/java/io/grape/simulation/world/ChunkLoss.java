@@ -18,7 +18,8 @@ public final class ChunkLoss {
 
     /** Returns whether the chunk in an entry is lost. */
     public boolean isLost(int groupId, long index) {
-        return decisions.computeIfAbsent(new EntryId(groupId, index), _ -> !isStopped && hash(index) % DROP_ONE_IN == 0);
+        return decisions.computeIfAbsent(
+                new EntryId(groupId, index), _ -> !isStopped && hash(index) % DROP_ONE_IN == 0);
     }
 
     /** Stops dropping chunks. Senders back off exponentially, so continued loss could exceed any liveness timeout. */

@@ -117,8 +117,8 @@ public final class VirtualDisk implements FileOps {
     public boolean flipBit(String suffix, ToLongFunction<ByteBuffer> sequenceOf) {
         List<VirtualFile> sortedFiles = files.values().stream()
                 .filter(file -> file.path().toString().endsWith(suffix))
-                .sorted(Comparator.comparingLong(file ->
-                        sequenceOf.applyAsLong(file.map(false, (int) file.length()).order(ByteOrder.LITTLE_ENDIAN))))
+                .sorted(Comparator.comparingLong(file -> sequenceOf.applyAsLong(
+                        file.map(false, (int) file.length()).order(ByteOrder.LITTLE_ENDIAN))))
                 .toList();
         int candidateCount = sortedFiles.size() - 1;
         if (candidateCount > 0 && !sortedFiles.getLast().isSynced()) {

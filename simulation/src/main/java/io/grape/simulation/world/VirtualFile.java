@@ -140,7 +140,8 @@ final class VirtualFile implements JournalFile {
     @Override
     public ByteBuffer map(boolean writable, int lengthBytes) {
         if (writable) {
-            throw new UnsupportedOperationException("writable mappings are not supported: dirty sectors cannot be tracked");
+            throw new UnsupportedOperationException(
+                    "writable mappings are not supported: dirty sectors cannot be tracked");
         }
         return pageCache.duplicate().limit(lengthBytes).slice();
     }

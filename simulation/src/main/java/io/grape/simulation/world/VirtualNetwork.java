@@ -32,7 +32,9 @@ public final class VirtualNetwork {
             implements Comparable<Packet> {
         @Override
         public int compareTo(Packet other) {
-            return deliveryNs != other.deliveryNs ? Long.compare(deliveryNs, other.deliveryNs) : Long.compare(ordinal, other.ordinal);
+            return deliveryNs != other.deliveryNs
+                    ? Long.compare(deliveryNs, other.deliveryNs)
+                    : Long.compare(ordinal, other.ordinal);
         }
     }
 
@@ -203,7 +205,9 @@ public final class VirtualNetwork {
      */
     public int deliver(Receiver receiver) {
         int count = 0;
-        for (Packet next = inTransit.peek(); next != null && next.deliveryNs <= clock.nanoTime(); next = inTransit.peek()) {
+        for (Packet next = inTransit.peek();
+                next != null && next.deliveryNs <= clock.nanoTime();
+                next = inTransit.peek()) {
             inTransit.poll();
             Link link = link(next.from, next.to);
             if (!link.isCut && link.stream == next.stream) {

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class SimulateCommandTest {
-    private static final String SWEEP_OPTIONS = "--crash-each-step --nodes 5 --groups 5 --shards 1024 --replicas 3 --joins 2 --leaves 1";
+    private static final String SWEEP_OPTIONS =
+            "--crash-each-step --nodes 5 --groups 5 --shards 1024 --replicas 3 --joins 2 --leaves 1";
 
     @TempDir
     Path directory;
@@ -43,7 +44,8 @@ class SimulateCommandTest {
                 .orElseThrow();
         String script = text.substring(text.indexOf("failure:\n") + 9, text.indexOf("Most recent events"));
         Path file = Files.writeString(directory.resolve("faults"), script);
-        String[] arguments = (reproduceLine.substring("To reproduce: ./grape simulate ".length()) + " --script " + file).split(" ", -1);
+        String[] arguments = (reproduceLine.substring("To reproduce: ./grape simulate ".length()) + " --script " + file)
+                .split(" ", -1);
         assertThat(run(arguments)).isEqualTo(ExitCode.CHECK_FAILED);
         String hash = hash(text);
         assertThat(hash(out.toString())).as("event hash of the reproduced run").isEqualTo(hash);
@@ -79,7 +81,9 @@ class SimulateCommandTest {
 
     @Test
     void sweepCoversEveryCrashPoint() {
-        assertThat(run((SWEEP_OPTIONS + " --seeds 1").split(" ", -1))).as(out::toString).isEqualTo(ExitCode.OK);
+        assertThat(run((SWEEP_OPTIONS + " --seeds 1").split(" ", -1)))
+                .as(out::toString)
+                .isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains("Seed 1: 242 of 242 crash points", "All checks passed: ");
     }
 

@@ -18,11 +18,13 @@ class FaultScriptTest {
             List<TimedFault> faults = new ArrayList<>(new ScriptGenerator(new SplittableRandom(seed), 5, 3, 2_000)
                     .generate()
                     .faults());
-            faults.addAll(
-                    new MigrationScriptGenerator(new SplittableRandom(seed), new MigrationScriptGenerator.Params(4, List.of(1, 7), 3, 16, 2_000))
-                            .generate());
+            faults.addAll(new MigrationScriptGenerator(
+                            new SplittableRandom(seed),
+                            new MigrationScriptGenerator.Params(4, List.of(1, 7), 3, 16, 2_000))
+                    .generate());
             faults.addAll(new PlacementScriptGenerator(
-                            new SplittableRandom(seed), new PlacementScriptGenerator.Params(3, 2, 1, 2, 1, 3, 12, 2_000))
+                            new SplittableRandom(seed),
+                            new PlacementScriptGenerator.Params(3, 2, 1, 2, 1, 3, 12, 2_000))
                     .generate());
             FaultScript script = new FaultScript(faults);
             assertThat(FaultScript.parse(script.toString())).isEqualTo(script);
@@ -35,7 +37,8 @@ class FaultScriptTest {
     void faultsAreSortedByTime() {
         FaultScript script = FaultScript.parse("20 RestoreLinks\n\n10 Crash 1 0\n");
         assertThat(script.faults())
-                .containsExactly(new TimedFault(10, new Fault.Crash(1, 0)), new TimedFault(20, new Fault.RestoreLinks()));
+                .containsExactly(
+                        new TimedFault(10, new Fault.Crash(1, 0)), new TimedFault(20, new Fault.RestoreLinks()));
         assertThat(script).hasToString("10 Crash 1 0\n20 RestoreLinks");
     }
 

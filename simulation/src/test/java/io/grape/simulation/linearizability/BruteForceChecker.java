@@ -132,7 +132,8 @@ final class BruteForceChecker {
             case Outcome.Missing _ -> visibleWrite == null;
             case Outcome.Found found ->
                 visibleWrite != null
-                        && (found.value() == Outcome.NOT_REPORTED || found.value() == ((Call.Upsert) visibleWrite.call()).value())
+                        && (found.value() == Outcome.NOT_REPORTED
+                                || found.value() == ((Call.Upsert) visibleWrite.call()).value())
                         && (found.version() == Outcome.NOT_REPORTED || found.version() == version);
             case Outcome.Mismatch mismatch ->
                 version != ((Call.Write) operation.call()).expectedVersion()

@@ -14,9 +14,7 @@ class CheckerProperty {
 
     @SeededTest(cases = 500)
     void acceptsHistoriesOfCorrectRegister(
-            long seed,
-            @Range(min = 1, max = 8) int clients,
-            @Range(min = 1, max = 40) int values) {
+            long seed, @Range(min = 1, max = 8) int clients, @Range(min = 1, max = 40) int values) {
         History history = new RandomHistories(new SplittableRandom(seed), values).run(60, clients);
         assertThat(CHECKER.check(history))
                 .satisfies(report ->
@@ -24,8 +22,7 @@ class CheckerProperty {
     }
 
     @SeededTest(cases = 3_000)
-    void agreesWithBruteForceOnMutatedHistories(
-            long seed, @Range(min = 1, max = 3) int mutations) {
+    void agreesWithBruteForceOnMutatedHistories(long seed, @Range(min = 1, max = 3) int mutations) {
         History history = mutatedHistory(seed, mutations);
         CheckReport report = CHECKER.check(history);
         assertThat(report.isLinearizable())

@@ -82,7 +82,8 @@ final class HistoryBuilder {
     }
 
     HistoryBuilder search(long invokedAt, long returnedAt, long minPosition, long position, long version) {
-        recorder.found(recorder.readAt(client++, 0, key, minPosition, invokedAt), version, NOT_REPORTED, position, returnedAt);
+        recorder.found(
+                recorder.readAt(client++, 0, key, minPosition, invokedAt), version, NOT_REPORTED, position, returnedAt);
         return this;
     }
 

@@ -209,7 +209,10 @@ class LabelledHistoriesTest {
                                 .exact()),
                 Arguments.of(
                         "rejection reports a version that the point never had",
-                        history().write(0, 1, 1, 5).rejectedCompareAndSet(2, 3, 4, 2, 6).exact()),
+                        history()
+                                .write(0, 1, 1, 5)
+                                .rejectedCompareAndSet(2, 3, 4, 2, 6)
+                                .exact()),
                 Arguments.of(
                         "a failed write is read",
                         history().failedWrite(0, 1, 7).read(2, 3, 7, 5).exact()));

@@ -147,7 +147,8 @@ final class RandomHistories {
         states.add(new long[] {index, version, value});
         long applied = index;
         long changed = write instanceof Call.Upsert || previousVersion != Call.ABSENT_VERSION ? 1 : 0;
-        return () -> recorder.written(id, omitDetails ? NOT_REPORTED : applied, omitDetails ? NOT_REPORTED : changed, now);
+        return () ->
+                recorder.written(id, omitDetails ? NOT_REPORTED : applied, omitDetails ? NOT_REPORTED : changed, now);
     }
 
     /** Removes one random operation, or changes its timing or outcome. */
@@ -160,19 +161,28 @@ final class RandomHistories {
             case 0 -> operations.remove(target);
             case 1 -> {
                 long later = original.invokedAt() + random.nextInt(4);
-                operations.set(target, copyWith(original, later, original.outcome(), Math.max(later, original.returnedAt())));
+                operations.set(
+                        target, copyWith(original, later, original.outcome(), Math.max(later, original.returnedAt())));
             }
             case 2 -> {
                 long earlier = Math.max(original.invokedAt(), original.returnedAt() - random.nextInt(6));
                 operations.set(target, copyWith(original, original.invokedAt(), original.outcome(), earlier));
             }
-            default -> operations.set(target, copyWith(original, original.invokedAt(), mutateOutcome(original, delta, random), original.returnedAt()));
+            default ->
+                operations.set(
+                        target,
+                        copyWith(
+                                original,
+                                original.invokedAt(),
+                                mutateOutcome(original, delta, random),
+                                original.returnedAt()));
         }
         return new History(history.positions(), operations);
     }
 
     private static Operation copyWith(Operation original, long invokedAt, Outcome outcome, long returnedAt) {
-        return new Operation(original.id(), original.client(), original.key(), original.call(), invokedAt, outcome, returnedAt);
+        return new Operation(
+                original.id(), original.client(), original.key(), original.call(), invokedAt, outcome, returnedAt);
     }
 
     private static Outcome mutateOutcome(Operation operation, long delta, RandomGenerator random) {

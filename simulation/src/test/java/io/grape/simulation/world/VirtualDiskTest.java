@@ -38,7 +38,9 @@ class VirtualDiskTest {
             }
             survivalPatterns.set(survivors);
         }
-        assertThat(survivalPatterns.cardinality()).as("distinct survival patterns").isGreaterThan(30);
+        assertThat(survivalPatterns.cardinality())
+                .as("distinct survival patterns")
+                .isGreaterThan(30);
     }
 
     @Test

@@ -94,7 +94,8 @@ class VirtualNetworkTest {
         local.jump(5 * MS);
         clock.advance(10 * MS);
         assertThat(local.nanoTime()).isEqualTo(1_000 + 7 * MS + MS / 10 + 9 * MS);
-        org.assertj.core.api.Assertions.assertThatThrownBy(() -> local.jump(-1)).hasMessageContaining("must not be negative");
+        org.assertj.core.api.Assertions.assertThatThrownBy(() -> local.jump(-1))
+                .hasMessageContaining("must not be negative");
         org.assertj.core.api.Assertions.assertThatThrownBy(() -> clock.advance(-1))
                 .hasMessageContaining("must not be negative");
         org.assertj.core.api.Assertions.assertThatThrownBy(() -> local.drift(-1_000_000))

@@ -41,7 +41,8 @@ public final class ClusterSecret {
         if (secret.length() < MIN_LENGTH) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "security.cluster-secret-file: the secret has " + secret.length() + " characters, but at least " + MIN_LENGTH + " are required. Generate one with: openssl rand -base64 48");
+                    "security.cluster-secret-file: the secret has " + secret.length() + " characters, but at least "
+                            + MIN_LENGTH + " are required. Generate one with: openssl rand -base64 48");
         }
         try {
             mac = Mac.getInstance(ALGORITHM);

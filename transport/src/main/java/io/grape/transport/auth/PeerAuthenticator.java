@@ -136,7 +136,12 @@ public final class PeerAuthenticator {
      * @param streamIds ids of the streams to authenticate, starting with the Raft stream
      */
     public PeerAuthenticator(
-            int nodeId, ClusterSecret secret, PeerStreams peerStreams, NanoClock clock, RandomGenerator random, int... streamIds) {
+            int nodeId,
+            ClusterSecret secret,
+            PeerStreams peerStreams,
+            NanoClock clock,
+            RandomGenerator random,
+            int... streamIds) {
         this.nodeId = nodeId;
         this.secret = secret;
         this.peerStreams = peerStreams;
@@ -181,7 +186,8 @@ public final class PeerAuthenticator {
         droppedFrames++;
     }
 
-    private void onHandshakeMessage(int templateId, int streamId, int sessionId, DirectBuffer message, int offset, int length) {
+    private void onHandshakeMessage(
+            int templateId, int streamId, int sessionId, DirectBuffer message, int offset, int length) {
         if (FrameValidator.validate(message, offset, length) != ErrorCode.OK) {
             countDropped();
         } else if (templateId == PeerHelloDecoder.TEMPLATE_ID) {
@@ -212,7 +218,9 @@ public final class PeerAuthenticator {
         }
         boolean isAwaitingProof = session.isChallengePending && nowNs - session.lastChallengeNs < CHALLENGE_TIMEOUT_NS;
         // Authenticated sessions bypass the rate limiter so that an attacker cannot starve their renewal.
-        if (isAwaitingProof || nowNs - session.nextChallengeNs < 0 || !(session.isAuthenticated || challengeLimiter.tryAcquire(nowNs))) {
+        if (isAwaitingProof
+                || nowNs - session.nextChallengeNs < 0
+                || !(session.isAuthenticated || challengeLimiter.tryAcquire(nowNs))) {
             return;
         }
         // Reuse the nonce of a pending challenge: its proof may be queued behind a snapshot for seconds.
@@ -231,7 +239,11 @@ public final class PeerAuthenticator {
                 .aeronSessionId(sessionId)
                 .nonceHigh(session.nonceHigh)
                 .nonceLow(session.nonceLow);
-        peerStreams.send(source, streamIds[0], sendBuffer, MessageHeaderEncoder.ENCODED_LENGTH + challengeEncoder.encodedLength());
+        peerStreams.send(
+                source,
+                streamIds[0],
+                sendBuffer,
+                MessageHeaderEncoder.ENCODED_LENGTH + challengeEncoder.encodedLength());
     }
 
     private boolean evictUnauthenticatedSession() {
@@ -260,7 +272,8 @@ public final class PeerAuthenticator {
         }
         ClusterSecret.Claim claim = new ClusterSecret.Claim(
                 nodeId, challengerId, streamId, decoder.aeronSessionId(), decoder.nonceHigh(), decoder.nonceLow());
-        proofEncoder.wrapAndApplyHeader(sendBuffer, 0, headerEncoder)
+        proofEncoder
+                .wrapAndApplyHeader(sendBuffer, 0, headerEncoder)
                 .sourceNodeId(nodeId)
                 .destinationNodeId(challengerId)
                 .streamId(streamId)
@@ -268,7 +281,8 @@ public final class PeerAuthenticator {
                 .nonceHigh(claim.nonceHigh())
                 .nonceLow(claim.nonceLow())
                 .putMac(secret.sign(claim), 0, ClusterSecret.MAC_LENGTH);
-        peerStreams.send(challengerId, streamId, sendBuffer, MessageHeaderEncoder.ENCODED_LENGTH + proofEncoder.encodedLength());
+        peerStreams.send(
+                challengerId, streamId, sendBuffer, MessageHeaderEncoder.ENCODED_LENGTH + proofEncoder.encodedLength());
     }
 
     private boolean requiresAuthentication(int streamId) {
@@ -305,7 +319,11 @@ public final class PeerAuthenticator {
             return;
         }
         if (!session.isAuthenticated) {
-            LOG.info("Peer authenticated: nodeId={} streamId={} sessionId={}", session.claimedNodeId, streamId, sessionId);
+            LOG.info(
+                    "Peer authenticated: nodeId={} streamId={} sessionId={}",
+                    session.claimedNodeId,
+                    streamId,
+                    sessionId);
         }
         session.isAuthenticated = true;
         session.expiryNs = nowNs + AUTH_TTL_NS;
@@ -341,11 +359,16 @@ public final class PeerAuthenticator {
                 // Sending would open the publication and allocate term buffers, so skip unopened streams other than
                 // Raft.
                 if (streamId == streamIds[0] || peerStreams.sessionId(peerNodeId, streamId) != NO_SESSION) {
-                    helloEncoder.wrapAndApplyHeader(sendBuffer, 0, headerEncoder)
+                    helloEncoder
+                            .wrapAndApplyHeader(sendBuffer, 0, headerEncoder)
                             .sourceNodeId(nodeId)
                             .destinationNodeId(peerNodeId)
                             .streamId(streamId);
-                    peerStreams.send(peerNodeId, streamId, sendBuffer, MessageHeaderEncoder.ENCODED_LENGTH + helloEncoder.encodedLength());
+                    peerStreams.send(
+                            peerNodeId,
+                            streamId,
+                            sendBuffer,
+                            MessageHeaderEncoder.ENCODED_LENGTH + helloEncoder.encodedLength());
                 }
             }
         }

@@ -111,7 +111,8 @@ final class DatagramBatch implements AutoCloseable {
             start += Math.max(0, bytesSent);
         }
         for (; start < end; start += datagramLength) {
-            if (socket.applyAsInt(batchBuffer.limit(Math.min(end, start + datagramLength))
+            if (socket.applyAsInt(batchBuffer
+                            .limit(Math.min(end, start + datagramLength))
                             .position(start))
                     == 0) {
                 return false;

@@ -50,7 +50,8 @@ final class DatagramReader {
 
     private final int descriptor;
     private final UnsafeBuffer sockaddr = new UnsafeBuffer(ByteBuffer.allocateDirect(ADDRESS_LENGTH + Integer.BYTES));
-    private final Long2ObjectCache<InetSocketAddress> addressCache = new Long2ObjectCache<>(CACHE_SETS, CACHE_SET_SIZE, evicted -> {});
+    private final Long2ObjectCache<InetSocketAddress> addressCache =
+            new Long2ObjectCache<>(CACHE_SETS, CACHE_SET_SIZE, evicted -> {});
     private long emptyReads;
 
     /** Holder that defers native linking until the first reader is created. */
@@ -84,8 +85,9 @@ final class DatagramReader {
 
     static int descriptorOf(DatagramChannel channel) throws ReflectiveOperationException {
         // Uses reflection because javac hides this package when compiling with --release.
-        return (Integer)
-                Class.forName(NIO_INTERNAL_PACKAGE + ".SelChImpl").getMethod("getFDVal").invoke(channel);
+        return (Integer) Class.forName(NIO_INTERNAL_PACKAGE + ".SelChImpl")
+                .getMethod("getFDVal")
+                .invoke(channel);
     }
 
     /**
@@ -118,8 +120,8 @@ final class DatagramReader {
         long sockaddrPointer = sockaddr.addressOffset();
         sockaddr.putInt(ADDRESS_LENGTH, ADDRESS_LENGTH);
         try {
-            return (long)
-                    Functions.RECVFROM.invokeExact(descriptor, address, capacity, MSG_DONTWAIT, sockaddrPointer, sockaddrPointer + ADDRESS_LENGTH);
+            return (long) Functions.RECVFROM.invokeExact(
+                    descriptor, address, capacity, MSG_DONTWAIT, sockaddrPointer, sockaddrPointer + ADDRESS_LENGTH);
         } catch (Throwable e) {
             throw new IllegalStateException("failed to invoke recvfrom", e);
         }

@@ -40,7 +40,8 @@ public record DriverConfig(
         if (socketBufferLength < MIN_SOCKET_BUFFER_LENGTH) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "socketBufferLength: must be at least " + MIN_SOCKET_BUFFER_LENGTH + " bytes, but was " + socketBufferLength);
+                    "socketBufferLength: must be at least " + MIN_SOCKET_BUFFER_LENGTH + " bytes, but was "
+                            + socketBufferLength);
         }
         if (requiredSpaceBytes < 0) {
             throw new GrapeException(

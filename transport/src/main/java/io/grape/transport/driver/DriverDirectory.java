@@ -60,7 +60,9 @@ final class DriverDirectory {
                 return sharedMemory.resolve(name);
             }
             LOG.warn(
-                    "{} has {} MiB free, but term buffers need {} MiB; falling back to {}, which is slower. " + "Enlarge it (docker run --shm-size=1g, or mount -o remount,size=1g {}) " + "or configure an Aeron directory.",
+                    "{} has {} MiB free, but term buffers need {} MiB; falling back to {}, which is slower. "
+                            + "Enlarge it (docker run --shm-size=1g, or mount -o remount,size=1g {}) "
+                            + "or configure an Aeron directory.",
                     sharedMemory,
                     usableBytes >> 20,
                     requiredSpaceBytes >> 20,
@@ -85,7 +87,8 @@ final class DriverDirectory {
         if (!cnc.exists()) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "aeronDirectory: " + directory + " contains unrelated files that the media driver would delete; " + "specify an empty or nonexistent directory");
+                    "aeronDirectory: " + directory + " contains unrelated files that the media driver would delete; "
+                            + "specify an empty or nonexistent directory");
         }
         if (cnc.length() > CncFileDescriptor.META_DATA_LENGTH) {
             checkNotRunning(directory, cnc);
@@ -100,7 +103,8 @@ final class DriverDirectory {
             if (isDriverProcess(processId, Instant.ofEpochMilli(CncFileDescriptor.startTimestampMs(metaData)))) {
                 throw new GrapeException(
                         ErrorCode.INVALID_CONFIGURATION,
-                        "aeronDirectory: process " + processId + " is already running a media driver in " + directory + "; connect to it as an external driver or specify another directory");
+                        "aeronDirectory: process " + processId + " is already running a media driver in " + directory
+                                + "; connect to it as an external driver or specify another directory");
             }
         } finally {
             BufferUtil.free(mapped);

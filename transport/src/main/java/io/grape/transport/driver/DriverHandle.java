@@ -70,15 +70,21 @@ public final class DriverHandle implements AutoCloseable {
     private final PortUnreachableTracker portTracker;
 
     /** The idle strategies of the driver's threads. */
-    private record IdleStrategies(WakeableIdleStrategy idle, @Nullable DriverSelector selector, ResolverIdleController resolver) {
+    private record IdleStrategies(
+            WakeableIdleStrategy idle, @Nullable DriverSelector selector, ResolverIdleController resolver) {
         static IdleStrategies of(DriverConfig config, @Nullable DriverSelector selector) {
-            WakeableIdleStrategy idle = new WakeableIdleStrategy(config.idleMode(), WakeableIdleStrategy.POLLING_PARK_NS, selector);
+            WakeableIdleStrategy idle =
+                    new WakeableIdleStrategy(config.idleMode(), WakeableIdleStrategy.POLLING_PARK_NS, selector);
             return new IdleStrategies(idle, selector, new ResolverIdleController(config.threadingMode(), idle));
         }
     }
 
     private DriverHandle(
-            @Nullable MediaDriver driver, Aeron aeron, Path directory, IdleStrategies idleStrategies, PortUnreachableTracker portTracker) {
+            @Nullable MediaDriver driver,
+            Aeron aeron,
+            Path directory,
+            IdleStrategies idleStrategies,
+            PortUnreachableTracker portTracker) {
         this.driver = driver;
         this.portTracker = portTracker;
         this.selector = idleStrategies.selector();
@@ -163,15 +169,18 @@ public final class DriverHandle implements AutoCloseable {
 
     private static DriverHandle openEmbedded(DriverConfig config, Path directory) {
         // Dedicated sender and receiver threads use their own idle strategies instead of a selector.
-        DriverSelector selector = config.threadingMode() == DriverThreadingMode.DEDICATED ? null : DriverSelector.open();
+        DriverSelector selector =
+                config.threadingMode() == DriverThreadingMode.DEDICATED ? null : DriverSelector.open();
         MediaDriver driver = null;
         try {
             IdleStrategies idleStrategies = IdleStrategies.of(config, selector);
             PortUnreachableTracker tracker = new PortUnreachableTracker();
             driver = launch(config, directory, idleStrategies, tracker);
             AgentInvoker invoker = driver.sharedAgentInvoker();
-            AgentInvoker clientInvoker = invoker == null ? null : idleStrategies.resolver().wrapInvoker(invoker, errorHandler());
-            return new DriverHandle(driver, connect(directory, EMBEDDED_TIMEOUT_MS, clientInvoker), directory, idleStrategies, tracker);
+            AgentInvoker clientInvoker =
+                    invoker == null ? null : idleStrategies.resolver().wrapInvoker(invoker, errorHandler());
+            return new DriverHandle(
+                    driver, connect(directory, EMBEDDED_TIMEOUT_MS, clientInvoker), directory, idleStrategies, tracker);
         } catch (RuntimeException e) {
             CloseHelper.quietCloseAll(driver, selector);
             throw e;
@@ -186,7 +195,8 @@ public final class DriverHandle implements AutoCloseable {
         return directory;
     }
 
-    private static MediaDriver launch(DriverConfig config, Path directory, IdleStrategies idleStrategies, PortUnreachableTracker tracker) {
+    private static MediaDriver launch(
+            DriverConfig config, Path directory, IdleStrategies idleStrategies, PortUnreachableTracker tracker) {
         DriverSelector selector = idleStrategies.selector();
         MediaDriver.Context context = configureBuffers(new MediaDriver.Context(), config.socketBufferLength())
                 .aeronDirectoryName(directory.toString())
@@ -196,7 +206,8 @@ public final class DriverHandle implements AutoCloseable {
                 // Pre-touching a new client's 3,000 pages would stall all other streams for about 30 ms.
                 .termBufferSparseFile(true)
                 .threadingMode(threadingMode(config.threadingMode()))
-                .sharedIdleStrategy(selector == null ? idleStrategies.idle() : selector.withBatchFlush(idleStrategies.idle()))
+                .sharedIdleStrategy(
+                        selector == null ? idleStrategies.idle() : selector.withBatchFlush(idleStrategies.idle()))
                 .conductorIdleStrategy(IdleMode.BACKOFF.newStrategy())
                 .asyncExecutorIdleStrategy(idleStrategies.resolver().idle())
                 .senderIdleStrategy(config.idleMode().newStrategy())
@@ -218,7 +229,8 @@ public final class DriverHandle implements AutoCloseable {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "failed to start the media driver in " + directory + ": " + e.getMessage() + ". Check that the directory is writable and has free space.",
+                    "failed to start the media driver in " + directory + ": " + e.getMessage()
+                            + ". Check that the directory is writable and has free space.",
                     e);
         }
     }
@@ -258,11 +270,13 @@ public final class DriverHandle implements AutoCloseable {
         }
     }
 
-    private static FaultException driverUnavailable(Path directory, @Nullable String reason, @Nullable Throwable cause) {
+    private static FaultException driverUnavailable(
+            Path directory, @Nullable String reason, @Nullable Throwable cause) {
         return new FaultException(
                 FaultException.Severity.FAIL_NODE,
                 ErrorCode.IO_FAILURE,
-                "cannot connect to a media driver in " + directory + ": " + reason + ". Start the driver, or omit the directory to use an embedded one.",
+                "cannot connect to a media driver in " + directory + ": " + reason
+                        + ". Start the driver, or omit the directory to use an embedded one.",
                 cause);
     }
 
@@ -289,7 +303,8 @@ public final class DriverHandle implements AutoCloseable {
                 return requestedLength;
             }
             LOG.warn(
-                    "net.core.{} is {} bytes, below the requested {}; bursts may cause packet loss. " + "Raise it with: sysctl -w net.core.{}={}",
+                    "net.core.{} is {} bytes, below the requested {}; bursts may cause packet loss. "
+                            + "Raise it with: sysctl -w net.core.{}={}",
                     limitFile.getFileName(),
                     limit,
                     requestedLength,
@@ -318,7 +333,8 @@ public final class DriverHandle implements AutoCloseable {
         if (invoker != null) {
             return idle;
         }
-        WakeableIdleStrategy poller = new WakeableIdleStrategy(mode, isEmbedded() ? WakeableIdleStrategy.SIGNALLED_PARK_NS : WakeableIdleStrategy.POLLING_PARK_NS);
+        WakeableIdleStrategy poller = new WakeableIdleStrategy(
+                mode, isEmbedded() ? WakeableIdleStrategy.SIGNALLED_PARK_NS : WakeableIdleStrategy.POLLING_PARK_NS);
         poller.addWakeTarget(idle);
         idle.addWakeTarget(poller);
         return poller;

@@ -81,7 +81,8 @@ final class DriverSelector implements AutoCloseable {
     /** Configures a driver to register its sockets with this selector. Must be called before the driver is launched. */
     void install(MediaDriver.Context context, PortUnreachableTracker portTracker) {
         context.receiveChannelEndpointSupplier(ReceiveEndpoint::new)
-                .sendChannelEndpointSupplier((channel, status, driverContext) -> new SendEndpoint(portTracker, channel, status, driverContext));
+                .sendChannelEndpointSupplier((channel, status, driverContext) ->
+                        new SendEndpoint(portTracker, channel, status, driverContext));
     }
 
     private void register(DatagramChannel channel, Object endpoint) {
@@ -268,7 +269,11 @@ final class DriverSelector implements AutoCloseable {
         private long lastPollNs;
         private long lastSelectCount;
 
-        SendEndpoint(PortUnreachableTracker portTracker, UdpChannel channel, AtomicCounter statusIndicator, MediaDriver.Context context) {
+        SendEndpoint(
+                PortUnreachableTracker portTracker,
+                UdpChannel channel,
+                AtomicCounter statusIndicator,
+                MediaDriver.Context context) {
             super(portTracker, channel, statusIndicator, context);
             this.clock = context.senderCachedNanoClock();
             String mtu = channel.channelUri().get(CommonContext.MTU_LENGTH_PARAM_NAME);
@@ -281,7 +286,8 @@ final class DriverSelector implements AutoCloseable {
             if (batch != null) {
                 return batch.send(buffer);
             }
-            if (DatagramBatch.canStartBatch(buffer.remaining(), mtuLength) && ++batchableDatagrams >= NATIVE_IO_THRESHOLD) {
+            if (DatagramBatch.canStartBatch(buffer.remaining(), mtuLength)
+                    && ++batchableDatagrams >= NATIVE_IO_THRESHOLD) {
                 tryEnableBatching();
             }
             return super.send(buffer);

@@ -65,7 +65,8 @@ final class PacedRetransmitFlowControl extends UnicastFlowControl {
      * before the driver is launched.
      */
     static void install(MediaDriver.Context context) {
-        context.unicastFlowControlSupplier((channel, streamId, registrationId) -> new PacedRetransmitFlowControl(context.nanoClock()))
+        context.unicastFlowControlSupplier(
+                        (channel, streamId, registrationId) -> new PacedRetransmitFlowControl(context.nanoClock()))
                 .retransmitUnicastLingerNs(0)
                 .nakUnicastRetryDelayRatio(Math.ceilDiv(NAK_RETRY_DELAY_NS, context.nakUnicastDelayNs()));
     }

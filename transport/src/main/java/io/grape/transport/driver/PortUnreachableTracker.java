@@ -33,7 +33,8 @@ final class PortUnreachableTracker {
 
     /** Configures a driver to use counting endpoints. Must be called before the driver is launched. */
     void install(MediaDriver.Context context) {
-        context.sendChannelEndpointSupplier((channel, status, driverContext) -> new Endpoint(this, channel, status, driverContext));
+        context.sendChannelEndpointSupplier(
+                (channel, status, driverContext) -> new Endpoint(this, channel, status, driverContext));
     }
 
     /** Returns the error counter of the endpoint with the given channel status id. */
@@ -48,7 +49,11 @@ final class PortUnreachableTracker {
         private final AtomicLong errorCount = new AtomicLong();
         private final LongSupplier errorCountSupplier = errorCount::get;
 
-        Endpoint(PortUnreachableTracker tracker, UdpChannel channel, AtomicCounter statusIndicator, MediaDriver.Context context) {
+        Endpoint(
+                PortUnreachableTracker tracker,
+                UdpChannel channel,
+                AtomicCounter statusIndicator,
+                MediaDriver.Context context) {
             super(channel, statusIndicator, context);
             this.tracker = tracker;
             this.channelStatusId = statusIndicator.id();

@@ -22,7 +22,8 @@ final class ResolverIdleController {
     /** Also the maximum delay in re-resolving an unresponsive peer, which happens without a client command. */
     private static final long DEEP_IDLE_PARK_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final WakeableIdleStrategy idle = new WakeableIdleStrategy(IdleMode.BACKOFF, WakeableIdleStrategy.SIGNALLED_PARK_NS);
+    private final WakeableIdleStrategy idle =
+            new WakeableIdleStrategy(IdleMode.BACKOFF, WakeableIdleStrategy.SIGNALLED_PARK_NS);
     private long commandsPosition;
 
     /** @param driver idle strategy of the thread that consumes resolution results */

@@ -43,7 +43,8 @@ final class ThrottledErrorHandler implements ErrorHandler {
         if (observations.size() > MAX_DISTINCT_ERRORS) {
             observations.pollFirstEntry();
         }
-        if (failure instanceof AeronException aeronException && aeronException.category() == AeronException.Category.WARN) {
+        if (failure instanceof AeronException aeronException
+                && aeronException.category() == AeronException.Category.WARN) {
             log.warn("Aeron warning: {} count={}", message, count);
         } else {
             log.error("Aeron error: {} count={}", message, count, failure);

@@ -214,7 +214,8 @@ public final class WakeableIdleStrategy implements IdleStrategy {
         isDeepIdle = isDeepIdle && deepIdleCondition.getAsBoolean();
         DriverSelector driverSelector = selector;
         if (driverSelector != null && !usesLockSupport) {
-            long deepIdleTimeoutNs = isDeepIdle && hibernationCondition.getAsBoolean() ? hibernationParkNs : deepIdleParkNs;
+            long deepIdleTimeoutNs =
+                    isDeepIdle && hibernationCondition.getAsBoolean() ? hibernationParkNs : deepIdleParkNs;
             driverSelector.await(isDeepIdle ? deepIdleTimeoutNs : SIGNALLED_PARK_NS);
             return;
         }

@@ -52,7 +52,8 @@ class PeerAuthenticatorTest {
         Node(int id, String secret, int... peers) {
             this.id = id;
             this.peers = peers;
-            this.authenticator = new PeerAuthenticator(id, new ClusterSecret(secret), this, () -> nowNs, new Random(id), RAFT, BULK);
+            this.authenticator =
+                    new PeerAuthenticator(id, new ClusterSecret(secret), this, () -> nowNs, new Random(id), RAFT, BULK);
         }
 
         @Override
@@ -82,7 +83,8 @@ class PeerAuthenticatorTest {
         }
 
         boolean receive(Packet packet, int sessionId) {
-            return authenticator.accept(packet.streamId(), sessionId, new UnsafeBuffer(packet.frame()), 0, packet.frame().length);
+            return authenticator.accept(
+                    packet.streamId(), sessionId, new UnsafeBuffer(packet.frame()), 0, packet.frame().length);
         }
     }
 
@@ -126,7 +128,8 @@ class PeerAuthenticatorTest {
         nowNs += PeerAuthenticator.HELLO_INTERVAL_NS;
         handshake();
         assertThat(node2.receive(raftMessage(1, 2, BULK))).isTrue();
-        assertThat(node1.authenticator.rejectedProofs() + node2.authenticator.rejectedProofs()).isZero();
+        assertThat(node1.authenticator.rejectedProofs() + node2.authenticator.rejectedProofs())
+                .isZero();
     }
 
     @Test
@@ -160,7 +163,8 @@ class PeerAuthenticatorTest {
         assertThat(node2.receive(raftMessage(1, 2, RAFT), attackerSessionId)).isFalse();
         List<Packet> reversed = new ArrayList<>(recorded).reversed();
         reversed.forEach(packet -> node2.receive(packet, attackerSessionId + 1));
-        assertThat(node2.receive(raftMessage(1, 2, RAFT), attackerSessionId + 1)).isFalse();
+        assertThat(node2.receive(raftMessage(1, 2, RAFT), attackerSessionId + 1))
+                .isFalse();
 
         // Replay after the session was removed and its id reused.
         node2.authenticator.removeSession(RAFT, proof.sessionId());
@@ -212,8 +216,10 @@ class PeerAuthenticatorTest {
 
     @Test
     void staleProofDoesNotConsumeNextChallenge() {
-        Packet staleProof =
-                handshake().stream().filter(packet -> packet.from() == 1).toList().getLast();
+        Packet staleProof = handshake().stream()
+                .filter(packet -> packet.from() == 1)
+                .toList()
+                .getLast();
         assertThat(staleProof.templateId()).isEqualTo(PeerProofDecoder.TEMPLATE_ID);
         node2.authenticator.removeSession(RAFT, staleProof.sessionId());
         node2.receive(new Packet(1, 2, RAFT, hello(1, 2)));

@@ -22,7 +22,8 @@ class DatagramBatchTest {
     private int remainingRejections;
 
     @AutoClose
-    private final DatagramBatch batch = new DatagramBatch(datagram -> write(datagram, datagram.remaining()), this::segment, MTU);
+    private final DatagramBatch batch =
+            new DatagramBatch(datagram -> write(datagram, datagram.remaining()), this::segment, MTU);
 
     private int segment(ByteBuffer datagrams, int length) {
         return remainingRejections-- > 0 ? DatagramBatch.Segmenter.REJECTED : write(datagrams, length);

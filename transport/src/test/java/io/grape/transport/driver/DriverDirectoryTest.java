@@ -41,7 +41,8 @@ class DriverDirectoryTest {
         long livePid = ProcessHandle.current().pid();
         Path staleDir = Files.createDirectory(sharedMemory.resolve(DriverDirectory.clientName("me", 1, deadPid)));
         Files.writeString(staleDir.resolve("file"), "left over");
-        Path staleNodeDir = Files.createDirectory(sharedMemory.resolve(DriverDirectory.nodeName("me", 1, "a:1", deadPid)));
+        Path staleNodeDir =
+                Files.createDirectory(sharedMemory.resolve(DriverDirectory.nodeName("me", 1, "a:1", deadPid)));
         Path activeDir = Files.createDirectory(sharedMemory.resolve(DriverDirectory.clientName("me", 2, livePid)));
         Path otherUserDir = Files.createDirectory(sharedMemory.resolve(DriverDirectory.clientName("you", 3, deadPid)));
         Path malformedDir = Files.createDirectory(sharedMemory.resolve("grape-client-me-x-y"));
@@ -56,10 +57,12 @@ class DriverDirectoryTest {
     /** Aeron logs just before opening the CnC file, so deleting it from the log callback reproduces the race. */
     @Test
     void skipsDirectoryRemovedConcurrently() throws IOException {
-        Path staleDir = Files.createDirectory(sharedMemory.resolve(DriverDirectory.nodeName("me", 1, "a:1", exitedProcessId())));
+        Path staleDir = Files.createDirectory(
+                sharedMemory.resolve(DriverDirectory.nodeName("me", 1, "a:1", exitedProcessId())));
         Path cnc = Files.write(staleDir.resolve("cnc.dat"), new byte[4096]);
 
-        assertThat(DriverDirectory.isStale(staleDir, _ -> cnc.toFile().delete())).isFalse();
+        assertThat(DriverDirectory.isStale(staleDir, _ -> cnc.toFile().delete()))
+                .isFalse();
 
         assertThat(cnc).doesNotExist();
     }
@@ -67,8 +70,10 @@ class DriverDirectoryTest {
     @Test
     void removesDirectoryForSameEndpointRegardlessOfPid() throws IOException {
         long livePid = ProcessHandle.current().pid();
-        Path sameEndpointDir = Files.createDirectory(sharedMemory.resolve(DriverDirectory.nodeName("me", 1, "a:1", livePid)));
-        Path otherEndpointDir = Files.createDirectory(sharedMemory.resolve(DriverDirectory.nodeName("me", 1, "a:10", livePid)));
+        Path sameEndpointDir =
+                Files.createDirectory(sharedMemory.resolve(DriverDirectory.nodeName("me", 1, "a:1", livePid)));
+        Path otherEndpointDir =
+                Files.createDirectory(sharedMemory.resolve(DriverDirectory.nodeName("me", 1, "a:10", livePid)));
         assertThat(DriverDirectory.removeForNode(sharedMemory, "me", 1, "a:1")).isEqualTo(1);
         assertThat(sameEndpointDir).doesNotExist();
         assertThat(otherEndpointDir).exists();
@@ -78,9 +83,12 @@ class DriverDirectoryTest {
     void detectsPidReuse() throws IOException {
         long pid = ProcessHandle.current().pid();
         Instant startTime = ProcessHandle.current().info().startInstant().orElseThrow();
-        assertThat(DriverDirectory.isDriverProcess(pid, startTime.plusSeconds(1))).isTrue();
-        assertThat(DriverDirectory.isDriverProcess(pid, startTime.minusSeconds(1))).isFalse();
-        assertThat(DriverDirectory.isDriverProcess(exitedProcessId(), startTime)).isFalse();
+        assertThat(DriverDirectory.isDriverProcess(pid, startTime.plusSeconds(1)))
+                .isTrue();
+        assertThat(DriverDirectory.isDriverProcess(pid, startTime.minusSeconds(1)))
+                .isFalse();
+        assertThat(DriverDirectory.isDriverProcess(exitedProcessId(), startTime))
+                .isFalse();
         assertThat(DriverDirectory.isDriverProcess(-1, startTime)).isFalse();
     }
 

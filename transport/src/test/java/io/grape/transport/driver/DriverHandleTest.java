@@ -43,7 +43,8 @@ class DriverHandleTest {
     @Test
     void pollerModeRunsDriverOnCallingThread() {
         Path directory = tempDir.resolve("driver");
-        DriverConfig config = DriverConfig.embedded().withDirectory(directory).withThreadingMode(DriverThreadingMode.POLLER);
+        DriverConfig config =
+                DriverConfig.embedded().withDirectory(directory).withThreadingMode(DriverThreadingMode.POLLER);
         Set<Thread> initialThreads = Thread.getAllStackTraces().keySet();
         try (DriverHandle driver = DriverHandle.forClient(config, 1)) {
             Subscription subscription = Polling.subscribeOnEphemeralPort(driver, 7);

@@ -106,11 +106,12 @@ class DriverSelectorTest {
     @ParameterizedTest
     @EnumSource(names = {"POLLER", "SHARED"})
     void fragmentedMessagesArriveIntactWithoutRetransmits(DriverThreadingMode threads) {
-        DriverConfig config = DriverConfig.embedded().withThreadingMode(threads).withDirectory(tempDir.resolve("driver"));
+        DriverConfig config =
+                DriverConfig.embedded().withThreadingMode(threads).withDirectory(tempDir.resolve("driver"));
         try (DriverHandle driver = DriverHandle.forClient(config, 1)) {
             Subscription subscription = Polling.subscribeOnEphemeralPort(driver, 7);
-            ExclusivePublication publication =
-                    driver.aeron().addExclusivePublication("aeron:udp?mtu=1408|endpoint=" + subscription.resolvedEndpoint(), 7);
+            ExclusivePublication publication = driver.aeron()
+                    .addExclusivePublication("aeron:udp?mtu=1408|endpoint=" + subscription.resolvedEndpoint(), 7);
             List<byte[]> received = new ArrayList<>();
             FragmentAssembler assembler = new FragmentAssembler((buffer, offset, length, header) -> {
                 received.add(new byte[length]);
@@ -209,7 +210,8 @@ class DriverSelectorTest {
     }
 
     /** Serves blocking requests from several threads and returns how often the calling thread blocked on a monitor. */
-    private static long serveRequests(DriverSelector selector, int wakers, int requestsPerWaker) throws InterruptedException {
+    private static long serveRequests(DriverSelector selector, int wakers, int requestsPerWaker)
+            throws InterruptedException {
         Queue<Semaphore> requests = new ConcurrentLinkedQueue<>();
         Runnable waker = () -> {
             Semaphore response = new Semaphore(0);

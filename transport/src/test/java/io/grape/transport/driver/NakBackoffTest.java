@@ -67,8 +67,8 @@ class NakBackoffTest {
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void pollerReadsManyQueuedNaksPerDutyCycle() throws IOException {
         int queued = 100;
-        try (DriverHandle driver =
-                        DriverHandle.forClient(DriverConfig.embedded().withThreadingMode(DriverThreadingMode.POLLER), 110);
+        try (DriverHandle driver = DriverHandle.forClient(
+                        DriverConfig.embedded().withThreadingMode(DriverThreadingMode.POLLER), 110);
                 DatagramChannel receiver = DatagramChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
                 Publication publication = driver.aeron()
                         .addExclusivePublication(
@@ -100,8 +100,8 @@ class NakBackoffTest {
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void driverAppliesBackoffToPersistentGap() throws IOException {
-        try (DriverHandle driver =
-                        DriverHandle.forClient(DriverConfig.embedded().withThreadingMode(DriverThreadingMode.POLLER), 111);
+        try (DriverHandle driver = DriverHandle.forClient(
+                        DriverConfig.embedded().withThreadingMode(DriverThreadingMode.POLLER), 111);
                 Subscription subscription = Polling.subscribeOnEphemeralPort(driver, 1);
                 DatagramChannel sender = DatagramChannel.open()) {
             URI receiver = URI.create("udp://" + subscription.resolvedEndpoint());

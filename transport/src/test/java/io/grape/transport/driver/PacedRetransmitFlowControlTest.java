@@ -82,7 +82,11 @@ class PacedRetransmitFlowControlTest {
         try (DriverHandle driver =
                 DriverHandle.forClient(DriverConfig.embedded().withThreadingMode(DriverThreadingMode.POLLER), 102)) {
             BulkTransfer.Result result = BulkTransfer.run(
-                    driver.aeron(), driver::doWork, new BottleneckProxy.Link(4, 100, 0, 0), WINDOW, Duration.ofMinutes(1));
+                    driver.aeron(),
+                    driver::doWork,
+                    new BottleneckProxy.Link(4, 100, 0, 0),
+                    WINDOW,
+                    Duration.ofMinutes(1));
 
             assertThat(result.receivedBytes()).isEqualTo(WINDOW);
             assertThat(result.sendAmplification()).isLessThan(5);

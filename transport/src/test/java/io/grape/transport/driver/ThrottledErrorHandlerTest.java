@@ -14,7 +14,8 @@ import org.slf4j.helpers.SubstituteLogger;
 class ThrottledErrorHandlerTest {
     private final Queue<SubstituteLoggingEvent> logEvents = new ArrayDeque<>();
     private final CachedNanoClock clock = new CachedNanoClock();
-    private final ThrottledErrorHandler handler = new ThrottledErrorHandler(new SubstituteLogger("test", logEvents, false), clock);
+    private final ThrottledErrorHandler handler =
+            new ThrottledErrorHandler(new SubstituteLogger("test", logEvents, false), clock);
 
     @Test
     void logsFirstErrorImmediatelyAndAggregatesRepeats() {

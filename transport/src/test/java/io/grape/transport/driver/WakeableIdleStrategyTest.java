@@ -43,7 +43,8 @@ class WakeableIdleStrategyTest {
     @Test
     void wakeConditionIsEvaluatedOnlyForIdleTarget() {
         WakeableIdleStrategy busy = new WakeableIdleStrategy(IdleMode.BACKOFF, WakeableIdleStrategy.SIGNALLED_PARK_NS);
-        WakeableIdleStrategy producer = new WakeableIdleStrategy(IdleMode.BACKOFF, WakeableIdleStrategy.SIGNALLED_PARK_NS);
+        WakeableIdleStrategy producer =
+                new WakeableIdleStrategy(IdleMode.BACKOFF, WakeableIdleStrategy.SIGNALLED_PARK_NS);
         AtomicBoolean conditionEvaluated = new AtomicBoolean();
         producer.addWakeTarget(busy, () -> {
             conditionEvaluated.set(true);

@@ -85,6 +85,8 @@ public final class SeededLinkFaults implements LinkFaults {
     @Override
     public long delayNs(int peerNodeId) {
         Rates currentRates = rates;
-        return random.nextInt(PER_MILLE) < currentRates.delayPerMille() ? random.nextLong(currentRates.maxDelayNs()) + 1 : 0;
+        return random.nextInt(PER_MILLE) < currentRates.delayPerMille()
+                ? random.nextLong(currentRates.maxDelayNs()) + 1
+                : 0;
     }
 }

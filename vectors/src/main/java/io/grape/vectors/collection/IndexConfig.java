@@ -23,7 +23,9 @@ public record IndexConfig(boolean enabled, int minRows, long maxUnindexedBytes, 
     public IndexConfig {
         if (minRows < 1 || maxUnindexedBytes < 1) {
             throw new VectorsException(
-                    Reason.INVALID_CONFIG, "minRows and maxUnindexedBytes must be at least 1, but are " + minRows + " and " + maxUnindexedBytes);
+                    Reason.INVALID_CONFIG,
+                    "minRows and maxUnindexedBytes must be at least 1, but are " + minRows + " and "
+                            + maxUnindexedBytes);
         }
     }
 

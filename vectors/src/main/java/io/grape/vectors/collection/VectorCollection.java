@@ -48,8 +48,8 @@ public final class VectorCollection implements AutoCloseable {
     private VectorCollection(PointStore store, IndexConfig config) {
         this.store = store;
         this.config = config;
-        this.maxBacklogRows =
-                config.maxUnindexedBytes() / DistanceKernel.strideBytes(store.params().dimension());
+        this.maxBacklogRows = config.maxUnindexedBytes()
+                / DistanceKernel.strideBytes(store.params().dimension());
         this.state = config.enabled() ? IndexState.SMALL : IndexState.OFF;
     }
 
@@ -297,7 +297,11 @@ public final class VectorCollection implements AutoCloseable {
         GraphIndexer graphIndexer = Objects.requireNonNull(indexer, "a collection with a backlog must have an indexer");
         long nowNs = clock.nanoTime();
         if (throttle.isUpdateDue(nowNs)) {
-            throttle.update(store.rowCount(), graphIndexer.indexedRows(), graphIndexer.pollUnindexedRowsSearched() && !isBacklogHalfFull(), nowNs);
+            throttle.update(
+                    store.rowCount(),
+                    graphIndexer.indexedRows(),
+                    graphIndexer.pollUnindexedRowsSearched() && !isBacklogHalfFull(),
+                    nowNs);
         }
         if (throttle.isPaused(nowNs)) {
             graphIndexer.quantizeUnindexedRows();
@@ -314,7 +318,8 @@ public final class VectorCollection implements AutoCloseable {
             throw e;
         }
         if (state != IndexState.OUT_OF_SPACE) {
-            LOGGER.warn("Indexing suspended, out of space: directory={} reason=\"{}\"", store.directory(), e.getMessage());
+            LOGGER.warn(
+                    "Indexing suspended, out of space: directory={} reason=\"{}\"", store.directory(), e.getMessage());
             state = IndexState.OUT_OF_SPACE;
         }
     }
@@ -328,7 +333,8 @@ public final class VectorCollection implements AutoCloseable {
     GraphIndexer newWorker() {
         GraphIndexer primary = indexer;
         if (primary == null) {
-            throw new VectorsException(Reason.STORE_CLOSED, "cannot create an index worker: no graph is open in " + store.directory());
+            throw new VectorsException(
+                    Reason.STORE_CLOSED, "cannot create an index worker: no graph is open in " + store.directory());
         }
         return primary.newWorker();
     }
@@ -337,7 +343,10 @@ public final class VectorCollection implements AutoCloseable {
     private void logBacklogState() {
         if (!backlogWarningLogged && isBacklogFull()) {
             backlogWarningLogged = true;
-            LOGGER.warn("Indexing backlog full, delaying writes: directory={} unindexedRows={}", store.directory(), backlogRows());
+            LOGGER.warn(
+                    "Indexing backlog full, delaying writes: directory={} unindexedRows={}",
+                    store.directory(),
+                    backlogRows());
         } else if (backlogWarningLogged && !isBacklogHalfFull()) {
             backlogWarningLogged = false;
             LOGGER.info("Indexing caught up: directory={} unindexedRows={}", store.directory(), backlogRows());

@@ -89,6 +89,8 @@ final class DistanceGrowth {
     @HotPath
     float terminationFactor(int ef, int anchorRank) {
         float currentExponent = exponent;
-        return currentExponent > 0 ? (float) Math.pow(Math.max(1, EF_FRACTION * ef / anchorRank), currentExponent) : Float.POSITIVE_INFINITY;
+        return currentExponent > 0
+                ? (float) Math.pow(Math.max(1, EF_FRACTION * ef / anchorRank), currentExponent)
+                : Float.POSITIVE_INFINITY;
     }
 }

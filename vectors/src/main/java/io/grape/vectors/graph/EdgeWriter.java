@@ -105,7 +105,8 @@ final class EdgeWriter {
      */
     @HotPath
     private boolean tryEvict(MemorySegment memory, long links, int slot) {
-        return NodeFiles.isEvictable(memory, links, slot) && nodes.removeInEdgeUnlessLast(NodeFiles.neighbor(memory, links, slot));
+        return NodeFiles.isEvictable(memory, links, slot)
+                && nodes.removeInEdgeUnlessLast(NodeFiles.neighbor(memory, links, slot));
     }
 
     @HotPath

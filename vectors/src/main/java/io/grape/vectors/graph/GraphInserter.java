@@ -142,7 +142,9 @@ public final class GraphInserter implements AutoCloseable {
     @HotPath
     private void selectNeighbors(int node, long sequence) {
         search.configureEarlyTermination(MAX_DEGREE, efConstruction, graph.growth());
-        int resultCount = Math.min(MAX_RESCORED_CANDIDATES, search.run(graph.entries(), graph.claimed(), efConstruction, BeamSearch.NO_EXCLUSION));
+        int resultCount = Math.min(
+                MAX_RESCORED_CANDIDATES,
+                search.run(graph.entries(), graph.claimed(), efConstruction, BeamSearch.NO_EXCLUSION));
         selector.reset(node);
         addSearchResults(resultCount, node, sequence);
         if (selector.count() == 0) {

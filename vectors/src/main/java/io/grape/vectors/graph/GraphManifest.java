@@ -139,7 +139,8 @@ record GraphManifest(
         byte[] content = DiskReads.readAllBytes(path);
         ByteBuffer bytes = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
         if (content.length < FIXED_BYTES + Integer.BYTES || bytes.getLong(0) != MAGIC) {
-            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is truncated or is not a graph manifest");
+            throw new VectorsException(
+                    Reason.CORRUPT_FILE, "file " + path + " is truncated or is not a graph manifest");
         }
         int crcOffset = content.length - Integer.BYTES;
         if (bytes.getInt(crcOffset) != crc(content, crcOffset)) {
@@ -154,14 +155,19 @@ record GraphManifest(
                 || bytes.getInt(16) != config.nodesPerFile()
                 || bytes.getInt(28) != config.trainingRows()
                 || bytes.getLong(32) != config.seed()) {
-            throw new VectorsException(Reason.SHAPE_MISMATCH, "file " + path + " was written with different graph parameters, expected " + config);
+            throw new VectorsException(
+                    Reason.SHAPE_MISMATCH,
+                    "file " + path + " was written with different graph parameters, expected " + config);
         }
         float[] centroid = new float[bytes.getInt(12)];
         int[] entries = new int[bytes.getInt(24)];
         int[] checksums = new int[CodeChecksums.chunkCount(bytes.getInt(20), config.nodesPerFile())];
         if (entries.length > EntryPoints.CAPACITY
-                || FIXED_BYTES + Integer.BYTES * ((long) centroid.length + entries.length + checksums.length) != crcOffset) {
-            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is corrupt: length " + content.length + " does not match its header");
+                || FIXED_BYTES + Integer.BYTES * ((long) centroid.length + entries.length + checksums.length)
+                        != crcOffset) {
+            throw new VectorsException(
+                    Reason.CORRUPT_FILE,
+                    "file " + path + " is corrupt: length " + content.length + " does not match its header");
         }
         bytes.position(FIXED_BYTES);
         for (int i = 0; i < centroid.length; i++) {

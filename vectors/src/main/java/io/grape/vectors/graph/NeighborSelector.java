@@ -141,7 +141,8 @@ final class NeighborSelector {
         float scale = scales[candidate];
         for (int i = 0; i < selectedCount; i++) {
             int other = selectedCandidates[i];
-            float distanceToSelected = RowDistance.squared(address, scale, addresses[other], scales[other], strideBytes);
+            float distanceToSelected =
+                    RowDistance.squared(address, scale, addresses[other], scales[other], strideBytes);
             if (distanceToSelected < distance || (distance == 0 && distanceToSelected == 0)) {
                 return false;
             }

@@ -223,7 +223,8 @@ final class NodeFiles implements AutoCloseable {
         if (files.length == 0 && !budget.fits(layout.fileBytes() + nextRowBytes)) {
             throw new VectorsException(
                     Reason.BUDGET_EXCEEDED,
-                    "disk budget exceeded: file " + path(0) + " needs " + layout.fileBytes() + " bytes in addition to " + nextRowBytes + " bytes for new points; raise the budget");
+                    "disk budget exceeded: file " + path(0) + " needs " + layout.fileBytes() + " bytes in addition to "
+                            + nextRowBytes + " bytes for new points; raise the budget");
         }
         while (node >>> shift >= files.length) {
             createFile();

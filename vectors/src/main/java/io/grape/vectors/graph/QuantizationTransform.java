@@ -77,7 +77,8 @@ final class QuantizationTransform {
         long address = rows.address(row);
         double sum = 0;
         for (int i = 0; i < mean.length; i++) {
-            double difference = (double) AddressSpace.ALL.get(NodeFiles.FLOAT, address + 4L * i) * rows.scale(row) - mean[i];
+            double difference =
+                    (double) AddressSpace.ALL.get(NodeFiles.FLOAT, address + 4L * i) * rows.scale(row) - mean[i];
             sum += difference * difference;
         }
         return sum;

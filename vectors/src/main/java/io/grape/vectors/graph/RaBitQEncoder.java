@@ -65,7 +65,8 @@ final class RaBitQEncoder {
     }
 
     @HotPath
-    private static void writeBinaryCode(float[] vector, float squaredNorm, MemorySegment memory, long offset, NodeLayout layout) {
+    private static void writeBinaryCode(
+            float[] vector, float squaredNorm, MemorySegment memory, long offset, NodeLayout layout) {
         float product = 0;
         for (int first = 0; first < vector.length; first += Byte.SIZE) {
             int bits = 0;
@@ -76,7 +77,8 @@ final class RaBitQEncoder {
             memory.set(ValueLayout.JAVA_BYTE, offset + first / Byte.SIZE, (byte) bits);
         }
         // The L1 norm is at most sqrt(D) times the L2 norm, so 1 / c^2 is at least 1.
-        double inverseSquaredCosine = product > 0 ? (double) vector.length * squaredNorm / ((double) product * product) : 1;
+        double inverseSquaredCosine =
+                product > 0 ? (double) vector.length * squaredNorm / ((double) product * product) : 1;
         double error = 2 * Math.sqrt(squaredNorm * Math.max(0, inverseSquaredCosine - 1) / (vector.length - 1));
         long factorOffset = offset + layout.binaryFactorOffset();
         memory.set(NodeFiles.FLOAT, factorOffset, product > 0 ? squaredNorm / product : 0);

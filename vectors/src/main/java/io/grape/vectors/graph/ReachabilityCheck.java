@@ -159,7 +159,9 @@ final class ReachabilityCheck {
         int[] unreachable = new int[1 << 6];
         int count = 0;
         for (int word = 0; word < bits.length; word++) {
-            for (long remainingBits = degraded[word] | ~reached[word]; remainingBits != 0; remainingBits &= remainingBits - 1) {
+            for (long remainingBits = degraded[word] | ~reached[word];
+                    remainingBits != 0;
+                    remainingBits &= remainingBits - 1) {
                 int node = (word << 6) + Long.numberOfTrailingZeros(remainingBits);
                 if (node < end && rows.isLiveAt(node, sequence)) {
                     bits[word] |= Long.lowestOneBit(remainingBits);

@@ -50,7 +50,9 @@ public final class RowDistance {
         if (minScale < MIN_SCALE || maxScale > MAX_SCALE) {
             return squaredWithScales(a, aScale, b, bScale, bytes);
         }
-        return aScale == minScale ? squaredByRatio(a, aScale, b, bScale, bytes) : squaredByRatio(b, bScale, a, aScale, bytes);
+        return aScale == minScale
+                ? squaredByRatio(a, aScale, b, bScale, bytes)
+                : squaredByRatio(b, bScale, a, aScale, bytes);
     }
 
     /**
@@ -73,7 +75,8 @@ public final class RowDistance {
     @HotPath
     private static float sumByRatio(long a, long b, float ratio, int bytes, int lane, int laneStride) {
         if (laneStride < SIMD_BYTES) {
-            return sumByRatio(a, b, ratio, bytes, lane, 2 * laneStride) + sumByRatio(a, b, ratio, bytes, lane + laneStride, 2 * laneStride);
+            return sumByRatio(a, b, ratio, bytes, lane, 2 * laneStride)
+                    + sumByRatio(a, b, ratio, bytes, lane + laneStride, 2 * laneStride);
         }
         float even = 0;
         float odd = 0;
@@ -97,7 +100,8 @@ public final class RowDistance {
     }
 
     @HotPath
-    private static float squaredWithScales(long a, float aScale, long b, float bScale, int bytes, int lane, int laneStride) {
+    private static float squaredWithScales(
+            long a, float aScale, long b, float bScale, int bytes, int lane, int laneStride) {
         if (laneStride < SIMD_BYTES) {
             return squaredWithScales(a, aScale, b, bScale, bytes, lane, 2 * laneStride)
                     + squaredWithScales(a, aScale, b, bScale, bytes, lane + laneStride, 2 * laneStride);

@@ -58,6 +58,7 @@ public final class VectorGraph implements AutoCloseable {
     private final CodeChecksums checksums;
     /** Holds the expected code checksums until a reopened graph has been verified. */
     private volatile @Nullable GraphManifest manifestToVerify;
+
     private volatile long insertedCount;
     private volatile long removedCount;
     private volatile long barrier = MIN_BARRIER_INTERVAL;
@@ -366,7 +367,8 @@ public final class VectorGraph implements AutoCloseable {
         return new GraphManifest(
                 config,
                 new GraphManifest.Progress(upTo, entries.offered(), rows.sequence(), barrier),
-                new GraphManifest.Fingerprints(rows.fingerprint(0), rows.fingerprint(upTo - 1), checksums.computeUpTo(upTo)),
+                new GraphManifest.Fingerprints(
+                        rows.fingerprint(0), rows.fingerprint(upTo - 1), checksums.computeUpTo(upTo)),
                 new GraphManifest.Growth(growth.sum(), growth.samples()),
                 centroid,
                 entryNodes);

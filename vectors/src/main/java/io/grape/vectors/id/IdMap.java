@@ -1,8 +1,8 @@
 package io.grape.vectors.id;
 
-import io.grape.platform.JoinableTask;
-import io.grape.platform.HotPath;
 import io.grape.platform.CpuAffinity;
+import io.grape.platform.HotPath;
+import io.grape.platform.JoinableTask;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.DiskBudget;
@@ -221,7 +221,8 @@ public final class IdMap implements AutoCloseable {
 
     private IdMapResizeTask startResize() {
         long capacity = current.capacity() * 2;
-        IdMapResizeTask task = IdMapResizeTask.start(IdMapOpener.file(directory, generation + 1), capacity, budget, rows);
+        IdMapResizeTask task =
+                IdMapResizeTask.start(IdMapOpener.file(directory, generation + 1), capacity, budget, rows);
         reservedCapacity = capacity;
         return task;
     }

@@ -69,8 +69,8 @@ final class IdMapFile implements AutoCloseable {
      * would wait for that file to be initialized.
      */
     private static VectorsException cleanUpFailedCreate(Path path, IOException cause) {
-        VectorsException failure =
-                new VectorsException(Reason.DISK_FULL, "cannot create id map " + path + "; the disk may be full", cause);
+        VectorsException failure = new VectorsException(
+                Reason.DISK_FULL, "cannot create id map " + path + "; the disk may be full", cause);
         try {
             Files.deleteIfExists(path);
         } catch (IOException e) {

@@ -75,7 +75,10 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
             if (liveCount == 0) {
                 throw e;
             }
-            LOGGER.warn("Insufficient space, creating id map without headroom: directory={} reason=\"{}\"", directory, e.getMessage());
+            LOGGER.warn(
+                    "Insufficient space, creating id map without headroom: directory={} reason=\"{}\"",
+                    directory,
+                    e.getMessage());
             long minCapacity = capacityFor(liveCount, initialCapacity);
             // The store already used this space, so skip the limit check, as for its other existing files.
             budget.reserveUnchecked(minCapacity * IdMapFile.ESTIMATED_BYTES_PER_ENTRY);
@@ -105,7 +108,8 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
             file.delete(budget);
             throw new VectorsException(
                     Reason.CORRUPT_FILE,
-                    "segments in " + directory + " contain " + size + " distinct live ids, but the manifest records " + liveCount);
+                    "segments in " + directory + " contain " + size + " distinct live ids, but the manifest records "
+                            + liveCount);
         }
         return new IdMap(file, 0, this);
     }
@@ -129,7 +133,9 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
             Files.write(directory.resolve(MARKER_FILE), bytes.array());
         } catch (IOException e) {
             LOGGER.warn(
-                    "Cannot write clean shutdown marker, id map will be rebuilt on restart: file={} reason=\"{}\"", path, e.toString());
+                    "Cannot write clean shutdown marker, id map will be rebuilt on restart: file={} reason=\"{}\"",
+                    path,
+                    e.toString());
         }
     }
 
@@ -157,7 +163,8 @@ public record IdMapOpener(Path directory, DiskBudget budget, ReaderPins pins, Li
             LOGGER.warn("Rebuilding id map, clean shutdown marker is corrupt or incompatible: file={}", path);
             return null;
         }
-        return new CleanShutdownMarker(bytes.getLong(0), bytes.getLong(8), bytes.getLong(16), bytes.getInt(24), bytes.getInt(28));
+        return new CleanShutdownMarker(
+                bytes.getLong(0), bytes.getLong(8), bytes.getLong(16), bytes.getInt(24), bytes.getInt(28));
     }
 
     private static long crc(ByteBuffer bytes) {

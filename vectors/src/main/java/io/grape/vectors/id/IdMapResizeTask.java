@@ -1,7 +1,7 @@
 package io.grape.vectors.id;
 
-import io.grape.platform.JoinableTask;
 import io.grape.platform.CpuAffinity;
+import io.grape.platform.JoinableTask;
 import io.grape.vectors.segment.DiskBudget;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -60,7 +60,9 @@ final class IdMapResizeTask {
     static IdMapResizeTask start(Path path, long capacity, DiskBudget budget, LiveRows rows) {
         IdMapFile.reserve(path, capacity, budget);
         IdMapResizeTask growth = new IdMapResizeTask(path, capacity, budget, rows);
-        CpuAffinity.unboundThreads("grape-id-map-resizer").newThread(growth.result).start();
+        CpuAffinity.unboundThreads("grape-id-map-resizer")
+                .newThread(growth.result)
+                .start();
         return growth;
     }
 

@@ -122,7 +122,10 @@ public interface FastScan {
         float base = (Math.abs(a) + Math.abs(b) + Math.abs(c) + Math.abs(d) - (a + b + c + d) + 1) / 2;
         long position = (long) group * GROUP_BYTES;
         table.set(ENTRIES, position, packEntries(base, a, b) | packEntries(base + c, a, b) << Integer.SIZE);
-        table.set(ENTRIES, position + Long.BYTES, packEntries(base + d, a, b) | packEntries(base + c + d, a, b) << Integer.SIZE);
+        table.set(
+                ENTRIES,
+                position + Long.BYTES,
+                packEntries(base + d, a, b) | packEntries(base + c + d, a, b) << Integer.SIZE);
     }
 
     @HotPath

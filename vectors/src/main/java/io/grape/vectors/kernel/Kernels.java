@@ -16,7 +16,8 @@ public final class Kernels {
     private static final Logger LOGGER = LoggerFactory.getLogger(Kernels.class);
     private static final String MODULE = "jdk.incubator.vector";
     private static final int MIN_VECTOR_BITS = 128;
-    private static final boolean HAS_MODULE = ModuleLayer.boot().findModule(MODULE).isPresent();
+    private static final boolean HAS_MODULE =
+            ModuleLayer.boot().findModule(MODULE).isPresent();
 
     /** Tests set the property to cover widths that the machine lacks. */
     private static final int VECTOR_BITS =

@@ -40,7 +40,8 @@ final class PanamaFastScan implements FastScan {
     }
 
     @HotPath
-    private static void scanBlock(MemorySegment table, MemorySegment blocks, long blockOffset, int bytes, short[] out, int outOffset) {
+    private static void scanBlock(
+            MemorySegment table, MemorySegment blocks, long blockOffset, int bytes, short[] out, int outOffset) {
         ShortVector sum0 = ShortVector.zero(SHORTS);
         ShortVector sum1 = ShortVector.zero(SHORTS);
         ShortVector sum2 = ShortVector.zero(SHORTS);

@@ -16,7 +16,8 @@ public final class ScalarFastScan implements FastScan {
                 int sum = 0;
                 for (int group = 0; group < groups; group++) {
                     long groupOffset = (long) group * GROUP_BYTES;
-                    int pair = blocks.get(ValueLayout.JAVA_BYTE, blockOffset + groupOffset + 2L * (row % 8) + row / 8 % 2);
+                    int pair =
+                            blocks.get(ValueLayout.JAVA_BYTE, blockOffset + groupOffset + 2L * (row % 8) + row / 8 % 2);
                     int nibble = (row < BLOCK_ROWS / 2 ? pair : pair >> 4) & 15;
                     sum += table.get(ValueLayout.JAVA_BYTE, groupOffset + nibble);
                 }

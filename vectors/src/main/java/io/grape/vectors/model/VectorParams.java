@@ -13,7 +13,8 @@ public record VectorParams(int dimension, Metric metric) {
     public VectorParams {
         if (dimension < 1 || dimension > MAX_DIMENSION) {
             throw new VectorsException(
-                    Reason.INVALID_SHAPE, "dimension must be between 1 and " + MAX_DIMENSION + ", but was " + dimension);
+                    Reason.INVALID_SHAPE,
+                    "dimension must be between 1 and " + MAX_DIMENSION + ", but was " + dimension);
         }
         if (metric == null) {
             throw new VectorsException(Reason.INVALID_SHAPE, "metric must not be null");

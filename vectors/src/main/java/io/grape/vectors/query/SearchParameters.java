@@ -132,7 +132,8 @@ public final class SearchParameters {
     /** Returns whether a point passes the id and row filters. */
     @HotPath
     public boolean accepts(int row, long idHigh, long idLow) {
-        if (idFilterMode != IdFilterMode.NONE && ids.contains(idHigh, idLow) != (idFilterMode == IdFilterMode.ALLOWED)) {
+        if (idFilterMode != IdFilterMode.NONE
+                && ids.contains(idHigh, idLow) != (idFilterMode == IdFilterMode.ALLOWED)) {
             return false;
         }
         return rows == null || rows.contains(row);

@@ -50,7 +50,8 @@ public final class DiskBudget {
         if (used + bytes > limitBytes) {
             throw new VectorsException(
                     Reason.BUDGET_EXCEEDED,
-                    "file " + file + " needs " + bytes + " bytes, but " + used + " of the disk budget of " + limitBytes + " bytes are in use; delete points or raise the budget");
+                    "file " + file + " needs " + bytes + " bytes, but " + used + " of the disk budget of " + limitBytes
+                            + " bytes are in use; delete points or raise the budget");
         }
     }
 
@@ -60,7 +61,8 @@ public final class DiskBudget {
             if (usable < bytes) {
                 throw new VectorsException(
                         Reason.DISK_FULL,
-                        "file " + file + " needs " + bytes + " bytes, but the file system has only " + usable + " bytes free");
+                        "file " + file + " needs " + bytes + " bytes, but the file system has only " + usable
+                                + " bytes free");
             }
         } catch (IOException e) {
             throw new VectorsException(Reason.IO_FAILED, "cannot read the free space for " + file, e);

@@ -75,7 +75,8 @@ public final class MappedFile implements AutoCloseable {
             FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
             try {
                 requireLength(path, channel, bytes);
-                DiskReads.requireReadable(channel, path, 0, Math.min(bytes, PAGE_BYTES), ByteBuffer.allocate(PAGE_BYTES));
+                DiskReads.requireReadable(
+                        channel, path, 0, Math.min(bytes, PAGE_BYTES), ByteBuffer.allocate(PAGE_BYTES));
             } catch (IOException | RuntimeException e) {
                 channel.close();
                 throw e;
@@ -91,7 +92,8 @@ public final class MappedFile implements AutoCloseable {
         if (actual != bytes) {
             throw new VectorsException(
                     Reason.CORRUPT_FILE,
-                    "file " + path + " has " + actual + " bytes instead of " + bytes + "; it is truncated or belongs to another store");
+                    "file " + path + " has " + actual + " bytes instead of " + bytes
+                            + "; it is truncated or belongs to another store");
         }
     }
 
@@ -216,7 +218,9 @@ public final class MappedFile implements AutoCloseable {
 
     private VectorsException writeFailure(long from, long to, IOException cause) {
         return new VectorsException(
-                Reason.DISK_FULL, "cannot write bytes " + from + ".." + to + " of " + path + "; the disk may be full", cause);
+                Reason.DISK_FULL,
+                "cannot write bytes " + from + ".." + to + " of " + path + "; the disk may be full",
+                cause);
     }
 
     /**
@@ -234,7 +238,9 @@ public final class MappedFile implements AutoCloseable {
      */
     public void syncInChunks(long from, long to) {
         try {
-            for (long position = from & -HUGE_PAGE_BYTES; position + HUGE_PAGE_BYTES <= to; position += HUGE_PAGE_BYTES) {
+            for (long position = from & -HUGE_PAGE_BYTES;
+                    position + HUGE_PAGE_BYTES <= to;
+                    position += HUGE_PAGE_BYTES) {
                 memory.asSlice(position, HUGE_PAGE_BYTES).force();
             }
         } catch (UncheckedIOException e) {

@@ -85,7 +85,8 @@ public final class PayloadExtent implements AutoCloseable {
     public int append(DirectBuffer source, int offset, int length) {
         long position = usedBytes;
         source.boundsCheck(offset, length);
-        mapping.putBytes(Objects.checkFromIndexSize((int) position, length, mapping.capacity()), source, offset, length);
+        mapping.putBytes(
+                Objects.checkFromIndexSize((int) position, length, mapping.capacity()), source, offset, length);
         // Do not pad past the end of an unaligned file; manifest validation would reject the length.
         usedBytes = Math.min(mapping.capacity(), (position + length + ALIGNMENT_BYTES - 1) & -ALIGNMENT_BYTES);
         return (int) position;

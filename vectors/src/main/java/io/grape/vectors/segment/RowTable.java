@@ -44,7 +44,8 @@ public final class RowTable implements AutoCloseable {
      *
      * @param preallocationExecutor preallocates pages in the background; it may delay or drop tasks
      */
-    public RowTable(Path directory, SegmentLayout layout, long extentBytes, DiskBudget budget, Executor preallocationExecutor) {
+    public RowTable(
+            Path directory, SegmentLayout layout, long extentBytes, DiskBudget budget, Executor preallocationExecutor) {
         this.preallocationExecutor = preallocationExecutor;
         this.directory = directory;
         this.layout = layout;
@@ -62,7 +63,9 @@ public final class RowTable implements AutoCloseable {
         if (sizes.segmentRows() != layout.rowCapacity() || sizes.extentBytes() != extentBytes) {
             throw new VectorsException(
                     Reason.SHAPE_MISMATCH,
-                    "store " + directory + " has " + sizes.segmentRows() + " rows per segment and payload files of " + sizes.extentBytes() + " bytes, but the configuration specifies " + layout.rowCapacity() + " and " + extentBytes);
+                    "store " + directory + " has " + sizes.segmentRows() + " rows per segment and payload files of "
+                            + sizes.extentBytes() + " bytes, but the configuration specifies " + layout.rowCapacity()
+                            + " and " + extentBytes);
         }
         deleteFilesAfterCheckpoint(sizes.segments(), manifest.extentUsed().length);
         long remainingRows = manifest.rows();
@@ -179,7 +182,9 @@ public final class RowTable implements AutoCloseable {
     /** Returns the number of rows, including deleted rows. */
     public long rowCount() {
         Segment[] current = segments;
-        return current.length == 0 ? 0 : (long) (current.length - 1) * layout.rowCapacity() + current[current.length - 1].rowsAcquire();
+        return current.length == 0
+                ? 0
+                : (long) (current.length - 1) * layout.rowCapacity() + current[current.length - 1].rowsAcquire();
     }
 
     /** Returns the length of a segment file. */
@@ -283,7 +288,8 @@ public final class RowTable implements AutoCloseable {
                 }
             }
         } catch (IOException | NumberFormatException e) {
-            throw new VectorsException(Reason.IO_FAILED, "cannot delete files created after the checkpoint in " + directory, e);
+            throw new VectorsException(
+                    Reason.IO_FAILED, "cannot delete files created after the checkpoint in " + directory, e);
         }
     }
 

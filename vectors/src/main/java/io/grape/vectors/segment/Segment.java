@@ -101,7 +101,12 @@ public final class Segment implements AutoCloseable {
      * deletions after {@code checkpointSequence}.
      */
     public static Segment open(
-            Path path, SegmentLayout layout, int index, int checkpointRows, long checkpointSequence, Executor preallocationExecutor) {
+            Path path,
+            SegmentLayout layout,
+            int index,
+            int checkpointRows,
+            long checkpointSequence,
+            Executor preallocationExecutor) {
         MappedFile file = MappedFile.open(path, layout.fileBytes());
         try {
             FileHeader.validate(path, file.memory(), FileHeader.SEGMENT_MAGIC, layout, index);
@@ -180,7 +185,8 @@ public final class Segment implements AutoCloseable {
     @HotPath
     public void allocateRow(int row) {
         if (row >= allocatedRows) {
-            allocateColumns((long) row + Math.max(SegmentLayout.ROW_MULTIPLE, PREALLOCATION_BYTES / layout.strideBytes()));
+            allocateColumns(
+                    (long) row + Math.max(SegmentLayout.ROW_MULTIPLE, PREALLOCATION_BYTES / layout.strideBytes()));
         }
         allocateVectors(row + 1, MappedFile.HUGE_PAGE_BYTES);
     }

@@ -39,7 +39,8 @@ public record SegmentLayout(int metricCode, int dimension, int strideBytes, int 
 
     public SegmentLayout {
         if (rowCapacity % ROW_MULTIPLE != 0 || strideBytes % 64 != 0 || strideBytes < dimension * Float.BYTES) {
-            throw new IllegalArgumentException("invalid segment layout: rowCapacity=" + rowCapacity + " strideBytes=" + strideBytes + " dimension=" + dimension);
+            throw new IllegalArgumentException("invalid segment layout: rowCapacity=" + rowCapacity + " strideBytes="
+                    + strideBytes + " dimension=" + dimension);
         }
     }
 

@@ -141,7 +141,8 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
         for (int column = 0; column + 1 < starts.length; column++) {
             long width = (starts[column + 1] - starts[column]) / layout.rowCapacity();
             long unchangedRows = starts[column] == layout.deletedAtOffset() ? 0 : rowsInSegment(previous, file);
-            if (offset < starts[column] + width * rowsInSegment(manifest, file) && end > starts[column] + width * unchangedRows) {
+            if (offset < starts[column] + width * rowsInSegment(manifest, file)
+                    && end > starts[column] + width * unchangedRows) {
                 return false;
             }
         }
@@ -254,7 +255,8 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
                 if (actual != fileBytes(file)) {
                     throw new VectorsException(
                             Reason.CORRUPT_FILE,
-                            "file " + path + " has " + actual + " bytes instead of " + fileBytes(file) + "; it is truncated or belongs to another store");
+                            "file " + path + " has " + actual + " bytes instead of " + fileBytes(file)
+                                    + "; it is truncated or belongs to another store");
                 }
                 MemorySegment memory = channel.map(FileChannel.MapMode.READ_ONLY, 0, actual, arena);
                 return new OpenFile(channel, arena, memory, file);
@@ -289,7 +291,8 @@ public record StoreImage(Path directory, SegmentLayout layout, StoreManifest man
          */
         public void read(long offset, int length, MemorySegment target) {
             if (((offset | length) & (Long.BYTES - 1)) != 0) {
-                throw new IllegalArgumentException("offset " + offset + " and length " + length + " must be multiples of 8");
+                throw new IllegalArgumentException(
+                        "offset " + offset + " and length " + length + " must be multiples of 8");
             }
             MemorySegment bytes = target.asSlice(0, length).fill((byte) 0);
             for (Range used : usedRanges(file, 0)) {

@@ -161,7 +161,9 @@ public record StoreManifest(
         }
         int extents = bytes.getInt(16);
         if (extents < 0 || FIXED_BYTES + (long) Long.BYTES * extents != crcOffset) {
-            throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is corrupt: payload file count " + extents + " does not match its length");
+            throw new VectorsException(
+                    Reason.CORRUPT_FILE,
+                    "file " + path + " is corrupt: payload file count " + extents + " does not match its length");
         }
         long[] used = new long[extents];
         for (int i = 0; i < extents; i++) {
@@ -178,7 +180,8 @@ public record StoreManifest(
                 used);
         if (!manifest.isValid()) {
             throw new VectorsException(
-                    Reason.CORRUPT_FILE, "file " + path + " has a valid checksum but inconsistent values: " + manifest.sizes);
+                    Reason.CORRUPT_FILE,
+                    "file " + path + " has a valid checksum but inconsistent values: " + manifest.sizes);
         }
         return manifest;
     }

@@ -206,8 +206,11 @@ public final class UnindexedCodes {
         if (current.centroids == centroids) {
             successor = null;
         } else {
-            Window next =
-                    extend(successor == null ? EMPTY : successor, indexedRows, current.end, current.end - previousEnd + ROWS_PER_STEP);
+            Window next = extend(
+                    successor == null ? EMPTY : successor,
+                    indexedRows,
+                    current.end,
+                    current.end - previousEnd + ROWS_PER_STEP);
             successor = next;
             current = next.end == current.end ? next : current;
         }
@@ -232,7 +235,9 @@ public final class UnindexedCodes {
      * window if all of the old one is indexed.
      */
     private Window extend(Window original, int indexedRows, int end, int limit) {
-        Window current = original.end <= indexedRows ? new Window(EMPTY.clusters, centroids, true, indexedRows, indexedRows) : original;
+        Window current = original.end <= indexedRows
+                ? new Window(EMPTY.clusters, centroids, true, indexedRows, indexedRows)
+                : original;
         if (indexedRows - current.from >= TRIM_INTERVAL_ROWS) {
             current = trimIndexed(current, indexedRows);
         }

@@ -135,7 +135,8 @@ public final class UnindexedScanner implements AutoCloseable {
         double scanFraction = Math.max((double) ef / FULL_SCAN_EF, Math.sqrt((double) FULL_SCAN_ROWS / (end - from)));
         rowBudget = scanFraction < 1 ? (int) (scanFraction * (end - from)) : Integer.MAX_VALUE;
         remainingBudget = rowBudget;
-        standardErrors = MAX_STANDARD_ERRORS + STANDARD_ERRORS_PER_HALVING * (float) (Math.log(Math.min(1, scanFraction)) / Math.log(2));
+        standardErrors = MAX_STANDARD_ERRORS
+                + STANDARD_ERRORS_PER_HALVING * (float) (Math.log(Math.min(1, scanFraction)) / Math.log(2));
         centroidQueue.reset(requireNonNull(window.centroids), query, squared);
         chunkIndex = chunks.length;
     }

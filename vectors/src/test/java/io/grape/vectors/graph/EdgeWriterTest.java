@@ -52,7 +52,8 @@ class EdgeWriterTest {
     @Test
     void prunedCandidatesFillListAfterDiverseNeighbors() {
         assertThat(selector.diverseCount()).isEqualTo(1);
-        assertThat(neighborsOfFirstNode()).isEqualTo(IntStream.rangeClosed(1, MAX_DEGREE).boxed().toList());
+        assertThat(neighborsOfFirstNode())
+                .isEqualTo(IntStream.rangeClosed(1, MAX_DEGREE).boxed().toList());
     }
 
     @Test
@@ -60,7 +61,10 @@ class EdgeWriterTest {
         addSecondIncomingEdges();
         assertThat(writer.add(0, 50, false)).isTrue();
         assertThat(writer.addWithoutPruning(0, 51)).isTrue();
-        assertThat(neighborsOfFirstNode()).contains(50, 51).doesNotContain(MAX_DEGREE, MAX_DEGREE - 1).hasSize(MAX_DEGREE);
+        assertThat(neighborsOfFirstNode())
+                .contains(50, 51)
+                .doesNotContain(MAX_DEGREE, MAX_DEGREE - 1)
+                .hasSize(MAX_DEGREE);
         assertThat(nodes.inDegree(MAX_DEGREE)).isEqualTo(1);
         assertThat(nodes.inDegree(50)).isEqualTo(1);
     }

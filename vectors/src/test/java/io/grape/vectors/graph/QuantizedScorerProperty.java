@@ -69,8 +69,8 @@ class QuantizedScorerProperty {
     }
 
     @SeededTest(cases = 25)
-    void estimatesMatchReferenceAndAreUnbiased(
-            @Range(min = 1, max = 1200) int dimension, long seed) throws IOException {
+    void estimatesMatchReferenceAndAreUnbiased(@Range(min = 1, max = 1200) int dimension, long seed)
+            throws IOException {
         Random random = new Random(seed);
         int length = new NodeLayout(dimension, 64).paddedDimension();
         float[][] vectors = new float[NODES][];
@@ -96,8 +96,8 @@ class QuantizedScorerProperty {
     }
 
     @SeededTest(cases = 25)
-    void binaryBoundsMostlyHoldAndRetainNearCandidates(
-            @Range(min = 113, max = 1200) int dimension, long seed) throws IOException {
+    void binaryBoundsMostlyHoldAndRetainNearCandidates(@Range(min = 113, max = 1200) int dimension, long seed)
+            throws IOException {
         NodeLayout layout = new NodeLayout(dimension, 64);
         Random random = new Random(seed);
         float[] query = gaussian(random, layout.paddedDimension());

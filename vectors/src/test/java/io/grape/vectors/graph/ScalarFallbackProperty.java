@@ -36,8 +36,7 @@ class ScalarFallbackProperty {
 
     /** Covers both code layouts: binary codes are present only above 112 dimensions. */
     @SeededTest(cases = 40)
-    void scalarEstimatesAndBoundsMatchSimd(@Range(min = 1, max = 1200) int dimension, long seed)
-            throws IOException {
+    void scalarEstimatesAndBoundsMatchSimd(@Range(min = 1, max = 1200) int dimension, long seed) throws IOException {
         NodeLayout layout = new NodeLayout(dimension, 64);
         Random random = new Random(seed);
         float[] query = gaussian(random, layout.paddedDimension());
@@ -49,7 +48,8 @@ class ScalarFallbackProperty {
             int[] nodeIds = new int[NODES];
             for (int node = 0; node < NODES; node++) {
                 nodeIds[node] = node;
-                RaBitQEncoder.encode(gaussian(random, layout.paddedDimension()), memory, nodes.codeOffset(node), layout);
+                RaBitQEncoder.encode(
+                        gaussian(random, layout.paddedDimension()), memory, nodes.codeOffset(node), layout);
                 if (random.nextBoolean()) {
                     NodeFiles.setNeighborRelease(memory, nodes.linksOffset(0), node, random.nextInt(NODES));
                 } else {

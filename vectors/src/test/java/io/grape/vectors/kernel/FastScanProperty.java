@@ -13,8 +13,7 @@ class FastScanProperty {
     private static final int BLOCKS = 3;
 
     @SeededTest(cases = 60)
-    void simdMatchesScalarAndApproximatesExactSums(
-            @Range(min = 1, max = 2048) int dimension, long seed) {
+    void simdMatchesScalarAndApproximatesExactSums(@Range(min = 1, max = 2048) int dimension, long seed) {
         Random random = new Random(seed);
         float[] query = new float[dimension];
         for (int i = 0; i < dimension; i++) {

@@ -81,7 +81,10 @@ class KernelProperty {
                 }
                 for (int row = 0; row < ROWS; row++) {
                     long rowOffset = 64 + (long) row * stride;
-                    assertThat(dot ? simd.dot(query, rows, rowOffset, stride) : simd.squaredDistance(query, rows, rowOffset, stride))
+                    assertThat(
+                                    dot
+                                            ? simd.dot(query, rows, rowOffset, stride)
+                                            : simd.squaredDistance(query, rows, rowOffset, stride))
                             .isEqualTo(actual[row]);
                     double[] exact = exact(query, rows, 64 + (long) row * stride, dimension, dot);
                     // The error of a float32 sum of n terms is about n * 2^-24 * (sum of magnitudes), plus one denormal

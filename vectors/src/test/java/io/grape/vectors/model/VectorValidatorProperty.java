@@ -16,10 +16,7 @@ class VectorValidatorProperty {
     /** Replicas persist the inverse norm, so the summation order is part of the file format. */
     @SeededTest(cases = 300)
     void squaredNormIsBitIdenticalToFourAccumulatorSum(
-            @Range(min = 1, max = 1_100) int dimension,
-            @Range(max = 9) int offset,
-            boolean isDirect,
-            long seed) {
+            @Range(min = 1, max = 1_100) int dimension, @Range(max = 9) int offset, boolean isDirect, long seed) {
         int bytes = offset + dimension * Float.BYTES;
         UnsafeBuffer vector =
                 new UnsafeBuffer(isDirect ? ByteBuffer.allocateDirect(bytes) : ByteBuffer.allocate(bytes));
@@ -31,12 +28,12 @@ class VectorValidatorProperty {
             sums[i < dimension / 4 * 4 ? i % 4 : 0] += (double) value * value;
         }
 
-        assertThat(validator.squaredNorm(vector, offset, dimension)).isEqualTo((sums[0] + sums[1]) + (sums[2] + sums[3]));
+        assertThat(validator.squaredNorm(vector, offset, dimension))
+                .isEqualTo((sums[0] + sums[1]) + (sums[2] + sums[3]));
     }
 
     @SeededTest(cases = 300)
-    void nanIsDetectedAtAnyIndexAndDoesNotAffectNextVector(
-            @Range(min = 2, max = 1_100) int dimension, long seed) {
+    void nanIsDetectedAtAnyIndexAndDoesNotAffectNextVector(@Range(min = 2, max = 1_100) int dimension, long seed) {
         UnsafeBuffer vector = new UnsafeBuffer(new byte[dimension * Float.BYTES]);
         int nanIndex = new Random(seed).nextInt(1, dimension);
         vector.putFloat(nanIndex * Float.BYTES, Float.NaN, LITTLE_ENDIAN);

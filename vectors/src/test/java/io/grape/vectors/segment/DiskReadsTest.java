@@ -77,6 +77,7 @@ class DiskReadsTest {
         Path file = Files.write(directory.resolve("file"), new byte[10]);
         FileChannel closed = FileChannel.open(file, StandardOpenOption.READ);
         closed.close();
-        assertFails(Reason.IO_FAILED, "channel closed", () -> DiskReads.readFully(closed, file, 0, ByteBuffer.allocate(1)));
+        assertFails(
+                Reason.IO_FAILED, "channel closed", () -> DiskReads.readFully(closed, file, 0, ByteBuffer.allocate(1)));
     }
 }

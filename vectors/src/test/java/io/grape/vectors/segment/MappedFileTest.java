@@ -51,7 +51,8 @@ class MappedFileTest {
     void zeroFillExtendsToHugePageBoundaryOrLimit() {
         try (MappedFile file = createFilledWithOnes()) {
             assertThat(file.zeroFillToHugePageEnd(100, 200, 3 * HUGE_PAGE)).isEqualTo(HUGE_PAGE);
-            assertThat(file.zeroFillToHugePageEnd(HUGE_PAGE, HUGE_PAGE + 1, HUGE_PAGE + 7)).isEqualTo(HUGE_PAGE + 7);
+            assertThat(file.zeroFillToHugePageEnd(HUGE_PAGE, HUGE_PAGE + 1, HUGE_PAGE + 7))
+                    .isEqualTo(HUGE_PAGE + 7);
 
             assertZeros(file, 100, HUGE_PAGE + 7);
         }

@@ -139,7 +139,9 @@ class SegmentTest {
 
             assertThat(segment.vectorOffset(8_000)).isBetween(2 * HUGE_PAGE, 3 * HUGE_PAGE);
             assertThat(segment.memory().get(JAVA_BYTE, 3 * HUGE_PAGE - 1)).isEqualTo((byte) 7);
-            assertThat(pendingTasks).as("preallocation tasks for the following page").hasSize(1);
+            assertThat(pendingTasks)
+                    .as("preallocation tasks for the following page")
+                    .hasSize(1);
         }
     }
 

@@ -18,9 +18,11 @@ class CentroidQueueTest {
         double previousDistance = 0;
         for (int i = 0; i < Centroids.COUNT; i++) {
             int centroid = queue.next();
-            double distance =
-                    Math.pow(centroids.coordinate(centroid, 0) - 0.3, 2) + Math.pow(centroids.coordinate(centroid, 1) + 0.4, 2);
-            assertThat(distance).isCloseTo(queue.distance(centroid), within(1e-4)).isGreaterThan(previousDistance - 1e-3);
+            double distance = Math.pow(centroids.coordinate(centroid, 0) - 0.3, 2)
+                    + Math.pow(centroids.coordinate(centroid, 1) + 0.4, 2);
+            assertThat(distance)
+                    .isCloseTo(queue.distance(centroid), within(1e-4))
+                    .isGreaterThan(previousDistance - 1e-3);
             seen.set(centroid);
             previousDistance = distance;
         }

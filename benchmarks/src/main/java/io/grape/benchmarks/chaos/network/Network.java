@@ -123,7 +123,8 @@ public final class Network implements Hosts, Closeable {
     /** Removes the route from the given hosts to a node until {@link #heal}, so their sends to that node fail. */
     public void withdrawRoute(Collection<Integer> from, int node) throws IOException {
         for (int host : from) {
-            injectFault(host, "ip route add unreachable " + address(node), "ip route delete unreachable " + address(node));
+            injectFault(
+                    host, "ip route add unreachable " + address(node), "ip route delete unreachable " + address(node));
         }
     }
 
@@ -134,7 +135,10 @@ public final class Network implements Hosts, Closeable {
     public void throttle(int node, int rateMbps) throws IOException {
         String tokenBucket = " root tbf rate " + rateMbps + "mbit burst 16kb latency 200ms";
         injectFault(node, "tc qdisc add dev eth0" + tokenBucket, "tc qdisc delete dev eth0 root");
-        injectFault(CLIENT_HOST, "tc qdisc add dev " + name(node) + tokenBucket, "tc qdisc delete dev " + name(node) + " root");
+        injectFault(
+                CLIENT_HOST,
+                "tc qdisc add dev " + name(node) + tokenBucket,
+                "tc qdisc delete dev " + name(node) + " root");
     }
 
     /** Returns the total number of bytes sent to all nodes. */

@@ -172,7 +172,8 @@ public final class ChaosCluster implements AutoCloseable {
      */
     public int cutPower(int node, boolean partialLoss, RandomGenerator random) throws IOException {
         cluster.kill(node);
-        int lostSectors = UnsyncedWrites.cutPower(nodeDirectory(node).resolve(ChaosNode.UNSYNCED_DIRECTORY), partialLoss, random);
+        int lostSectors =
+                UnsyncedWrites.cutPower(nodeDirectory(node).resolve(ChaosNode.UNSYNCED_DIRECTORY), partialLoss, random);
         disk(node).cutPower();
         return lostSectors;
     }
@@ -185,7 +186,8 @@ public final class ChaosCluster implements AutoCloseable {
     /** Waits until a node has unsynced writes for a power cut to lose, or until the timeout expires. */
     public void awaitUnsyncedWrites(int node, Duration timeout) throws IOException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
-        while (!UnsyncedWrites.hasAny(nodeDirectory(node).resolve(ChaosNode.UNSYNCED_DIRECTORY)) && System.nanoTime() < deadlineNs) {
+        while (!UnsyncedWrites.hasAny(nodeDirectory(node).resolve(ChaosNode.UNSYNCED_DIRECTORY))
+                && System.nanoTime() < deadlineNs) {
             LockSupport.parkNanos(POLL_INTERVAL_NS);
         }
     }

@@ -45,7 +45,8 @@ final class FaultyClock implements NanoClock {
                 return current.timeAt(realClock.getAsLong());
             }
             long realNs = realClock.getAsLong();
-            long reportedNs = current.timeAt(realNs) + TimeUnit.MILLISECONDS.toNanos((long) totalJumpMs - current.totalJumpMs());
+            long reportedNs =
+                    current.timeAt(realNs) + TimeUnit.MILLISECONDS.toNanos((long) totalJumpMs - current.totalJumpMs());
             baseline.compareAndSet(current, new Baseline(realNs, reportedNs, ratePerMille, totalJumpMs));
         }
     }

@@ -37,7 +37,8 @@ final class FaultyLinks implements LinkFaults {
     @Override
     public int copies(int peerNodeId, DirectBuffer message, int offset, int length) {
         boolean isDropped = header.wrap(message, offset).templateId() == AppendEntriesDecoder.TEMPLATE_ID
-                && (faults.isDroppingAppends() || (faults.isDroppingCurrentTermEntries() && hasCurrentTermEntry(message, offset)));
+                && (faults.isDroppingAppends()
+                        || (faults.isDroppingCurrentTermEntries() && hasCurrentTermEntry(message, offset)));
         return isDropped ? 0 : copies(peerNodeId);
     }
 

@@ -78,7 +78,11 @@ final class LoopDeviceDisk implements Disk {
     @Override
     public void fill() throws IOException {
         try {
-            Subprocess.run("fallocate", "--length", Long.toString(SIZE_BYTES), ballast().toString());
+            Subprocess.run(
+                    "fallocate",
+                    "--length",
+                    Long.toString(SIZE_BYTES),
+                    ballast().toString());
         } catch (IOException e) {
             // Expected: the request exceeds the free space, and the file keeps the blocks already allocated.
             if (!Files.exists(ballast()) || Files.size(ballast()) == 0) {
@@ -103,7 +107,8 @@ final class LoopDeviceDisk implements Disk {
         int result;
         try (Arena arena = Arena.ofConfined()) {
             int descriptor = (int) open.invokeExact(arena.allocateFrom(path.toString()), O_RDONLY);
-            result = (int) ioctl.invokeExact(descriptor, EXT4_IOC_SHUTDOWN, arena.allocateFrom(JAVA_INT, EXT4_GOING_FLAGS_NOLOGFLUSH));
+            result = (int) ioctl.invokeExact(
+                    descriptor, EXT4_IOC_SHUTDOWN, arena.allocateFrom(JAVA_INT, EXT4_GOING_FLAGS_NOLOGFLUSH));
             close.invokeExact(descriptor);
         } catch (Throwable e) {
             throw new IOException("native call to shut down the file system failed", e);

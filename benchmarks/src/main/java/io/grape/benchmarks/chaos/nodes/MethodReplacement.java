@@ -34,7 +34,8 @@ public record MethodReplacement(String className, String method, Consumer<CodeBu
             MethodHandles.privateLookupIn(Class.forName(lookupClassName), MethodHandles.lookup())
                     .defineClass(transformClass(replacements));
         } catch (ReflectiveOperationException | LinkageError e) {
-            throw new IOException("cannot define transformed class " + replacements.getFirst().className() + ": " + e, e);
+            throw new IOException(
+                    "cannot define transformed class " + replacements.getFirst().className() + ": " + e, e);
         }
     }
 

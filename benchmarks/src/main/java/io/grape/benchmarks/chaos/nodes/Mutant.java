@@ -133,7 +133,8 @@ public enum Mutant {
                 return mutant;
             }
         }
-        throw new IllegalArgumentException("unknown defect '" + name + "'; expected one of " + List.of(values()).stream().map(Mutant::commandName).toList());
+        throw new IllegalArgumentException("unknown defect '" + name + "'; expected one of "
+                + List.of(values()).stream().map(Mutant::commandName).toList());
     }
 
     /**

@@ -64,7 +64,8 @@ final class UnsyncedWrites {
     private static UnsyncedWrites map(Path file) throws IOException {
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            MappedByteBuffer mapping = channel.map(MapMode.READ_WRITE, 0, RING_OFFSET + (long) RING_CAPACITY * RANGE_BYTES);
+            MappedByteBuffer mapping =
+                    channel.map(MapMode.READ_WRITE, 0, RING_OFFSET + (long) RING_CAPACITY * RANGE_BYTES);
             mapping.order(ByteOrder.nativeOrder());
             return new UnsyncedWrites(new UnsafeBuffer(mapping));
         }
@@ -154,7 +155,12 @@ final class UnsyncedWrites {
             try (FileChannel channel = FileChannel.open(trackedFile, StandardOpenOption.WRITE)) {
                 for (long range = buffer.getLongVolatile(SYNCED_COUNT_OFFSET); range < writeCount; range++) {
                     int slotOffset = slotOffset(range);
-                    lostSectors += discardRange(channel, buffer.getLong(slotOffset), buffer.getLong(slotOffset + Long.BYTES), partialLoss, random);
+                    lostSectors += discardRange(
+                            channel,
+                            buffer.getLong(slotOffset),
+                            buffer.getLong(slotOffset + Long.BYTES),
+                            partialLoss,
+                            random);
                 }
                 channel.force(false);
             }
@@ -163,7 +169,8 @@ final class UnsyncedWrites {
         return lostSectors;
     }
 
-    private int discardRange(FileChannel channel, long position, long length, boolean partialLoss, RandomGenerator random)
+    private int discardRange(
+            FileChannel channel, long position, long length, boolean partialLoss, RandomGenerator random)
             throws IOException {
         int lostSectors = 0;
         long end = Math.min(position + length, channel.size());

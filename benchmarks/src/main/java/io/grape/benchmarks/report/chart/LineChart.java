@@ -74,12 +74,17 @@ public record LineChart(String title, Axis x, Axis y, List<Series> series) {
                 .toList();
         StringBuilder coordinates = new StringBuilder();
         for (Point point : visible) {
-            coordinates.append(String.format(Locale.ROOT, "%.1f,%.1f ", horizontal.toPixel(point.x()), vertical.toPixel(point.y())));
+            coordinates.append(String.format(
+                    Locale.ROOT, "%.1f,%.1f ", horizontal.toPixel(point.x()), vertical.toPixel(point.y())));
         }
         canvas.path(index, coordinates.toString().strip());
         for (Point point : visible) {
             if (vertical.canPlot(point.low()) && vertical.canPlot(point.high())) {
-                canvas.whisker(index, horizontal.toPixel(point.x()), vertical.toPixel(point.low()), vertical.toPixel(point.high()));
+                canvas.whisker(
+                        index,
+                        horizontal.toPixel(point.x()),
+                        vertical.toPixel(point.low()),
+                        vertical.toPixel(point.high()));
             }
             canvas.dot(
                     index,

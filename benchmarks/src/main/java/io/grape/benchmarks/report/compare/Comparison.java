@@ -128,7 +128,9 @@ public final class Comparison {
                     line.before(),
                     line.after(),
                     line.ratio(),
-                    line.isNoiseKnown() ? String.format(Locale.ROOT, "%.2f-%.2f", line.minRatio(), line.maxRatio()) : "-",
+                    line.isNoiseKnown()
+                            ? String.format(Locale.ROOT, "%.2f-%.2f", line.minRatio(), line.maxRatio())
+                            : "-",
                     line.verdict());
         }
         out.println();

@@ -78,7 +78,16 @@ final class JVectorIndex implements Index {
         BuildScoreProvider scores = BuildScoreProvider.randomAccessScoreProvider(vectors, similarity);
         try (ForkJoinPool pool = new ForkJoinPool(threads);
                 GraphIndexBuilder builder = new GraphIndexBuilder(
-                        scores, job.dimension(), MAX_DEGREE, EF_CONSTRUCTION, OVERFLOW, ALPHA, true, true, pool, pool)) {
+                        scores,
+                        job.dimension(),
+                        MAX_DEGREE,
+                        EF_CONSTRUCTION,
+                        OVERFLOW,
+                        ALPHA,
+                        true,
+                        true,
+                        pool,
+                        pool)) {
             ImmutableGraphIndex builtGraph = builder.build(vectors);
             ProductQuantization pq = ProductQuantization.compute(
                     vectors, subspaces, CLUSTERS, job.metric() == Metric.EUCLIDEAN, -1, pool, pool);

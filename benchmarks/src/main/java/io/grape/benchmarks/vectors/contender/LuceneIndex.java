@@ -78,7 +78,8 @@ final class LuceneIndex implements Index {
         DirectoryReader newReader = DirectoryReader.open(directory);
         reader = newReader;
         if (newReader.leaves().size() != 1) {
-            throw new IOException("expected one segment, found " + newReader.leaves().size());
+            throw new IOException(
+                    "expected one segment, found " + newReader.leaves().size());
         }
         LeafReader segmentReader = newReader.leaves().getFirst().reader();
         leaf = segmentReader;

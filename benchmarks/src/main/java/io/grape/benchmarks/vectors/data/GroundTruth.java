@@ -120,7 +120,8 @@ final class GroundTruth {
         for (int i = 0; i < VectorSet.GROUND_TRUTH_K; i++) {
             double actual = distances[nearest[i]];
             if (Math.abs(actual - sorted[i]) > TOLERANCE * Math.max(1, Math.abs(sorted[i]))) {
-                throw new IllegalStateException("ground truth mismatch for query " + query + ": neighbour " + i + " has distance " + actual + ", but the float64 scan found " + sorted[i]);
+                throw new IllegalStateException("ground truth mismatch for query " + query + ": neighbour " + i
+                        + " has distance " + actual + ", but the float64 scan found " + sorted[i]);
             }
         }
     }

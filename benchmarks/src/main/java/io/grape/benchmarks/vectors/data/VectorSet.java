@@ -27,7 +27,9 @@ public record VectorSet(String name, int dimension, Metric metric, int rows, int
      */
     public boolean isAngular() {
         if (metric == Metric.DOT) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "dataset " + name + " uses the dot metric, which only bench vectors supports");
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "dataset " + name + " uses the dot metric, which only bench vectors supports");
         }
         return metric == Metric.COSINE;
     }

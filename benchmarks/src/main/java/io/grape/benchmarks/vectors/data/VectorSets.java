@@ -57,7 +57,8 @@ public final class VectorSets {
         return switch (name) {
             case "glove-100", "glove-100-dot" ->
                 glove(name, require(dataDir.resolve("glove.gvec"), "bin/fetch-data"), workDir, maxRows);
-            case "minilm-384" -> glosses(name, require(workDir.resolve(GLOSSES_FILE), "grape bench embed"), workDir, maxRows);
+            case "minilm-384" ->
+                glosses(name, require(workDir.resolve(GLOSSES_FILE), "grape bench embed"), workDir, maxRows);
             case "mnist-784" ->
                 images(
                         name,
@@ -69,7 +70,8 @@ public final class VectorSets {
                 if (!name.matches(RANDOM_PREFIX + "[1-9][0-9]{0,3}")) {
                     throw new GrapeException(
                             ErrorCode.INVALID_CONFIGURATION,
-                            "unknown dataset " + name + "; expected one of " + NAMES + " or " + RANDOM_PREFIX + "DIMENSION");
+                            "unknown dataset " + name + "; expected one of " + NAMES + " or " + RANDOM_PREFIX
+                                    + "DIMENSION");
                 }
                 yield random(name, Integer.parseInt(name.substring(RANDOM_PREFIX.length())), workDir, maxRows);
             }
@@ -131,7 +133,8 @@ public final class VectorSets {
         try (VectorFile images = VectorFile.open(train);
                 VectorFile testImages = VectorFile.open(test)) {
             int[] order = shuffled(images.count());
-            VectorSet set = describe(name, IMAGE_DIMENSION, Metric.EUCLIDEAN, Math.min(maxRows, images.count()), workDir);
+            VectorSet set =
+                    describe(name, IMAGE_DIMENSION, Metric.EUCLIDEAN, Math.min(maxRows, images.count()), workDir);
             return write(set, (row, target) -> images.vector(order[row], target), testImages::vector);
         }
     }
@@ -142,7 +145,8 @@ public final class VectorSets {
                     ErrorCode.INVALID_CONFIGURATION,
                     name + " has " + rows + " rows; at least " + MIN_ROWS + " are needed");
         }
-        return new VectorSet(name, dimension, metric, rows, Math.min(rows, QUERIES), workDir.resolve(name + "-" + rows));
+        return new VectorSet(
+                name, dimension, metric, rows, Math.min(rows, QUERIES), workDir.resolve(name + "-" + rows));
     }
 
     private static VectorSet write(VectorSet set, Source base, Source queries) throws IOException {

@@ -51,7 +51,8 @@ class MultiHostScenario {
     /** Runs in a private namespace, with node 1 on another host and node 2 embedded in this process. */
     public static void main(String[] arguments) throws IOException {
         Path directory = Path.of(arguments[0]);
-        ClusterSpec spec = new ClusterSpec(2, directory, GrapeCli.class.getName(), "none", ChaosCluster.FAST_START_JVM_OPTIONS);
+        ClusterSpec spec =
+                new ClusterSpec(2, directory, GrapeCli.class.getName(), "none", ChaosCluster.FAST_START_JVM_OPTIONS);
         try (Network network = Network.create();
                 LocalCluster cluster = LocalCluster.create(spec, new SingleRemoteHost(network), false)) {
             network.addHost(REMOTE_NODE);

@@ -37,16 +37,16 @@ class ThrottledLinkScenario {
     @ParameterizedTest(name = "snapshots: {0}")
     @ValueSource(booleans = {false, true})
     void catchUpTransfersMissedDataAboutOnce(boolean useSnapshots, @TempDir Path directory) throws IOException {
-        System.out.print(Subprocess.run(
-                NamespaceLauncher.command(ThrottledLinkScenario.class, directory.toString(), Boolean.toString(useSnapshots))));
+        System.out.print(Subprocess.run(NamespaceLauncher.command(
+                ThrottledLinkScenario.class, directory.toString(), Boolean.toString(useSnapshots))));
     }
 
     public static void main(String[] arguments) throws IOException {
         boolean useSnapshots = Boolean.parseBoolean(arguments[1]);
         String configuration = "index:\n  enabled: false\n"
                 + (useSnapshots ? "checkpoint:\n  entries: 100\n  trailing-entries: 10\n" : "");
-        ChaosCluster.Options options =
-                new ChaosCluster.Options(ChaosCluster.FAST_START_JVM_OPTIONS, 0, _ -> configuration, DiskMode.SHARED, true, null);
+        ChaosCluster.Options options = new ChaosCluster.Options(
+                ChaosCluster.FAST_START_JVM_OPTIONS, 0, _ -> configuration, DiskMode.SHARED, true, null);
         try (ChaosCluster cluster = ChaosCluster.start(Path.of(arguments[0]), 3, options);
                 GrapeClient client = ClusterMonitor.connect(cluster.processes(), TIMEOUT, TIMEOUT)) {
             ClusterMonitor monitor = new ClusterMonitor(cluster.processes(), client);
@@ -61,7 +61,8 @@ class ThrottledLinkScenario {
             cluster.start(LAGGING_NODE);
             monitor.awaitConvergence(TIMEOUT);
 
-            double amplification = (cluster.network().bytesSentToNodes() - initialBytes) / ((double) POINTS * DIMENSION * Float.BYTES);
+            double amplification =
+                    (cluster.network().bytesSentToNodes() - initialBytes) / ((double) POINTS * DIMENSION * Float.BYTES);
             System.out.printf(
                     Locale.ROOT,
                     "caught up in %.1f s, traffic amplification %.2f%n",

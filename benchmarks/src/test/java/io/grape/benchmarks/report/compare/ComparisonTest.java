@@ -19,7 +19,8 @@ class ComparisonTest {
     private Path directory;
 
     private Path writeResult(String file, double[]... rounds) throws IOException {
-        Report report = new Report("Two ways", List.of(Column.higherIsBetter("per s", 0), Column.lowerIsBetter("p99 us", 1)));
+        Report report =
+                new Report("Two ways", List.of(Column.higherIsBetter("per s", 0), Column.lowerIsBetter("p99 us", 1)));
         report.addRounds("ours", List.of(rounds));
         Path path = directory.resolve(file);
         report.writeJson(path);
@@ -93,7 +94,8 @@ class ComparisonTest {
         Path text = Files.writeString(directory.resolve("text.json"), "[1, 2]");
         Path other = Files.writeString(directory.resolve("other.json"), "{\"title\":\"t\",\"columns\":[],\"rows\":[]}");
 
-        assertThatThrownBy(() -> Comparison.of(result, text)).hasMessageContaining("text.json is not a benchmark result");
+        assertThatThrownBy(() -> Comparison.of(result, text))
+                .hasMessageContaining("text.json is not a benchmark result");
         assertThatThrownBy(() -> Comparison.of(result, other)).hasMessageContaining("no measurements in common");
     }
 }

@@ -126,7 +126,8 @@ public final class ClusterMonitor {
         });
         List<NodeStatus> statuses = last.get();
         if (statuses.stream().mapToLong(NodeStatus::stateHash).distinct().count() != 1) {
-            throw new GrapeException(ErrorCode.INTERNAL, "replicas have diverged at the same applied index: " + statuses);
+            throw new GrapeException(
+                    ErrorCode.INTERNAL, "replicas have diverged at the same applied index: " + statuses);
         }
     }
 

@@ -123,7 +123,8 @@ public final class Demo {
             throws IOException {
         out.step(2, "Load word vectors");
         CollectionInfo collection = client.createCollection(WORDS_COLLECTION, words.dimension(), Metric.COSINE);
-        WordLoader.Result ingest = new WordLoader(client, words).load(collection, out.progress("loaded", words.count()));
+        WordLoader.Result ingest =
+                new WordLoader(client, words).load(collection, out.progress("loaded", words.count()));
         out.line(
                 "%,d points acknowledged, %,.0f points/s",
                 ingest.acknowledged().cardinality(), ingest.pointsPerSecond());
@@ -150,7 +151,8 @@ public final class Demo {
 
         out.step(6, "Results");
         String syncPolicy = monitor.awaitLeader(TIMEOUT).syncPolicy();
-        new DemoReport(cluster.size(), syncPolicy, ingest, words.dimension(), linearizable, local, failoverResult).print(out);
+        new DemoReport(cluster.size(), syncPolicy, ingest, words.dimension(), linearizable, local, failoverResult)
+                .print(out);
     }
 
     private void search(GrapeClient client, CollectionInfo collection, WordVectors words) throws IOException {

@@ -49,8 +49,7 @@ public final class WordLoader {
     Result load(CollectionInfo collection, ProgressBar progress) {
         AckTracker tracker = new AckTracker();
         long startNs = System.nanoTime();
-        try (BatchIngestor ingestor =
-                new BatchIngestor(client, collection, BATCH_POINTS, BATCHES_IN_FLIGHT, tracker)) {
+        try (BatchIngestor ingestor = new BatchIngestor(client, collection, BATCH_POINTS, BATCHES_IN_FLIGHT, tracker)) {
             for (int id = 0; id < words.count(); id++) {
                 ingestor.add(id, words.vector(id), words.payload(id));
                 progress.update(ingestor.acknowledged());

@@ -73,12 +73,15 @@ public final class WriteStream implements AutoCloseable {
         try {
             if (!writer.join(STOP_TIMEOUT)
                     || !permits.tryAcquire(MAX_IN_FLIGHT, STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                throw new GrapeException(ErrorCode.TIMED_OUT, "in-flight writes did not complete within " + STOP_TIMEOUT.toSeconds() + " s");
+                throw new GrapeException(
+                        ErrorCode.TIMED_OUT,
+                        "in-flight writes did not complete within " + STOP_TIMEOUT.toSeconds() + " s");
             }
             permits.release(MAX_IN_FLIGHT);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while waiting for in-flight writes", interrupted);
+            throw new GrapeException(
+                    ErrorCode.TIMED_OUT, "interrupted while waiting for in-flight writes", interrupted);
         }
         RuntimeException failure = writerFailure;
         if (failure != null) {

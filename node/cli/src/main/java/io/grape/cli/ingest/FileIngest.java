@@ -167,7 +167,11 @@ final class FileIngest {
             if (!batch.fits(lane, payload == null ? 0 : payload.length)) {
                 send(rows, source, rejects);
             }
-            batch.add(lane, (int) (rows - batchFirstRow), initialCheckpoint.committedRows().contains(rows), row);
+            batch.add(
+                    lane,
+                    (int) (rows - batchFirstRow),
+                    initialCheckpoint.committedRows().contains(rows),
+                    row);
             rows++;
             if (probe != null && probe.needsQuery()) {
                 probe.setQuery(row.vector().clone());
@@ -190,7 +194,8 @@ final class FileIngest {
         if (row.isValid() && row.dimension() != collection.dimension()) {
             row.reject(
                     ErrorCode.DIMENSION_MISMATCH,
-                    "vector has " + row.dimension() + " dimensions, but the collection expects " + collection.dimension());
+                    "vector has " + row.dimension() + " dimensions, but the collection expects "
+                            + collection.dimension());
         }
         if (row.isValid()) {
             double squaredNorm = 0;
@@ -200,10 +205,9 @@ final class FileIngest {
             switch (VectorValidator.classify(squaredNorm, metric)) {
                 case OK -> {}
                 case NOT_FINITE ->
-                    row.reject(
-                            ErrorCode.NOT_FINITE,
-                            "vector contains NaN or infinity, or its norm overflows float32");
-                case ZERO_VECTOR -> row.reject(ErrorCode.ZERO_VECTOR, "zero vectors are not allowed with the cosine metric");
+                    row.reject(ErrorCode.NOT_FINITE, "vector contains NaN or infinity, or its norm overflows float32");
+                case ZERO_VECTOR ->
+                    row.reject(ErrorCode.ZERO_VECTOR, "zero vectors are not allowed with the cosine metric");
             }
         }
         byte[] payload = row.payload();
@@ -212,7 +216,8 @@ final class FileIngest {
                 && (length > plan.maxPayloadBytes() || !LaneBatches.fits(1, collection.dimension(), length, plan))) {
             row.reject(
                     ErrorCode.PAYLOAD_TOO_LARGE,
-                    "payload of " + length + " bytes is too large; the limits are " + plan.maxPayloadBytes() + " bytes per payload and " + plan.maxBatchBytes() + " per message");
+                    "payload of " + length + " bytes is too large; the limits are " + plan.maxPayloadBytes()
+                            + " bytes per payload and " + plan.maxBatchBytes() + " per message");
         }
         return row.isValid() ? null : row.reason();
     }
@@ -222,7 +227,8 @@ final class FileIngest {
         IngestCheckpoint.Boundary end =
                 new IngestCheckpoint.Boundary(rows, sentPoints, rejects.count(), rejects.length());
         @Nullable BitSet[] rowsByLane = batch.rows();
-        int writeCount = (int) Arrays.stream(rowsByLane).filter(Objects::nonNull).count();
+        int writeCount =
+                (int) Arrays.stream(rowsByLane).filter(Objects::nonNull).count();
         if (writeCount > 0 && rateLimiter.acquire(batch.pendingPoints())) {
             lastProgressNs = System.nanoTime();
         }
@@ -247,7 +253,8 @@ final class FileIngest {
         PointBatch points = batch.points(lane);
         int count = points.size();
         try {
-            CompletableFuture<WriteResult> _ = writes.upsertAsync(collection, points, initialCheckpoint.sequenceOf(batchNumber, lane))
+            CompletableFuture<WriteResult> _ = writes.upsertAsync(
+                            collection, points, initialCheckpoint.sequenceOf(batchNumber, lane))
                     .whenComplete((result, error) -> onWriteComplete(batchNumber, lane, count, result, error));
         } catch (GrapeException rejection) {
             // Nothing was sent, for example because the lane's points now span several groups.
@@ -255,7 +262,8 @@ final class FileIngest {
         }
     }
 
-    private void onWriteComplete(long batchNumber, int lane, int points, @Nullable WriteResult result, @Nullable Throwable error) {
+    private void onWriteComplete(
+            long batchNumber, int lane, int points, @Nullable WriteResult result, @Nullable Throwable error) {
         if (result != null) {
             tracker.onCommitted(batchNumber, lane, points, result.duplicate());
         } else {
@@ -297,7 +305,8 @@ final class FileIngest {
     private void checkStallTimeout() {
         if (System.nanoTime() - lastProgressNs > settings.stallTimeout().toNanos()) {
             throw new GrapeException(
-                    ErrorCode.TIMED_OUT, "import stalled: no response for " + settings.stallTimeout().toSeconds() + " s");
+                    ErrorCode.TIMED_OUT,
+                    "import stalled: no response for " + settings.stallTimeout().toSeconds() + " s");
         }
     }
 
@@ -324,14 +333,16 @@ final class FileIngest {
         }
         if (unsavedBatches * lanes.count() >= CHECKPOINT_WRITES
                 || (unsavedBatches > 0 && saveNow)
-                || (unsavedBatches > 0 && now - savedNs >= settings.checkpointInterval().toNanos())) {
+                || (unsavedBatches > 0
+                        && now - savedNs >= settings.checkpointInterval().toNanos())) {
             rejects.flush();
             checkpoint.save(settings.checkpoint());
             acknowledge(checkpoint);
             savedBatches = checkpoint.batches();
             savedNs = now;
         }
-        progress.update(now, source.progress(), tracker.committedPoints() - initialCheckpoint.points(), rejects.count());
+        progress.update(
+                now, source.progress(), tracker.committedPoints() - initialCheckpoint.points(), rejects.count());
     }
 
     private void awaitAll(RowSource source, RejectFile rejects) throws IOException {
@@ -356,11 +367,13 @@ final class FileIngest {
             }
         }
         rejects.flush();
-        IngestCheckpoint finalCheckpoint = tracker.finalCheckpoint(UUID.randomUUID().getMostSignificantBits());
+        IngestCheckpoint finalCheckpoint =
+                tracker.finalCheckpoint(UUID.randomUUID().getMostSignificantBits());
         finalCheckpoint.save(settings.checkpoint());
         return new GrapeException(
                 cause.code(),
-                cause.getMessage() + "\nProgress is saved through the first " + finalCheckpoint.rows() + " rows; run the same command again to resume.",
+                cause.getMessage() + "\nProgress is saved through the first " + finalCheckpoint.rows()
+                        + " rows; run the same command again to resume.",
                 cause);
     }
 

@@ -32,7 +32,8 @@ import tools.jackson.core.json.JsonFactory;
  * @param position file position after those batches
  * @param committedRows rows beyond that position that were committed under an earlier client id
  */
-record IngestCheckpoint(String fingerprint, Identity identity, long batches, Boundary position, CommittedRows committedRows) {
+record IngestCheckpoint(
+        String fingerprint, Identity identity, long batches, Boundary position, CommittedRows committedRows) {
     private static final List<String> NUMERIC_FIELDS = List.of(
             "clientId", "lanes", "firstBatch", "batches", "rows", "points", "rejected", "rejectsLength", "doneFrom");
 
@@ -79,7 +80,8 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
     }
 
     static IngestCheckpoint initial(String fingerprint, long clientId) {
-        return new IngestCheckpoint(fingerprint, new Identity(clientId, 0, "", 0), 0, Boundary.NONE, CommittedRows.NONE);
+        return new IngestCheckpoint(
+                fingerprint, new Identity(clientId, 0, "", 0), 0, Boundary.NONE, CommittedRows.NONE);
     }
 
     long clientId() {
@@ -102,7 +104,11 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
     /** Returns a copy with the same progress and an unused client id. */
     IngestCheckpoint withNewClientId(long newClientId) {
         return new IngestCheckpoint(
-                fingerprint, new Identity(newClientId, 0, "", batches), batches, position, committedRows.startingAt(position.rows()));
+                fingerprint,
+                new Identity(newClientId, 0, "", batches),
+                batches,
+                position,
+                committedRows.startingAt(position.rows()));
     }
 
     /** Returns a copy bound to the given lanes, which must be {@linkplain #isCompatibleWith compatible}. */
@@ -143,7 +149,8 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
             json.writeNumberProperty("rejectsLength", position.rejectsLength());
             json.writeNumberProperty("doneFrom", committedRows.firstRow());
             json.writeStringProperty(
-                    "done", Base64.getEncoder().encodeToString(committedRows.rows().toByteArray()));
+                    "done",
+                    Base64.getEncoder().encodeToString(committedRows.rows().toByteArray()));
             json.writeEndObject();
         }
         Path directory = file.toAbsolutePath().getParent();
@@ -163,9 +170,12 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
             return parse(tokens, file);
         } catch (JacksonException malformed) {
             throw new GrapeException(
-                    ErrorCode.DATA_CORRUPT, file + ": invalid import state file: " + malformed.getOriginalMessage(), malformed);
+                    ErrorCode.DATA_CORRUPT,
+                    file + ": invalid import state file: " + malformed.getOriginalMessage(),
+                    malformed);
         } catch (IllegalArgumentException malformed) {
-            throw new GrapeException(ErrorCode.DATA_CORRUPT, file + ": invalid import state file: " + malformed, malformed);
+            throw new GrapeException(
+                    ErrorCode.DATA_CORRUPT, file + ": invalid import state file: " + malformed, malformed);
         }
     }
 
@@ -193,7 +203,10 @@ record IngestCheckpoint(String fingerprint, Identity identity, long batches, Bou
         }
         boolean isComplete = fieldCount == numbers.length && !fingerprint.isEmpty();
         if (!isComplete || numbers[3] < numbers[2] || numbers[1] < 0 || numbers[1] > IngestLanes.MAX_LANES) {
-            throw new GrapeException(ErrorCode.DATA_CORRUPT, file + ": invalid import state file: a field is missing or out of range; use --restart to start over");
+            throw new GrapeException(
+                    ErrorCode.DATA_CORRUPT,
+                    file
+                            + ": invalid import state file: a field is missing or out of range; use --restart to start over");
         }
         return new IngestCheckpoint(
                 fingerprint,

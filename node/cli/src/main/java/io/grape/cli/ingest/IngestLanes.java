@@ -44,7 +44,8 @@ final class IngestLanes {
         if (groups.length > MAX_LANES) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "the cluster has " + groups.length + " data groups, but grape ingest supports at most " + MAX_LANES);
+                    "the cluster has " + groups.length + " data groups, but grape ingest supports at most "
+                            + MAX_LANES);
         }
         int[] laneByGroup = new int[groups[groups.length - 1] + 1];
         for (int lane = 0; lane < groups.length; lane++) {

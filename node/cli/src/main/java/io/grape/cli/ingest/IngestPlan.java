@@ -43,8 +43,8 @@ public record IngestPlan(
     public String fingerprint(int collectionId) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            String plan = format + "\n" + options + "\n" + collection + "\n" + collectionId + "\n" + maxBatchPoints + "\n"
-                    + maxBatchBytes + "\n" + maxPayloadBytes + "\n" + channel.size() + "\n";
+            String plan = format + "\n" + options + "\n" + collection + "\n" + collectionId + "\n" + maxBatchPoints
+                    + "\n" + maxBatchBytes + "\n" + maxPayloadBytes + "\n" + channel.size() + "\n";
             digest.update(plan.getBytes(StandardCharsets.UTF_8));
             sample(channel, 0, digest);
             sample(channel, Math.max(0, channel.size() - SAMPLE_BYTES), digest);

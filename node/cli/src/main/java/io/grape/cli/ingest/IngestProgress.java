@@ -63,7 +63,9 @@ public final class IngestProgress {
     String formatLine(long nowNs, double fraction, long points, long rejected) {
         double seconds = (nowNs - startNs) / 1e9;
         double completedFraction = fraction - startFraction;
-        String eta = completedFraction <= 0 ? "?" : formatDuration(Duration.ofSeconds(Math.round(seconds * (1 - fraction) / completedFraction)));
+        String eta = completedFraction <= 0
+                ? "?"
+                : formatDuration(Duration.ofSeconds(Math.round(seconds * (1 - fraction) / completedFraction)));
         int filled = (int) Math.round(fraction * BAR_WIDTH);
         return String.format(
                 Locale.ROOT,

@@ -31,6 +31,14 @@ public record IngestResult(
     /** Returns a copy whose per-run values cover all attempts since the given position. */
     IngestResult since(IngestCheckpoint.Boundary start, long totalElapsedNs) {
         return new IngestResult(
-                rows, points, rejected, batches, duplicates, start.rows(), points - start.points(), totalElapsedNs, lastP99Ns);
+                rows,
+                points,
+                rejected,
+                batches,
+                duplicates,
+                start.rows(),
+                points - start.points(),
+                totalElapsedNs,
+                lastP99Ns);
     }
 }

@@ -98,7 +98,8 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
             long lastProgressNs = startNs;
             while (true) {
                 try {
-                    return attempt(format, dimension, saved, progress).since(startPosition, System.nanoTime() - startNs);
+                    return attempt(format, dimension, saved, progress)
+                            .since(startPosition, System.nanoTime() - startNs);
                 } catch (GrapeException ex) {
                     // If shards have migrated, send the uncommitted rows to their new owners under a new client id.
                     if (ex.code() != ErrorCode.NOT_OWNER) {
@@ -108,7 +109,8 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
                     if (saved.rows() > rows) {
                         rows = saved.rows();
                         lastProgressNs = System.nanoTime();
-                    } else if (System.nanoTime() - lastProgressNs > settings.stallTimeout().toNanos()) {
+                    } else if (System.nanoTime() - lastProgressNs
+                            > settings.stallTimeout().toNanos()) {
                         throw ex;
                     }
                     LockSupport.parkNanos(RETRY_DELAY_NS);
@@ -135,8 +137,8 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
             CollectionInfo collection = client.collection(request.collection());
             requireDimension(dimension, collection);
             IngestPlan plan = plan(format, client);
-            IngestCheckpoint checkpoint =
-                    initialCheckpoint(resumable, plan.fingerprint(collection.id()), clientId).withLanes(lanes);
+            IngestCheckpoint checkpoint = initialCheckpoint(resumable, plan.fingerprint(collection.id()), clientId)
+                    .withLanes(lanes);
             checkpoint.save(settings.checkpoint());
             return new FileIngest(client, collection, plan, settings, progress, checkpoint, lanes).run();
         }
@@ -149,7 +151,9 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
         if (!saved.fingerprint().equals(fingerprint)) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    settings.checkpoint() + ": cannot resume because the file, options, collection or cluster limits have changed;" + " use --restart to start over");
+                    settings.checkpoint()
+                            + ": cannot resume because the file, options, collection or cluster limits have changed;"
+                            + " use --restart to start over");
         }
         return saved;
     }
@@ -158,7 +162,8 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
         boolean exists = Files.exists(settings.checkpoint());
         if (request.resume() == Resume.REQUIRED && !exists) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, settings.checkpoint() + " not found: there is no import to resume; omit --resume to start one");
+                    ErrorCode.INVALID_CONFIGURATION,
+                    settings.checkpoint() + " not found: there is no import to resume; omit --resume to start one");
         }
         return exists && request.resume() != Resume.NEVER ? IngestCheckpoint.load(settings.checkpoint()) : null;
     }
@@ -185,7 +190,8 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
         if (dimension != collection.dimension()) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
-                    request.file() + ": vectors have " + dimension + " dimensions, but collection '" + collection.name() + "' expects " + collection.dimension());
+                    request.file() + ": vectors have " + dimension + " dimensions, but collection '" + collection.name()
+                            + "' expects " + collection.dimension());
         }
     }
 
@@ -214,7 +220,8 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
             if (lock == null) {
                 channel.close();
                 throw new GrapeException(
-                        ErrorCode.DATA_LOCKED, checkpoint + ": another import of this file is in progress; wait for it to finish");
+                        ErrorCode.DATA_LOCKED,
+                        checkpoint + ": another import of this file is in progress; wait for it to finish");
             }
             return new CheckpointLock(path, channel);
         }

@@ -32,8 +32,7 @@ public record IngestSettings(
     public IngestSettings {
         if (inFlight < 1 || inFlight > MAX_IN_FLIGHT) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION,
-                    "--in-flight must be 1 to " + MAX_IN_FLIGHT + ", got " + inFlight);
+                    ErrorCode.INVALID_CONFIGURATION, "--in-flight must be 1 to " + MAX_IN_FLIGHT + ", got " + inFlight);
         }
         if (!(maxRate > 0)) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "--max-rate must be positive, got " + maxRate);

@@ -44,7 +44,12 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
     private volatile boolean isClosed;
     private volatile long lastP99Ns;
 
-    SearchProbe(GrapeClient client, CollectionInfo collection, LatencyBudget budget, RateLimiter rateLimiter, LongSupplier committedPoints) {
+    SearchProbe(
+            GrapeClient client,
+            CollectionInfo collection,
+            LatencyBudget budget,
+            RateLimiter rateLimiter,
+            LongSupplier committedPoints) {
         this.client = client.callbacks(TIMEOUT);
         this.collection = collection;
         this.budget = budget;

@@ -42,7 +42,8 @@ class BatchTrackerTest {
     }
 
     private static BatchTracker threeBatches() {
-        IngestCheckpoint initial = new IngestCheckpoint("f", new Identity(7, 2, "o", 0), 0, Boundary.NONE, CommittedRows.NONE);
+        IngestCheckpoint initial =
+                new IngestCheckpoint("f", new Identity(7, 2, "o", 0), 0, Boundary.NONE, CommittedRows.NONE);
         BatchTracker tracker = new BatchTracker(initial);
         for (int i = 1; i <= 3; i++) {
             assertThat(tracker.nextBatchNumber()).isEqualTo(i - 1);
@@ -120,7 +121,9 @@ class BatchTrackerTest {
         IngestCheckpoint last = tracker.finalCheckpoint(99);
         assertThat(last.identity()).isEqualTo(new Identity(99, 0, "", 1));
         assertThat(last.rows()).isEqualTo(10);
-        assertThat(IntStream.range(0, 40).filter(row -> last.committedRows().contains(row)).boxed())
+        assertThat(IntStream.range(0, 40)
+                        .filter(row -> last.committedRows().contains(row))
+                        .boxed())
                 .containsExactly(11, 13, 15, 17, 19, 20, 22, 24, 26, 28);
 
         // The second run also fails. Rows committed by the first run must still be skipped.
@@ -131,7 +134,9 @@ class BatchTrackerTest {
         next.onFailed(2, 0, FULL, false);
         IngestCheckpoint later = next.finalCheckpoint(100);
         assertThat(later.rows()).isEqualTo(12);
-        assertThat(IntStream.range(0, 40).filter(row -> later.committedRows().contains(row)).boxed())
+        assertThat(IntStream.range(0, 40)
+                        .filter(row -> later.committedRows().contains(row))
+                        .boxed())
                 .containsExactly(13, 15, 17, 19, 20, 22, 24, 26, 28);
         assertThat(later.sequenceOf(later.batches(), 0)).isOne();
     }
@@ -147,7 +152,8 @@ class BatchTrackerTest {
         IngestCheckpoint initial = IngestCheckpoint.initial("f", 7);
         assertThat(initial.isCompatibleWith(lanesAfterMigration)).isTrue();
         assertThat(initial.withLanes(lanes).isCompatibleWith(lanes)).isTrue();
-        assertThat(initial.withLanes(lanes).isCompatibleWith(lanesAfterMigration)).isFalse();
+        assertThat(initial.withLanes(lanes).isCompatibleWith(lanesAfterMigration))
+                .isFalse();
         assertThat(initial.withLanes(lanesAfterMigration).sequenceOf(5, 1)).isEqualTo(12);
     }
 
@@ -155,7 +161,11 @@ class BatchTrackerTest {
     void checkpointRoundTripsAndRejectsCorruptFile() throws IOException {
         Path file = directory.resolve("state");
         IngestCheckpoint checkpoint = new IngestCheckpoint(
-                "abc", new Identity(-5, 3, "0f", 3), 5, new Boundary(50, 48, 2, 321), new CommittedRows(50, bits(1, 70)));
+                "abc",
+                new Identity(-5, 3, "0f", 3),
+                5,
+                new Boundary(50, 48, 2, 321),
+                new CommittedRows(50, bits(1, 70)));
         checkpoint.save(file);
         assertThat(IngestCheckpoint.load(file)).isEqualTo(checkpoint);
         for (String corrupt : List.of(

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.cli.ExitCode;
 import io.grape.cli.GrapeCli;
 import io.grape.cli.demo.ClusterMonitor;
-import io.grape.cli.demo.WriteVerifier;
 import io.grape.cli.demo.Repository;
 import io.grape.cli.demo.WordVectors;
+import io.grape.cli.demo.WriteVerifier;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
@@ -95,8 +95,9 @@ class IngestCrashSystemTest {
                 assertThat(observedVersions)
                         .as("points written before a kill keep their versions")
                         .hasSizeGreaterThan(count / 2)
-                        .allSatisfy((id, version) ->
-                                assertThat(finalVersions.get(id)).as("point %d", id).isEqualTo(version));
+                        .allSatisfy((id, version) -> assertThat(finalVersions.get(id))
+                                .as("point %d", id)
+                                .isEqualTo(version));
                 verifyAllNodes(monitor, client, words, collection);
             }
         }

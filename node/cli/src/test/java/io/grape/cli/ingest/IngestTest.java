@@ -202,7 +202,8 @@ class IngestTest {
         CollectionInfo collection = client.createCollection("killed", 2, Metric.EUCLIDEAN);
         IngestCheckpoint initial = IngestCheckpoint.initial("f", 4711);
         try (GrapeClient writer = connectAs(4711, 1)) {
-            assertThat(newIngest(writer, collection, file, initial).run().batches()).isEqualTo(50);
+            assertThat(newIngest(writer, collection, file, initial).run().batches())
+                    .isEqualTo(50);
         }
         // Another client updates a point. Reapplying the import's write would revert it.
         client.upsert(collection, new PointBatch(2).add(777, new float[] {-1, -1}));

@@ -104,7 +104,13 @@ class MultiGroupIngestTest {
         try (GrapeClient writer = GrapeClient.connect(
                 ClientConfig.builder().endpoint(endpoint).clientId(clientId).build())) {
             return new FileIngest(
-                            writer, collection, plan, settings(collection.name()), progress, from.withLanes(lanes), lanes)
+                            writer,
+                            collection,
+                            plan,
+                            settings(collection.name()),
+                            progress,
+                            from.withLanes(lanes),
+                            lanes)
                     .run();
         }
     }
@@ -137,7 +143,8 @@ class MultiGroupIngestTest {
 
         // Simulate a crash that left an older checkpoint, still within the deduplication window.
         long checkpointedBatches = first.batches() / 4;
-        IngestCheckpoint middle = initial.withLanes(IngestLanes.of(client.shards().table()));
+        IngestCheckpoint middle =
+                initial.withLanes(IngestLanes.of(client.shards().table()));
         long row = rowAfter(checkpointedBatches, collection);
         while (middle.batches() < checkpointedBatches) {
             middle = middle.advance(new IngestCheckpoint.Boundary(row, row, 0, 0));

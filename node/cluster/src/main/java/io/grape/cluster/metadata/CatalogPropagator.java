@@ -74,12 +74,16 @@ public final class CatalogPropagator implements PeriodicTask {
     @HotPath
     public int doWork(long nowNs) {
         int work = 0;
-        if (!cluster.isBootstrapped() && isReadyLeader(metadata) && (!bootstrapProposed || nowNs - bootstrapProposedNs >= RETRY_INTERVAL_NS)) {
+        if (!cluster.isBootstrapped()
+                && isReadyLeader(metadata)
+                && (!bootstrapProposed || nowNs - bootstrapProposedNs >= RETRY_INTERVAL_NS)) {
             work += proposeBootstrap(nowNs);
         }
         long revision = metadata.state().catalogRevision();
         long intervalNs = RECHECK_INTERVAL_NS * Math.ceilDiv(dataGroups.length, GROUPS_PER_INTERVAL);
-        return revision == propagatedRevision && nowNs - lastCheckNs < intervalNs ? work : work + propagate(revision, nowNs);
+        return revision == propagatedRevision && nowNs - lastCheckNs < intervalNs
+                ? work
+                : work + propagate(revision, nowNs);
     }
 
     @HotPath

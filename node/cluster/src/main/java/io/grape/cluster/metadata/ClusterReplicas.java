@@ -82,7 +82,8 @@ final class ClusterReplicas {
         return withGroups(shards);
     }
 
-    private boolean applyToReplicaTable(PlacementCommandDecoder command, ShardTable shards, List<MigrationTable.Entry> migrations) {
+    private boolean applyToReplicaTable(
+            PlacementCommandDecoder command, ShardTable shards, List<MigrationTable.Entry> migrations) {
         int groupId = command.groupId();
         int nodeId = command.nodeId();
         int toNodeId = command.toNodeId();

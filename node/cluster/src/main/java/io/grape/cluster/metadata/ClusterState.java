@@ -2,8 +2,8 @@ package io.grape.cluster.metadata;
 
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.FaultException;
-import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.BootstrapClusterDecoder;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MigrationCommandDecoder;
 import io.grape.codecs.sbe.PlacementCommandDecoder;
@@ -15,9 +15,9 @@ import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
 import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.MigrationTable;
+import io.grape.shards.rebalance.RebalanceMove;
 import io.grape.shards.rebalance.RebalanceRun;
 import io.grape.shards.rebalance.RebalanceState;
-import io.grape.shards.rebalance.RebalanceMove;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.state.GroupCommands;
 import java.nio.ByteBuffer;
@@ -277,7 +277,10 @@ public final class ClusterState implements GroupCommands {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.INVALID_CONFIGURATION,
-                    "the cluster was bootstrapped with " + bootstrap.shardCount() + " shards, " + bootstrap.groupCount() + " groups and hash version " + bootstrap.hashVersion() + ", but this node was started with " + table.shardCount() + ", " + groups + " and " + ShardHash.VERSION + ": set cluster.shards and cluster.groups to the cluster's values",
+                    "the cluster was bootstrapped with " + bootstrap.shardCount() + " shards, " + bootstrap.groupCount()
+                            + " groups and hash version " + bootstrap.hashVersion()
+                            + ", but this node was started with " + table.shardCount() + ", " + groups + " and "
+                            + ShardHash.VERSION + ": set cluster.shards and cluster.groups to the cluster's values",
                     null);
         }
         bootstrapped = true;
@@ -371,7 +374,8 @@ public final class ClusterState implements GroupCommands {
         ByteBuffer in = ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN);
         int version = in.getInt();
         if (version != VERSION && version != VERSION_WITHOUT_REPLICAS) {
-            throw new IllegalArgumentException("unsupported cluster state version " + version + ", expected " + VERSION);
+            throw new IllegalArgumentException(
+                    "unsupported cluster state version " + version + ", expected " + VERSION);
         }
         boolean wasBootstrapped = in.getInt() == 1;
         long epoch = in.getLong();
@@ -404,7 +408,9 @@ public final class ClusterState implements GroupCommands {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.INVALID_CONFIGURATION,
-                    "the cluster was bootstrapped with " + shardCount + " shards, but this node was started with " + table.shardCount() + ": correct cluster.shards, then join or restore into an empty directory",
+                    "the cluster was bootstrapped with " + shardCount + " shards, but this node was started with "
+                            + table.shardCount()
+                            + ": correct cluster.shards, then join or restore into an empty directory",
                     null);
         }
     }

@@ -40,7 +40,8 @@ public final class MetadataMembershipReconciler implements Agent {
      * @param onGroupChanged receives the id of each modified group, so that the pipeline schedules it
      * @param clock monotonic clock
      */
-    public MetadataMembershipReconciler(List<RaftGroup> groups, ClusterState cluster, IntConsumer onGroupChanged, NanoClock clock) {
+    public MetadataMembershipReconciler(
+            List<RaftGroup> groups, ClusterState cluster, IntConsumer onGroupChanged, NanoClock clock) {
         this.onGroupChanged = onGroupChanged;
         this.groups = groups.toArray(RaftGroup[]::new);
         this.cluster = cluster;
@@ -118,8 +119,10 @@ public final class MetadataMembershipReconciler implements Agent {
         return 0;
     }
 
-    private static boolean proposeChange(RaftGroup group, int nodeId, NodeRegistry registry, Membership target, long nowNs) {
-        boolean isRemovingSelf = registry.isRemoved(nodeId) && nodeId == group.config().nodeId();
+    private static boolean proposeChange(
+            RaftGroup group, int nodeId, NodeRegistry registry, Membership target, long nowNs) {
+        boolean isRemovingSelf =
+                registry.isRemoved(nodeId) && nodeId == group.config().nodeId();
         if (isRemovingSelf) {
             return group.transferLeadership(RaftGroup.NO_NODE, nowNs);
         }

@@ -96,7 +96,8 @@ final class CutoverBatcher {
     boolean tryAdd(int source) {
         Batch batch = batches.get(source);
         if (batch == null || batch.startNs != pollNs) {
-            boolean isInFlight = batch != null && batch.lastSealedNs == batch.startNs && pollNs - batch.startNs < timeoutNs;
+            boolean isInFlight =
+                    batch != null && batch.lastSealedNs == batch.startNs && pollNs - batch.startNs < timeoutNs;
             if (isInFlight || sealedLastPoll.contains(source) || sealedThisPoll.contains(source)) {
                 return false;
             }
@@ -125,7 +126,8 @@ final class CutoverBatcher {
         if (last == null || pollNs - last.lastSealedNs >= RESET_AFTER_NS) {
             return MIN_BATCH_SIZE;
         }
-        return Math.clamp(isCongested(last) ? last.size / 2 : last.size + MIN_BATCH_SIZE, MIN_BATCH_SIZE, MAX_BATCH_SIZE);
+        return Math.clamp(
+                isCongested(last) ? last.size / 2 : last.size + MIN_BATCH_SIZE, MIN_BATCH_SIZE, MAX_BATCH_SIZE);
     }
 
     private boolean isCongested(Batch last) {

@@ -5,8 +5,8 @@ import io.grape.cluster.Proposer;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupMigrationAction;
-import io.grape.codecs.sbe.MigrationReportDecoder;
 import io.grape.codecs.sbe.MigrationAction;
+import io.grape.codecs.sbe.MigrationReportDecoder;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.shards.ShardTable;
@@ -127,7 +127,8 @@ public final class MigrationDriver implements PeriodicTask {
                 < groups.metadata().status().readyIndex()) {
             return ErrorCode.BACK_PRESSURE;
         }
-        PendingMigrationRequest request = PendingMigrationRequest.of(shard, destination, latestMigration(shard), table.groupOf(shard), callback);
+        PendingMigrationRequest request =
+                PendingMigrationRequest.of(shard, destination, latestMigration(shard), table.groupOf(shard), callback);
         if (request == null) {
             return ErrorCode.BACK_PRESSURE;
         }
@@ -154,8 +155,9 @@ public final class MigrationDriver implements PeriodicTask {
     @Override
     @HotPath
     public int doWork(long nowNs) {
-        boolean idle =
-                pendingRequests.isEmpty() && activeMigrations.isEmpty() && cluster.activeMigrations().isEmpty();
+        boolean idle = pendingRequests.isEmpty()
+                && activeMigrations.isEmpty()
+                && cluster.activeMigrations().isEmpty();
         if (idle) {
             return 0;
         }
@@ -250,9 +252,11 @@ public final class MigrationDriver implements PeriodicTask {
         long id = entry.migration().migrationId();
         boolean blocksWrites = sourceViews.source().ownership().sealedFor() == id
                 || destinationViews.destination().ownership().sealedFor() == id;
-        meter.seals().observe(entry.shard(), id, blocksWrites, source.isLocalLeader() || destination.isLocalLeader(), nowNs);
+        meter.seals()
+                .observe(entry.shard(), id, blocksWrites, source.isLocalLeader() || destination.isLocalLeader(), nowNs);
         boolean shouldAbort = abortRequests.get(entry.shard()) == id || isTooLarge(entry, destinationViews);
-        MigrationStep step = MigrationCoordinator.next(entry, sourceViews.source(), destinationViews.destination(), limits, shouldAbort);
+        MigrationStep step = MigrationCoordinator.next(
+                entry, sourceViews.source(), destinationViews.destination(), limits, shouldAbort);
         if (step == MigrationStep.COPY && isSourceUnchanged(source, destinationViews)) {
             step = MigrationStep.SEAL;
         }
@@ -293,7 +297,8 @@ public final class MigrationDriver implements PeriodicTask {
      */
     private boolean isTooLarge(MigrationTable.Entry entry, ShardViews destinationViews) {
         long id = entry.migration().migrationId();
-        if (!isLeaderOf(HostedGroups.METADATA) || destinationViews.destination().ownership().staging() != id) {
+        if (!isLeaderOf(HostedGroups.METADATA)
+                || destinationViews.destination().ownership().staging() != id) {
             stagingBudget.release(entry.shard());
             return false;
         }
@@ -303,7 +308,8 @@ public final class MigrationDriver implements PeriodicTask {
         if (limits.isTooLarge(chunks)) {
             reason = "the staged copy exceeds the heap limit of " + limitMib + " MiB; raise -Xmx on all nodes";
         } else if (!stagingBudget.tryReserve(entry.shard(), chunks)) {
-            reason = "the staged copies exceed the total heap limit of " + StagingBudget.MAX_FULL_COPIES * limitMib + " MiB; migrate fewer shards at a time";
+            reason = "the staged copies exceed the total heap limit of " + StagingBudget.MAX_FULL_COPIES * limitMib
+                    + " MiB; migrate fewer shards at a time";
         } else {
             return false;
         }
@@ -326,7 +332,11 @@ public final class MigrationDriver implements PeriodicTask {
     }
 
     private int propose(
-            MigrationStep step, MigrationTable.Entry entry, ShardObservation source, ShardObservation destination, long nowNs) {
+            MigrationStep step,
+            MigrationTable.Entry entry,
+            ShardObservation source,
+            ShardObservation destination,
+            long nowNs) {
         if (!proposedSteps.isDue(entry, step, nowNs)) {
             return 0;
         }
@@ -336,10 +346,14 @@ public final class MigrationDriver implements PeriodicTask {
         // The commit increments the epoch, and the local table is at least as recent as the migration entry.
         long epoch = groups.router().table().shardEpoch(entry.shard());
         boolean offered = switch (step) {
-            case IMPORT_BEGIN -> isLeaderOf(to) && proposer.proposeToGroup(to, GroupMigrationAction.IMPORT_BEGIN, entry, epoch);
-            case EXPORT_BEGIN -> isLeaderOf(from) && proposer.proposeToGroup(from, GroupMigrationAction.EXPORT_BEGIN, entry, epoch);
+            case IMPORT_BEGIN ->
+                isLeaderOf(to) && proposer.proposeToGroup(to, GroupMigrationAction.IMPORT_BEGIN, entry, epoch);
+            case EXPORT_BEGIN ->
+                isLeaderOf(from) && proposer.proposeToGroup(from, GroupMigrationAction.EXPORT_BEGIN, entry, epoch);
             case SEAL ->
-                isLeaderOf(from) && cutoverBatcher.tryAdd(from) && proposer.proposeToGroup(from, GroupMigrationAction.SEAL, entry, epoch);
+                isLeaderOf(from)
+                        && cutoverBatcher.tryAdd(from)
+                        && proposer.proposeToGroup(from, GroupMigrationAction.SEAL, entry, epoch);
             case VERIFY ->
                 isLeaderOf(to)
                         && isCatalogUpToDate(source, destination)
@@ -349,15 +363,19 @@ public final class MigrationDriver implements PeriodicTask {
                 isLeaderOf(HostedGroups.METADATA)
                         && proposer.proposeToMetadata(MigrationAction.READY, entry)
                         && proposer.proposeToMetadata(MigrationAction.COMMIT, entry);
-            case COMMIT -> isLeaderOf(HostedGroups.METADATA) && proposer.proposeToMetadata(MigrationAction.COMMIT, entry);
+            case COMMIT ->
+                isLeaderOf(HostedGroups.METADATA) && proposer.proposeToMetadata(MigrationAction.COMMIT, entry);
             case ABORT -> isLeaderOf(HostedGroups.METADATA) && proposer.proposeToMetadata(MigrationAction.ABORT, entry);
-            case FINISH -> isLeaderOf(HostedGroups.METADATA) && proposer.proposeToMetadata(MigrationAction.FINISH, entry);
+            case FINISH ->
+                isLeaderOf(HostedGroups.METADATA) && proposer.proposeToMetadata(MigrationAction.FINISH, entry);
             case OWN -> isLeaderOf(to) && proposer.proposeToGroup(to, GroupMigrationAction.OWN, entry, epoch);
             case DROP -> isLeaderOf(from) && proposer.proposeToGroup(from, GroupMigrationAction.DROP, entry, epoch);
             case OPEN -> isLeaderOf(to) && proposer.proposeToGroup(to, GroupMigrationAction.OPEN, entry, epoch);
             case PURGE -> isLeaderOf(from) && proposer.proposeToGroup(from, GroupMigrationAction.PURGE, entry, epoch);
-            case CLEAN_SOURCE -> isLeaderOf(from) && proposer.proposeToGroup(from, GroupMigrationAction.CLEAN, entry, epoch);
-            case CLEAN_DESTINATION -> isLeaderOf(to) && proposer.proposeToGroup(to, GroupMigrationAction.CLEAN, entry, epoch);
+            case CLEAN_SOURCE ->
+                isLeaderOf(from) && proposer.proposeToGroup(from, GroupMigrationAction.CLEAN, entry, epoch);
+            case CLEAN_DESTINATION ->
+                isLeaderOf(to) && proposer.proposeToGroup(to, GroupMigrationAction.CLEAN, entry, epoch);
             case ALARM -> raiseAlarm(entry, isRetry);
             case COPY, NONE -> false;
         };
@@ -372,7 +390,8 @@ public final class MigrationDriver implements PeriodicTask {
         if (!isRetry) {
             alarmCount++;
             LOG.error(
-                    "Migration halted: shard={} migration={} source={} destination={}: the installed rows" + " differ from the verified rows; the source stays sealed and keeps its rows",
+                    "Migration halted: shard={} migration={} source={} destination={}: the installed rows"
+                            + " differ from the verified rows; the source stays sealed and keeps its rows",
                     entry.shard(),
                     entry.migration().migrationId(),
                     entry.migration().source(),
@@ -398,12 +417,14 @@ public final class MigrationDriver implements PeriodicTask {
             MigrationTable.Entry entry, ShardObservation source, ShardObservation destination, boolean isRetry) {
         SourceView view = source.views().source();
         HostedGroup destinationGroup = destination.localGroup();
-        if (destinationGroup == null || hasCapacity(destinationGroup.state(), view.sealedDigest().rows())) {
+        if (destinationGroup == null
+                || hasCapacity(destinationGroup.state(), view.sealedDigest().rows())) {
             return view;
         }
         if (!isRetry) {
             LOG.warn(
-                    "Aborting migration: shard={} source={} destination={}: insufficient capacity;" + " raise limits.budget-mib, free disk space or delete points",
+                    "Aborting migration: shard={} source={} destination={}: insufficient capacity;"
+                            + " raise limits.budget-mib, free disk space or delete points",
                     entry.shard(),
                     entry.migration().source(),
                     entry.migration().destination());
@@ -445,6 +466,7 @@ public final class MigrationDriver implements PeriodicTask {
         }
         int groupId = peers.destinationOf(message, offset);
         return groupId < 0
-                || (meter.throttle().tryAcquireInbound(length, nowNs) && proposer.forward(groupId, message, offset, length));
+                || (meter.throttle().tryAcquireInbound(length, nowNs)
+                        && proposer.forward(groupId, message, offset, length));
     }
 }

@@ -1,11 +1,11 @@
 package io.grape.cluster.migration;
 
 import io.grape.cluster.metadata.ClusterState;
-import io.grape.codecs.sbe.MigrationReportDecoder;
-import io.grape.codecs.sbe.MigrationReportEncoder;
 import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.MigrationReportDecoder;
+import io.grape.codecs.sbe.MigrationReportEncoder;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.migration.MigrationTable;
@@ -133,14 +133,23 @@ final class MigrationPeers {
             }
             intervalNs = Math.min(2 * last.intervalNs(), MAX_RESEND_INTERVAL_NS);
         }
-        int length =
-                encode(entry, groupId, observation, group.status().term(), observation.views().encode());
+        int length = encode(
+                entry,
+                groupId,
+                observation,
+                group.status().term(),
+                observation.views().encode());
         boolean isSent = true;
         for (int node : recipients) {
             isSent &= peers.send(node, buffer, 0, length);
         }
         sentReports.put(
-                key, new SentReport(id, observation.views(), nowNs + (isSent ? intervalNs : SEND_RETRY_NS), isSent ? intervalNs : RESEND_INTERVAL_NS));
+                key,
+                new SentReport(
+                        id,
+                        observation.views(),
+                        nowNs + (isSent ? intervalNs : SEND_RETRY_NS),
+                        isSent ? intervalNs : RESEND_INTERVAL_NS));
     }
 
     /**
@@ -186,7 +195,8 @@ final class MigrationPeers {
         ReceivedReport last = receivedReports.get(key);
         boolean isStale = last != null
                 && (id < last.migrationId()
-                        || (id == last.migrationId() && index < last.observation().appliedIndex()));
+                        || (id == last.migrationId()
+                                && index < last.observation().appliedIndex()));
         if (isStale || !isActive(decoder.shard(), id)) {
             return;
         }
@@ -204,7 +214,8 @@ final class MigrationPeers {
             newestTerm = last.term();
         }
         ShardViews views = ShardViews.decode(bytes, 0, length);
-        receivedReports.put(key, new ReceivedReport(id, newestTerm, new ShardObservation(null, leader, index, revision, views)));
+        receivedReports.put(
+                key, new ReceivedReport(id, newestTerm, new ShardObservation(null, leader, index, revision, views)));
     }
 
     /** Returns false for a migration that has finished or whose start has not been applied locally. */

@@ -103,7 +103,8 @@ final class MigrationProposer {
                 entry.migration().destination());
     }
 
-    private boolean proposeToMetadata(MigrationAction action, int shard, long migrationId, int source, int destination) {
+    private boolean proposeToMetadata(
+            MigrationAction action, int shard, long migrationId, int source, int destination) {
         metadataEncoder
                 .wrapAndApplyHeader(buffer, 0, header)
                 .action(action)
@@ -132,7 +133,8 @@ final class MigrationProposer {
     private GroupMigrationCommandEncoder encode(int groupId, GroupMigrationAction action, MigrationTable.Entry entry) {
         int source = entry.migration().source();
         int destination = entry.migration().destination();
-        return groupEncoder.wrapAndApplyHeader(buffer, 0, header)
+        return groupEncoder
+                .wrapAndApplyHeader(buffer, 0, header)
                 .action(action)
                 .shard(entry.shard())
                 .migrationId(entry.migration().migrationId())
@@ -164,7 +166,8 @@ final class MigrationProposer {
     }
 
     private int encode(ChunkHeader chunkHeader, DirectBuffer rows, int length) {
-        chunkEncoder.wrapAndApplyHeader(buffer, 0, header)
+        chunkEncoder
+                .wrapAndApplyHeader(buffer, 0, header)
                 .shard(chunkHeader.shard())
                 .migrationId(chunkHeader.migrationId())
                 .from(chunkHeader.fromIndex())

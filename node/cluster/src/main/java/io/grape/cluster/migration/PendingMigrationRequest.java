@@ -18,7 +18,8 @@ final class PendingMigrationRequest {
     private boolean wasProposed;
     private long proposedNs;
 
-    private PendingMigrationRequest(int shard, int source, int destination, long migrationId, MigrationRequester.Callback callback) {
+    private PendingMigrationRequest(
+            int shard, int source, int destination, long migrationId, MigrationRequester.Callback callback) {
         this.shard = shard;
         this.source = source;
         this.destination = destination;
@@ -34,7 +35,11 @@ final class PendingMigrationRequest {
      * @param owner the group that owns the shard
      */
     static @Nullable PendingMigrationRequest of(
-            int shard, int destination, MigrationTable.@Nullable Entry last, int owner, MigrationRequester.Callback callback) {
+            int shard,
+            int destination,
+            MigrationTable.@Nullable Entry last,
+            int owner,
+            MigrationRequester.Callback callback) {
         long lastId = last == null ? 0 : last.migration().migrationId();
         if (last == null || last.isFinished()) {
             // The request is a no-op if there is nothing to abort or the destination already owns the shard.

@@ -79,7 +79,13 @@ final class ShardCopier {
         if (round == null || round.toNode != toNode || isObsolete(round, destination)) {
             round = startRound(entry, source, destination, toNode, STALL_TIMEOUT_NS, nowNs);
         } else if (isStalled(round, destination, nowNs)) {
-            round = startRound(entry, source, destination, toNode, Math.min(2 * round.stallTimeoutNs, MAX_STALL_TIMEOUT_NS), nowNs);
+            round = startRound(
+                    entry,
+                    source,
+                    destination,
+                    toNode,
+                    Math.min(2 * round.stallTimeoutNs, MAX_STALL_TIMEOUT_NS),
+                    nowNs);
         }
         try {
             Round currentRound = round;
@@ -120,12 +126,14 @@ final class ShardCopier {
 
     private static boolean isObsolete(Round round, ShardViews destination) {
         CopyRoundSender.Plan plan = round.sender.plan();
-        return destination.cursor().stagedIndex() != plan.from() || destination.cursor().attempt() > plan.attempt();
+        return destination.cursor().stagedIndex() != plan.from()
+                || destination.cursor().attempt() > plan.attempt();
     }
 
     private static boolean isStalled(Round round, ShardViews destination, long nowNs) {
         CopyRoundSender.Plan plan = round.sender.plan();
-        if (destination.cursor().attempt() == plan.attempt() && destination.cursor().nextSequence() != round.lastChunkNumber) {
+        if (destination.cursor().attempt() == plan.attempt()
+                && destination.cursor().nextSequence() != round.lastChunkNumber) {
             round.lastChunkNumber = destination.cursor().nextSequence();
             round.lastProgressNs = nowNs;
         }
@@ -133,18 +141,25 @@ final class ShardCopier {
     }
 
     private Round startRound(
-            MigrationTable.Entry entry, HostedGroup source, ShardViews destination, int toNode, long stallTimeoutNs, long nowNs) {
+            MigrationTable.Entry entry,
+            HostedGroup source,
+            ShardViews destination,
+            int toNode,
+            long stallTimeoutNs,
+            long nowNs) {
         if (!(source.state().commands() instanceof OwnedShards sourceShards)) {
             throw new IllegalStateException("group " + source.groupId() + " owns no shards");
         }
         // The destination may not have applied any chunk of the last attempt yet.
         Round last = rounds.get(entry.shard());
         long lastAttempt = Math.max(
-                destination.cursor().attempt(), last == null ? 0 : last.sender.plan().attempt());
+                destination.cursor().attempt(),
+                last == null ? 0 : last.sender.plan().attempt());
         stop(entry.shard());
         // Read the index before any row, so that the round includes every write up to that index.
         long appliedIndex = source.appliedIndex().getAsLong();
-        ShardOwnershipState ownership = sourceShards.views(entry.shard()).source().ownership();
+        ShardOwnershipState ownership =
+                sourceShards.views(entry.shard()).source().ownership();
         boolean sealed = ownership.sealedFor() == entry.migration().migrationId();
         CopyRoundSender.Plan plan = new CopyRoundSender.Plan(
                 entry.migration().migrationId(),
@@ -154,7 +169,10 @@ final class ShardCopier {
                 nextAttempt(lastAttempt, toNode == nodeId),
                 sealed);
         Round round = new Round(
-                new CopyRoundSender(new GroupSource(source, sourceShards), shardRows, plan, chunkBytes), toNode, stallTimeoutNs, nowNs);
+                new CopyRoundSender(new GroupSource(source, sourceShards), shardRows, plan, chunkBytes),
+                toNode,
+                stallTimeoutNs,
+                nowNs);
         rounds.put(entry.shard(), round);
         return round;
     }

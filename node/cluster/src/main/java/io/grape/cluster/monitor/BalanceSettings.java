@@ -18,11 +18,14 @@ public record BalanceSettings(boolean automatic, int mibPerSecond, int consisten
     /** Validates the settings. */
     public BalanceSettings {
         if (mibPerSecond < 1 || mibPerSecond > MAX_MIB_PER_SECOND) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, 
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
                     "rebalance.mib-per-s: " + mibPerSecond + " must be between 1 and " + MAX_MIB_PER_SECOND);
         }
         if (consistencyCheckSeconds < 0) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "consistency-check.interval-s: " + consistencyCheckSeconds + " must not be negative");
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "consistency-check.interval-s: " + consistencyCheckSeconds + " must not be negative");
         }
     }
 

@@ -103,7 +103,8 @@ public final class ClusterLoads {
         while (scanned < sample.length && updates.size() < MAX_SHARDS_PER_REPORT) {
             ShardLoad load = sample[nextShard];
             boolean hasLoad = !load.isEmpty() || !reported[nextShard].isEmpty();
-            boolean isDue = load.differsSignificantlyFrom(reported[nextShard]) || now - reportedNs[nextShard] >= REFRESH_INTERVAL_NS;
+            boolean isDue = load.differsSignificantlyFrom(reported[nextShard])
+                    || now - reportedNs[nextShard] >= REFRESH_INTERVAL_NS;
             if (hasLoad && isDue) {
                 updates.add(load);
             }
@@ -130,7 +131,8 @@ public final class ClusterLoads {
                 .sourceNodeId(nodeId)
                 .shardsCount(loads.size());
         for (ShardLoad load : loads) {
-            shardsEncoder.next()
+            shardsEncoder
+                    .next()
                     .shard(load.shard())
                     .groupId(load.groupId())
                     .reads((float) load.shortTerm().reads())
@@ -151,7 +153,8 @@ public final class ClusterLoads {
     /** Stores a load report received from another node. */
     public void onReport(DirectBuffer message, int offset, long now) {
         decoder.wrapAndApplyHeader(message, offset, header);
-        PeerLoadReport report = peerReports.computeIfAbsent(decoder.sourceNodeId(), node -> new PeerLoadReport(reported.length));
+        PeerLoadReport report =
+                peerReports.computeIfAbsent(decoder.sourceNodeId(), node -> new PeerLoadReport(reported.length));
         for (ShardLoadsDecoder.ShardsDecoder shard : decoder.shards()) {
             if (shard.shard() >= 0 && shard.shard() < reported.length) {
                 report.put(shard, now);

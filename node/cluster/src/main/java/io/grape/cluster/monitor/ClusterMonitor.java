@@ -75,8 +75,9 @@ public record ClusterMonitor(
     public List<ShardLoad> busiestShards() {
         List<ShardLoad> busy = new ArrayList<>(List.of(loads.all()));
         busy.removeIf(load -> load.shortTerm().reads() + load.shortTerm().writes() <= 0);
-        busy.sort(Comparator.comparingDouble((ShardLoad load) -> load.shortTerm().cpuNs())
-                .reversed());
+        busy.sort(
+                Comparator.comparingDouble((ShardLoad load) -> load.shortTerm().cpuNs())
+                        .reversed());
         return busy;
     }
 

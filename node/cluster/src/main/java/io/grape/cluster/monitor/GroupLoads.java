@@ -69,7 +69,8 @@ final class GroupLoads {
         long newTotal = counters.total();
         ShardContents shardContents = contents.get();
         RowCounts rowCounts = rows.get();
-        boolean isUnchanged = newTotal == total && shardContents.equals(lastContents) && rowCounts.scanNumber() == lastScan;
+        boolean isUnchanged =
+                newTotal == total && shardContents.equals(lastContents) && rowCounts.scanNumber() == lastScan;
         if (isUnchanged && totalReadWork + totalWriteWork == 0) {
             return;
         }
@@ -115,7 +116,9 @@ final class GroupLoads {
     }
 
     private static long rowCount(RowCounts rowCounts, ShardContents shardContents, int shard) {
-        return rowCounts.isAvailable() ? rowCounts.live(shard) : shardContents.digest(shard).rows();
+        return rowCounts.isAvailable()
+                ? rowCounts.live(shard)
+                : shardContents.digest(shard).rows();
     }
 
     double readWork() {

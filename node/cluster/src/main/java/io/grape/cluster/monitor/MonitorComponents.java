@@ -55,7 +55,8 @@ public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
      *
      * @param clock monotonic clock
      */
-    public static MonitorComponents of(int nodeId, int heartbeatMs, BalanceSettings settings, Sources sources, NanoClock clock) {
+    public static MonitorComponents of(
+            int nodeId, int heartbeatMs, BalanceSettings settings, Sources sources, NanoClock clock) {
         long nowNs = clock.nanoTime();
         HostedGroups groups = sources.groups();
         int shards = groups.router().table().shardCount();
@@ -77,23 +78,16 @@ public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
                 defaults.maxStepNs());
         ClusterMonitor monitor = new ClusterMonitor(
                 groups.router(),
-                new PeerHealthMonitor(new MonitoredPeers(groups, sources.leaderChanges(), nodeId)::current, detector, nowNs),
+                new PeerHealthMonitor(
+                        new MonitoredPeers(groups, sources.leaderChanges(), nodeId)::current, detector, nowNs),
                 sources.digests(),
                 new ClusterLoads(
-                        nodeId,
-                        shards,
-                        () -> groups.metadata().status().leaderNodeId(),
-                        sampler::loads),
+                        nodeId, shards, () -> groups.metadata().status().leaderNodeId(), sampler::loads),
                 new MigrationMeter(throttle, new SealStats(), new LongAdder()),
                 new RebalanceSettings(PlannerLimits.DEFAULT, settings.automatic()),
                 TimeUnit.SECONDS.toNanos(settings.consistencyCheckSeconds()));
         MonitorAgent agent = new MonitorAgent(
-                sources.digests(),
-                sampler,
-                throttle,
-                sources.latency(),
-                () -> isMigrating(groups.metadata()),
-                clock);
+                sources.digests(), sampler, throttle, sources.latency(), () -> isMigrating(groups.metadata()), clock);
         return new MonitorComponents(monitor, agent);
     }
 
@@ -112,7 +106,11 @@ public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
     }
 
     private static List<GroupLoads> createGroupLoads(
-            HostedGroups groups, List<GroupDigests> digests, List<ShardRowCounter> rowCounters, int shards, long nowNs) {
+            HostedGroups groups,
+            List<GroupDigests> digests,
+            List<ShardRowCounter> rowCounters,
+            int shards,
+            long nowNs) {
         Map<Integer, GroupDigests> digestsByGroup =
                 digests.stream().collect(Collectors.toMap(GroupDigests::groupId, Function.identity()));
         List<GroupLoads> loads = new ArrayList<>();

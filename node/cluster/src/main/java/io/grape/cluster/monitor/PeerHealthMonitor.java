@@ -8,8 +8,8 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.NodeHeartbeatDecoder;
 import io.grape.codecs.sbe.NodeHeartbeatReplyDecoder;
 import io.grape.platform.HotPath;
-import io.grape.shards.health.FailureDetectorConfig;
 import io.grape.shards.health.FailureDetector;
+import io.grape.shards.health.FailureDetectorConfig;
 import java.nio.ByteOrder;
 import java.util.HashSet;
 import java.util.Set;
@@ -74,7 +74,8 @@ public final class PeerHealthMonitor {
             default -> -1;
         };
         if (senderOffset >= 0) {
-            detector.onHeartbeat(frame.getInt(offset + MessageHeaderDecoder.ENCODED_LENGTH + senderOffset, ORDER), nowNs);
+            detector.onHeartbeat(
+                    frame.getInt(offset + MessageHeaderDecoder.ENCODED_LENGTH + senderOffset, ORDER), nowNs);
         }
     }
 

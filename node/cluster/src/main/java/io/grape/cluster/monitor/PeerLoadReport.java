@@ -49,7 +49,12 @@ final class PeerLoadReport {
         fields.setOpaque(offset + DELETED_ROWS, decoder.deletedRows());
         fields.setOpaque(offset + STORED_BYTES, decoder.storedBytes());
         putRates(offset + SHORT_TERM, decoder.reads(), decoder.writes(), decoder.bytes(), decoder.cpuNs());
-        putRates(offset + LONG_TERM, decoder.longReads(), decoder.longWrites(), decoder.longBytes(), decoder.longCpuNs());
+        putRates(
+                offset + LONG_TERM,
+                decoder.longReads(),
+                decoder.longWrites(),
+                decoder.longBytes(),
+                decoder.longCpuNs());
         fields.setRelease(offset + IS_PRESENT, 1);
     }
 

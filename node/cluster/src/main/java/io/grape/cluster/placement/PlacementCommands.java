@@ -34,7 +34,8 @@ public final class PlacementCommands {
 
     /** Sets the target nodes of a group's replicas. */
     public boolean assign(ReplicaPlanner.Assignment assignment, boolean pinned) {
-        encodeFields(PlacementAction.ASSIGN, pinned, assignment.groupId(), NO_NODE, NO_NODE, assignment.expectedIndex());
+        encodeFields(
+                PlacementAction.ASSIGN, pinned, assignment.groupId(), NO_NODE, NO_NODE, assignment.expectedIndex());
         encodeNodes(assignment.nodes(), List.of(), ReplicaRole.WANTED);
         return offer();
     }
@@ -58,7 +59,13 @@ public final class PlacementCommands {
 
     /** Starts draining a node. */
     public boolean drain(Drain drain) {
-        encodeFields(PlacementAction.DRAIN, drain.isAutomatic(), HostedGroups.METADATA, drain.nodeId(), drain.targetNodeId(), 0);
+        encodeFields(
+                PlacementAction.DRAIN,
+                drain.isAutomatic(),
+                HostedGroups.METADATA,
+                drain.nodeId(),
+                drain.targetNodeId(),
+                0);
         encodeNodes(List.of(), List.of(), ReplicaRole.WANTED);
         return offer();
     }
@@ -95,7 +102,8 @@ public final class PlacementCommands {
 
     /** Abandons a group that owns no shards, provided that its membership has not changed. */
     public boolean abandonGroup(GroupReplicas group) {
-        encodeFields(PlacementAction.ABANDON_GROUP, false, group.groupId(), NO_NODE, NO_NODE, group.configurationIndex());
+        encodeFields(
+                PlacementAction.ABANDON_GROUP, false, group.groupId(), NO_NODE, NO_NODE, group.configurationIndex());
         encodeNodes(List.of(), List.of(), ReplicaRole.WANTED);
         return offer();
     }

@@ -11,8 +11,8 @@ import io.grape.shards.ShardTable;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
-import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.shards.replicas.ReplicaMove;
+import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import java.util.List;
@@ -52,7 +52,11 @@ public final class PlacementController implements Agent {
 
     /** The inputs to planning, other than the time. */
     private record PlanInputs(
-            ReplicaView view, List<Integer> nodes, List<Integer> unreachable, long configurationIndex, long tableEpoch) {
+            ReplicaView view,
+            List<Integer> nodes,
+            List<Integer> unreachable,
+            long configurationIndex,
+            long tableEpoch) {
         static final PlanInputs NONE =
                 new PlanInputs(new ReplicaView(List.of(), List.of()), List.of(), List.of(), -1, -1);
     }
@@ -185,7 +189,8 @@ public final class PlacementController implements Agent {
             List<Integer> leaving = voters.stream()
                     .filter(node -> !nodes.contains(node) || isManuallyDrained(view, node))
                     .toList();
-            int remaining = voters.size() - policy.unreachableNodes(metadata, leaving, nowNs).size();
+            int remaining = voters.size()
+                    - policy.unreachableNodes(metadata, leaving, nowNs).size();
             if (ownsNothing && 2 * remaining <= voters.size()) {
                 LOG.warn(
                         "Abandoning empty group that has lost its quorum: group={} voters={}", group.groupId(), voters);
@@ -226,7 +231,8 @@ public final class PlacementController implements Agent {
                             && (group.phase() == GroupPhase.FORMING
                                     || group.phase().isInTable()));
             int groupId = hasGroup ? HostedGroups.METADATA : policy.nextGroupId(view);
-            boolean isAvailable = !unreachable.contains(nodeId) && metadata.membership().isIncoming(nodeId);
+            boolean isAvailable =
+                    !unreachable.contains(nodeId) && metadata.membership().isIncoming(nodeId);
             if (groupId != HostedGroups.METADATA && isAvailable) {
                 return commands.createGroup(groupId, nodeId, plan.nodesForNewGroup(nodeId)) ? 1 : 0;
             }

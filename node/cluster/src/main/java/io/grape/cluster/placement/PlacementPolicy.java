@@ -30,7 +30,8 @@ public record PlacementPolicy(
     private static final int UNREACHABLE_AFTER_TIMEOUTS = 100;
 
     /** Creates a policy without zones or weights. */
-    public PlacementPolicy(int replicas, boolean createsGroups, int maxGroups, long replaceAfterNs, long electionTimeoutNs) {
+    public PlacementPolicy(
+            int replicas, boolean createsGroups, int maxGroups, long replaceAfterNs, long electionTimeoutNs) {
         this(replicas, createsGroups, maxGroups, replaceAfterNs, electionTimeoutNs, Map.of());
     }
 

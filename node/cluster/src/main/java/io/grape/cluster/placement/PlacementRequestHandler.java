@@ -1,8 +1,8 @@
 package io.grape.cluster.placement;
 
 import io.grape.cluster.AdminRequests;
-import io.grape.cluster.PendingAdminRequests.Requester;
 import io.grape.cluster.PendingAdminRequests;
+import io.grape.cluster.PendingAdminRequests.Requester;
 import io.grape.cluster.Proposer;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataMembershipReconciler;
@@ -20,8 +20,8 @@ import io.grape.shards.ShardTable;
 import io.grape.shards.replicas.Drain;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
-import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.shards.replicas.ReplicaMove;
+import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.shards.replicas.ReplicaTable;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
@@ -175,13 +175,15 @@ public final class PlacementRequestHandler implements AdminRequests {
             return "specify a source node, a destination node or both";
         }
         if (hasSource && !group.desiredVoters().contains(from)) {
-            return "group " + group.groupId() + " is assigned to nodes " + group.desiredVoters() + ", not to node " + from;
+            return "group " + group.groupId() + " is assigned to nodes " + group.desiredVoters() + ", not to node "
+                    + from;
         }
         if (hasDestination && group.desiredVoters().contains(to)) {
             return "group " + group.groupId() + " is already assigned to node " + to;
         }
         if (hasDestination && !canHostReplicas(view, to)) {
-            return "node " + to + " is being drained or is not a cluster member; cancel the drain or run ./grape node add " + to;
+            return "node " + to
+                    + " is being drained or is not a cluster member; cancel the drain or run ./grape node add " + to;
         }
         if (!hasDestination && group.desiredVoters().size() == 1) {
             return "cannot remove the last replica of group " + group.groupId();
@@ -209,7 +211,8 @@ public final class PlacementRequestHandler implements AdminRequests {
             return "node " + from + " is not a cluster member; the members are " + nodes;
         }
         if (to == from || (to != ReplicaMove.NO_NODE && !canHostReplicas(view, to))) {
-            return "node " + to + " cannot replace node " + from + ": the replacement must be another cluster member that is not being drained";
+            return "node " + to + " cannot replace node " + from
+                    + ": the replacement must be another cluster member that is not being drained";
         }
         if (to != ReplicaMove.NO_NODE) {
             return null;
@@ -219,7 +222,9 @@ public final class PlacementRequestHandler implements AdminRequests {
         List<Integer> unplaceable = plan.unplaceableGroups(from);
         return unplaceable.isEmpty()
                 ? null
-                : "no other node can host a replica of groups " + unplaceable + ": add a node first, or lower cluster.replicas" + (unreachable.isEmpty() ? "" : "; unreachable nodes: " + unreachable);
+                : "no other node can host a replica of groups " + unplaceable
+                        + ": add a node first, or lower cluster.replicas"
+                        + (unreachable.isEmpty() ? "" : "; unreachable nodes: " + unreachable);
     }
 
     private void sendPlacement(long sessionId, long correlationId) {
@@ -232,7 +237,10 @@ public final class PlacementRequestHandler implements AdminRequests {
         reply.wrapAndApplyHeader(buffer, 0, replyHeader).sessionId(sessionId).correlationId(correlationId);
         PlacementReplyEncoder.NodesEncoder nodesEncoder = reply.nodesCount(nodes.size());
         for (int nodeId : nodes) {
-            nodesEncoder.next().nodeId(nodeId).isDraining(view.isDraining(nodeId) ? BooleanType.TRUE : BooleanType.FALSE);
+            nodesEncoder
+                    .next()
+                    .nodeId(nodeId)
+                    .isDraining(view.isDraining(nodeId) ? BooleanType.TRUE : BooleanType.FALSE);
         }
         int[] shardCounts = shardCounts(view);
         PlacementReplyEncoder.GroupsEncoder groupsEncoder =

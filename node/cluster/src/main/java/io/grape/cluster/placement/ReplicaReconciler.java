@@ -12,8 +12,8 @@ import io.grape.shards.replicas.GroupMembers;
 import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
 import io.grape.shards.replicas.PreferredLeaders;
-import io.grape.shards.replicas.ReplicaMoveSelector;
 import io.grape.shards.replicas.ReplicaMove;
+import io.grape.shards.replicas.ReplicaMoveSelector;
 import io.grape.shards.replicas.ReplicaMover;
 import io.grape.shards.replicas.ReplicaStep;
 import java.util.ArrayList;
@@ -133,7 +133,8 @@ public final class ReplicaReconciler implements Agent {
         Map<Integer, Integer> preferred = PreferredLeaders.of(view.groups(), view.drains());
         for (RaftGroup group : groups) {
             leaders.prefer(
-                    group.config().groupId(), preferred.getOrDefault(group.config().groupId(), RaftGroup.NO_NODE));
+                    group.config().groupId(),
+                    preferred.getOrDefault(group.config().groupId(), RaftGroup.NO_NODE));
         }
     }
 
@@ -210,15 +211,23 @@ public final class ReplicaReconciler implements Agent {
      * releases them.
      */
     private static boolean confirmMembership(RaftGroup group, GroupReplicas placement, long nowNs) {
-        boolean needsConfirmation = !placement.formerTargets().isEmpty() && group.configurationIndex() == placement.configurationIndex();
-        return needsConfirmation && group.changeMembership(group.membership(), placement.configurationIndex(), nowNs) > 0;
+        boolean needsConfirmation =
+                !placement.formerTargets().isEmpty() && group.configurationIndex() == placement.configurationIndex();
+        return needsConfirmation
+                && group.changeMembership(group.membership(), placement.configurationIndex(), nowNs) > 0;
     }
 
-    private static boolean proposeChange(RaftGroup group, ReplicaMove move, ReplicaStep.ChangeMembership change, long nowNs) {
+    private static boolean proposeChange(
+            RaftGroup group, ReplicaMove move, ReplicaStep.ChangeMembership change, long nowNs) {
         Membership target = Membership.of(change.voters(), change.learners());
         boolean started = group.changeMembership(target, change.expectedConfigurationIndex(), nowNs) > 0;
         if (started) {
-            LOG.info("Membership change started: group={} from={} to={} membership={}", move.groupId(), move.from(), move.to(), target);
+            LOG.info(
+                    "Membership change started: group={} from={} to={} membership={}",
+                    move.groupId(),
+                    move.from(),
+                    move.to(),
+                    target);
         }
         return started;
     }

@@ -20,6 +20,7 @@ public record StorageIdentityCheck(RaftGroup metadata, LongSupplier appliedIndex
     @Override
     public boolean getAsBoolean() {
         long memberStorageId = metadata.membership().storageId(metadata.config().nodeId());
-        return memberStorageId == metadata.config().storageId() && appliedIndex.getAsLong() >= metadata.configurationIndex();
+        return memberStorageId == metadata.config().storageId()
+                && appliedIndex.getAsLong() >= metadata.configurationIndex();
     }
 }

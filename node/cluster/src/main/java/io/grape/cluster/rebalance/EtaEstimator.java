@@ -1,9 +1,9 @@
 package io.grape.cluster.rebalance;
 
 import io.grape.shards.rebalance.MoveState;
-import io.grape.shards.rebalance.RebalanceRun;
 import io.grape.shards.rebalance.RebalanceMove;
 import io.grape.shards.rebalance.RebalanceProgress;
+import io.grape.shards.rebalance.RebalanceRun;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntToLongFunction;

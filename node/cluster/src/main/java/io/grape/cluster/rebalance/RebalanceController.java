@@ -8,17 +8,17 @@ import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.migration.MigrationRequester;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.RebalanceAction;
-import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.codecs.sbe.RebalanceOperation;
+import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardTable;
 import io.grape.shards.planner.RebalanceTrigger;
 import io.grape.shards.planner.RebalanceTrigger.Decision;
-import io.grape.shards.rebalance.ShardRebalancePlan;
 import io.grape.shards.rebalance.MoveState;
-import io.grape.shards.rebalance.RebalanceRun;
 import io.grape.shards.rebalance.RebalanceMove;
 import io.grape.shards.rebalance.RebalanceProgress;
+import io.grape.shards.rebalance.RebalanceRun;
+import io.grape.shards.rebalance.ShardRebalancePlan;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.group.OwnedShards;
@@ -118,7 +118,8 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
     private int completePending() {
         return pending.isEmpty()
                 ? 0
-                : pending.complete(cluster.rebalance(), groups.metadata().status().isLeader(), nowNs);
+                : pending.complete(
+                        cluster.rebalance(), groups.metadata().status().isLeader(), nowNs);
     }
 
     private int poll() {
@@ -167,7 +168,10 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
             Long requestedNs = requestedNsByShard.get(move.shard());
             if (requestedNs == null || nowNs - requestedNs >= RETRY_INTERVAL_NS) {
                 requestedNsByShard.put(move.shard(), nowNs);
-                started += migrations.request(move.shard(), move.to(), MigrationRequester.Callback.NO_OP) == ErrorCode.OK ? 1 : 0;
+                started +=
+                        migrations.request(move.shard(), move.to(), MigrationRequester.Callback.NO_OP) == ErrorCode.OK
+                                ? 1
+                                : 0;
             }
         }
         return started;
@@ -176,7 +180,8 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
     private RebalanceProgress progress(RebalanceRun run) {
         ShardTable table = groups.router().table();
         int maxConcurrent = Math.min(window.limit(), settings.limits().maxConcurrentMoves(table.shardCount()));
-        RebalanceProgress.ConcurrencyLimits limits = new RebalanceProgress.ConcurrencyLimits(maxConcurrent, settings.maxInFlightBytes());
+        RebalanceProgress.ConcurrencyLimits limits =
+                new RebalanceProgress.ConcurrencyLimits(maxConcurrent, settings.maxInFlightBytes());
         List<Integer> owners = cluster.replicas().eligibleOwners(table);
         return RebalanceProgress.of(run, table, owners, cluster.migrations(), limits, stats.underReplicated() == 0);
     }
@@ -196,7 +201,8 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
                     .filter(move -> cluster.replicas().isRetiring(move.from()))
                     .limit(Math.max(
                             MIN_DRAIN_BATCH,
-                            settings.limits().maxConcurrentMoves(groups.router().table().shardCount())))
+                            settings.limits()
+                                    .maxConcurrentMoves(groups.router().table().shardCount())))
                     .toList();
             if (!drainMoves.isEmpty()) {
                 return startRun(drainMoves, plan) ? 1 : 0;
@@ -217,7 +223,11 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
     private ShardRebalancePlan plan() {
         ShardTable table = groups.router().table();
         return ShardRebalancePlan.of(
-                table, cluster.replicas().eligibleOwners(table), cluster.migrations(), stats.stats(), settings.limits());
+                table,
+                cluster.replicas().eligibleOwners(table),
+                cluster.migrations(),
+                stats.stats(),
+                settings.limits());
     }
 
     private boolean startRun(List<RebalanceMove> plannedMoves, ShardRebalancePlan plan) {
@@ -266,7 +276,8 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
         }
         List<MoveState> waiting =
                 plan.moves().stream().map(move -> MoveState.PENDING).toList();
-        return respond(requester, new RebalanceRun(run.runId(), false, run.isPaused(), plan.moves()), waiting, explanation);
+        return respond(
+                requester, new RebalanceRun(run.runId(), false, run.isPaused(), plan.moves()), waiting, explanation);
     }
 
     /** Responds with the rebalance status once the request has been applied. */
@@ -281,11 +292,18 @@ public final class RebalanceController implements PeriodicTask, RebalanceRequest
     }
 
     private ErrorCode respond(Requester requester, RebalanceRun run, List<MoveState> states, String text) {
-        int maxConcurrent = settings.limits().maxConcurrentMoves(groups.router().table().shardCount());
+        int maxConcurrent =
+                settings.limits().maxConcurrentMoves(groups.router().table().shardCount());
         replies.send(
                 requester,
                 new RebalanceReplyPublisher.Status(
-                        run, states, settings.isAutomatic(), stats.underReplicated(), maxConcurrent, etaEstimator.etaMs(run), text),
+                        run,
+                        states,
+                        settings.isAutomatic(),
+                        stats.underReplicated(),
+                        maxConcurrent,
+                        etaEstimator.etaMs(run),
+                        text),
                 this::stagedBytes);
         return ErrorCode.OK;
     }

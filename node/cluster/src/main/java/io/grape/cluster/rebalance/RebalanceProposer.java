@@ -4,8 +4,8 @@ import io.grape.cluster.Proposer;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.RebalanceAction;
 import io.grape.codecs.sbe.RebalanceCommandEncoder;
-import io.grape.shards.rebalance.RebalanceState;
 import io.grape.shards.rebalance.RebalanceMove;
+import io.grape.shards.rebalance.RebalanceState;
 import io.grape.store.group.HostedGroups;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
@@ -28,7 +28,8 @@ final class RebalanceProposer {
                 .runId(runId)
                 .movesCount(moves.size());
         for (RebalanceMove move : moves) {
-            movesEncoder.next()
+            movesEncoder
+                    .next()
                     .shard(move.shard())
                     .source(move.from())
                     .destination(move.to())

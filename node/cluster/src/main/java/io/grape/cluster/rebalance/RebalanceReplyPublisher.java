@@ -4,9 +4,9 @@ import io.grape.cluster.PendingAdminRequests.Requester;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.RebalanceReplyEncoder;
 import io.grape.shards.rebalance.MoveState;
+import io.grape.shards.rebalance.RebalanceMove;
 import io.grape.shards.rebalance.RebalanceRun;
 import io.grape.shards.rebalance.RebalanceState;
-import io.grape.shards.rebalance.RebalanceMove;
 import java.util.List;
 import java.util.function.IntToLongFunction;
 import org.agrona.ExpandableArrayBuffer;
@@ -63,7 +63,8 @@ final class RebalanceReplyPublisher {
         for (int i = 0; i < count; i++) {
             RebalanceMove move = run.moves().get(i);
             MoveState state = status.states().get(i);
-            movesEncoder.next()
+            movesEncoder
+                    .next()
                     .shard(move.shard())
                     .source(move.from())
                     .destination(move.to())

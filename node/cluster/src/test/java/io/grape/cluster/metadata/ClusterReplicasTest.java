@@ -36,7 +36,12 @@ class ClusterReplicasTest {
     private long index;
 
     private void apply(
-            PlacementAction action, int groupId, int nodeId, long configurationIndex, List<Integer> nodes, ReplicaRole role) {
+            PlacementAction action,
+            int groupId,
+            int nodeId,
+            long configurationIndex,
+            List<Integer> nodes,
+            ReplicaRole role) {
         PlacementCommandEncoder command = new PlacementCommandEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .action(action)
@@ -73,7 +78,9 @@ class ClusterReplicasTest {
         report(1, 5, 3, 2, 1);
         assertThat(router.table().epoch()).isEqualTo(TABLE.epoch());
         apply(PlacementAction.ASSIGN, 1, -1, 5, List.of(1, 2, 4), ReplicaRole.WANTED);
-        assertThat(router.table().epoch()).as("a new target alone does not change the table").isEqualTo(TABLE.epoch());
+        assertThat(router.table().epoch())
+                .as("a new target alone does not change the table")
+                .isEqualTo(TABLE.epoch());
         report(1, 6, 1, 2, 4);
         assertThat(members(1)).containsExactly(1, 2, 4);
         assertThat(router.table().epoch()).isEqualTo(TABLE.epoch() + 1);
@@ -156,6 +163,7 @@ class ClusterReplicasTest {
             @Override
             public void rejected(long sessionId, long correlationId, ErrorCode code) {}
         };
-        return new HostedGroup(groupId, new StateMachine(PlaceholderStore::create, noOpReplies, 10, 10), () -> 0, new GroupStatus());
+        return new HostedGroup(
+                groupId, new StateMachine(PlaceholderStore::create, noOpReplies, 10, 10), () -> 0, new GroupStatus());
     }
 }

@@ -13,8 +13,8 @@ import io.grape.store.group.OwnedShards;
 import io.grape.store.request.Requests;
 import io.grape.store.state.CatalogEntry;
 import io.grape.store.state.CollectionSchema;
-import io.grape.store.state.GroupCommands;
 import io.grape.store.state.EmptyStore;
+import io.grape.store.state.GroupCommands;
 import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
 import java.util.ArrayList;
@@ -187,7 +187,9 @@ class OwnershipTest {
         assertThat(router.table().groups().get(1).members())
                 .as("data group members are chosen by the planner")
                 .containsExactly(1, 2, 3);
-        assertThat(cluster.changeNode(4, "host:4", false)).as("repeated addition").isEqualTo(ErrorCode.OK);
+        assertThat(cluster.changeNode(4, "host:4", false))
+                .as("repeated addition")
+                .isEqualTo(ErrorCode.OK);
         assertThat(router.table().epoch()).isEqualTo(TABLE.epoch() + 1);
         assertThat(cluster.changeNode(4, "elsewhere:4", false)).isEqualTo(ErrorCode.INVALID_CONFIGURATION);
         assertThat(cluster.changeNode(1, "", false))

@@ -29,7 +29,9 @@ class CutoverBatcherTest {
         batcher.onSealed(7);
         assertThat(addShards(7, 3)).isZero();
         batcher.startPoll(4, ClientLoad.NONE);
-        assertThat(addShards(7, 3)).as("a shard was sealed in the previous poll").isZero();
+        assertThat(addShards(7, 3))
+                .as("a shard was sealed in the previous poll")
+                .isZero();
         batcher.startPoll(5, ClientLoad.NONE);
         assertThat(addShards(7, 40)).isEqualTo(CutoverBatcher.MAX_BATCH_SIZE);
     }
@@ -60,7 +62,9 @@ class CutoverBatcherTest {
             batcher.onSealed(7);
         }
         batcher.startPoll(1_050, ClientLoad.DEGRADED);
-        assertThat(addShards(7, 3)).as("the batch took 10 ns and ended 40 ns ago").isZero();
+        assertThat(addShards(7, 3))
+                .as("the batch took 10 ns and ended 40 ns ago")
+                .isZero();
         batcher.startPoll(1_169, ClientLoad.DEGRADED);
         assertThat(addShards(7, 3)).isZero();
         batcher.startPoll(1_170, ClientLoad.DEGRADED);
@@ -87,10 +91,14 @@ class CutoverBatcherTest {
 
     @Test
     void batchSizeGrowsAdditivelyAndHalvesOnCongestion() {
-        for (int size = CutoverBatcher.MIN_BATCH_SIZE; size <= CutoverBatcher.MAX_BATCH_SIZE; size += CutoverBatcher.MIN_BATCH_SIZE) {
-            assertThat(runBatch(ClientLoad.NORMAL, CutoverBatcher.SLOW_BATCH_NS)).isEqualTo(size);
+        for (int size = CutoverBatcher.MIN_BATCH_SIZE;
+                size <= CutoverBatcher.MAX_BATCH_SIZE;
+                size += CutoverBatcher.MIN_BATCH_SIZE) {
+            assertThat(runBatch(ClientLoad.NORMAL, CutoverBatcher.SLOW_BATCH_NS))
+                    .isEqualTo(size);
         }
-        assertThat(runBatch(ClientLoad.NORMAL, CutoverBatcher.SLOW_BATCH_NS + 1)).isEqualTo(CutoverBatcher.MAX_BATCH_SIZE);
+        assertThat(runBatch(ClientLoad.NORMAL, CutoverBatcher.SLOW_BATCH_NS + 1))
+                .isEqualTo(CutoverBatcher.MAX_BATCH_SIZE);
         assertThat(runBatch(ClientLoad.NORMAL, 1)).isEqualTo(CutoverBatcher.MAX_BATCH_SIZE / 2);
         assertThat(runBatch(ClientLoad.DEGRADED, 1)).isEqualTo(CutoverBatcher.MAX_BATCH_SIZE / 4);
 

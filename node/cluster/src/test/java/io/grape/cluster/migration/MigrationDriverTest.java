@@ -173,7 +173,8 @@ class MigrationDriverTest {
         proposeToSource(GroupMigrationAction.SEAL);
         // Simulate the apply thread advancing between two reads.
         onAppliedIndexRead = this::commit;
-        ShardObservation observation = new MigrationPeers(groups, cluster, MigrationPeers.NO_PEERS).observe(migration(), 1);
+        ShardObservation observation =
+                new MigrationPeers(groups, cluster, MigrationPeers.NO_PEERS).observe(migration(), 1);
         assertThat(appliedIndexes[1]).isEqualTo(2);
         assertThat(observation.appliedIndex())
                 .isGreaterThanOrEqualTo(observation.views().source().ownership().sealedIndex());

@@ -80,7 +80,9 @@ class ClusterLoadsTest {
         assertThat(advance(100)).as("nothing changed").isZero();
         ShardLoad sum = aggregator.all()[7];
         assertThat(sum.shortTerm().reads()).isEqualTo(40);
-        assertThat(sum.shortTerm().writes()).as("a write applied on two replicas counts once").isEqualTo(30);
+        assertThat(sum.shortTerm().writes())
+                .as("a write applied on two replicas counts once")
+                .isEqualTo(30);
         assertThat(sum.longTerm().cpuNs()).isEqualTo(40);
         assertThat(sum.rows()).isEqualTo(41);
         assertThat(aggregator.all()[9].groupId()).isEqualTo(3);

@@ -71,7 +71,9 @@ class ClusterMonitorTest {
                 MigrationMeter.unlimited(),
                 RebalanceSettings.MANUAL,
                 0);
-        assertThat(monitor.underReplicated()).as("groups that block rebalancing").isZero();
+        assertThat(monitor.underReplicated())
+                .as("groups that block rebalancing")
+                .isZero();
         assertThat(monitor.degraded()).as("groups reported by the metric").isEqualTo(1);
     }
 }

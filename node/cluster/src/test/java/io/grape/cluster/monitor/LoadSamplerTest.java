@@ -49,7 +49,8 @@ class LoadSamplerTest {
     void chargesCpuTimeOnlyToActiveShards() {
         GroupLoads loads = new GroupLoads(1, 4, counters, () -> contents, () -> rowCounts, 0);
         Thread currentThread = Thread.currentThread();
-        LoadSampler sampler = new LoadSampler(List.of(loads), List.of(), 4, () -> new LoadSampler.Workers(currentThread, null));
+        LoadSampler sampler =
+                new LoadSampler(List.of(loads), List.of(), 4, () -> new LoadSampler.Workers(currentThread, null));
         sampler.sample(SECOND_NS);
         assertThat(cpuNs(sampler, 0) + cpuNs(sampler, 1) + cpuNs(sampler, 2)).isZero();
         assertThat(sampler.loads()[1].rows()).isEqualTo(10);
@@ -61,7 +62,9 @@ class LoadSamplerTest {
             sink += Integer.toString(i).hashCode();
         }
         sampler.sample(2 * SECOND_NS);
-        assertThat(cpuNs(sampler, 3)).as("CPU time after busy loop (result %d)", sink).isPositive();
+        assertThat(cpuNs(sampler, 3))
+                .as("CPU time after busy loop (result %d)", sink)
+                .isPositive();
         assertThat(cpuNs(sampler, 2)).isCloseTo(0, within(1e-9));
         assertThat(sampler.loads()[2].shortTerm().writes()).isPositive();
         assertThat(sampler.loads()[2].groupId()).isEqualTo(1);
@@ -71,7 +74,9 @@ class LoadSamplerTest {
     void usesLatestRowCounts() {
         GroupLoads loads = new GroupLoads(1, 4, counters, () -> contents, () -> rowCounts, 0);
         loads.collectCounters();
-        assertThat(load(loads, 1).rows()).as("row count from the last consistency check").isEqualTo(10);
+        assertThat(load(loads, 1).rows())
+                .as("row count from the last consistency check")
+                .isEqualTo(10);
         rowCounts.reset(1);
         Map.of(0, 29, 1, 12, 3, 1).forEach(rowCounts::addLive);
         Map.of(0, 4, 2, 3).forEach(rowCounts::addDeleted);
@@ -80,7 +85,9 @@ class LoadSamplerTest {
         assertThat(loads.readWork()).as("a search of 42 rows").isEqualTo(42);
         assertThat(load(loads, 1).rows()).isEqualTo(12);
         assertThat(load(loads, 0).deletedRows()).isEqualTo(4);
-        assertThat(load(loads, 2).isEmpty()).as("deleted rows still occupy space").isFalse();
+        assertThat(load(loads, 2).isEmpty())
+                .as("deleted rows still occupy space")
+                .isFalse();
     }
 
     private static ShardLoad load(GroupLoads loads, int shard) {

@@ -20,8 +20,7 @@ class MonitoredPeersTest {
     @Test
     void cachesPeersUntilLeaderChanges() {
         GroupStatus status = new GroupStatus();
-        StateMachine state =
-                new StateMachine(PlaceholderStore::create, new IgnoredReplies(), 10, 10);
+        StateMachine state = new StateMachine(PlaceholderStore::create, new IgnoredReplies(), 10, 10);
         HostedGroups groups = new HostedGroups(
                 List.of(new HostedGroup(0, state, () -> 0, status)),
                 new ShardRouter(InitialShardTable.of(16, 1, List.of(0, 1, 2))));

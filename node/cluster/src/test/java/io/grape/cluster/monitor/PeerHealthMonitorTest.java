@@ -20,7 +20,8 @@ class PeerHealthMonitorTest {
     private static final long STEP_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Set<Integer> expectedPeers = new HashSet<>(Set.of(1, 2));
-    private final PeerHealthMonitor monitor = new PeerHealthMonitor(() -> expectedPeers, FailureDetectorConfig.DEFAULT, 0);
+    private final PeerHealthMonitor monitor =
+            new PeerHealthMonitor(() -> expectedPeers, FailureDetectorConfig.DEFAULT, 0);
     private long nowNs;
 
     private void advance(int steps, Integer... senders) {

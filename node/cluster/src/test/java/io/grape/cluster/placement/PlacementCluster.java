@@ -132,7 +132,9 @@ final class PlacementCluster implements AutoCloseable {
     void runUntil(String description, BooleanSupplier condition) throws Exception {
         long deadlineNs = nowNs + TIMEOUT_NS;
         while (!condition.getAsBoolean()) {
-            assertThat(nowNs).as("timed out waiting for %s; %s", description, this).isLessThan(deadlineNs);
+            assertThat(nowNs)
+                    .as("timed out waiting for %s; %s", description, this)
+                    .isLessThan(deadlineNs);
             tick();
         }
     }
@@ -237,7 +239,9 @@ final class PlacementCluster implements AutoCloseable {
         leader.propose(groupId, requests.buffer(), requests.length());
         runUntil(
                 "group " + groupId + " to commit",
-                () -> voters(groupId).stream().filter(this::isRunning).allMatch(node -> node(node).applied(groupId) > before));
+                () -> voters(groupId).stream()
+                        .filter(this::isRunning)
+                        .allMatch(node -> node(node).applied(groupId) > before));
     }
 
     /** Returns whether every group's reported membership matches its target. */

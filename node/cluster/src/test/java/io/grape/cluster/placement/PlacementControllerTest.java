@@ -31,8 +31,9 @@ class PlacementControllerTest {
         try (PlacementCluster cluster = new PlacementCluster(directory, 2, 1, FULL_REPLICATION)) {
             cluster.changeNode(3, "localhost:3", false);
             PlacementNode leader = cluster.metadataLeader();
-            Supplier<ReplicaRole> thirdNodeRole = () ->
-                    MetadataMembershipReconciler.roles(leader.raft(0), leader.cluster().nodes()).get(3);
+            Supplier<ReplicaRole> thirdNodeRole = () -> MetadataMembershipReconciler.roles(
+                            leader.raft(0), leader.cluster().nodes())
+                    .get(3);
             assertThat(thirdNodeRole.get()).isEqualTo(ReplicaRole.LEARNER);
             cluster.start(3);
             cluster.runUntil("a third voter", () -> thirdNodeRole.get() == ReplicaRole.VOTER);
@@ -45,7 +46,8 @@ class PlacementControllerTest {
     void homeNodeReportsNewGroupBeforeIdling() throws Exception {
         // The reconciler could idle only if all its other groups are settled, which depends on the start time.
         for (int delayMs = 0; delayMs < 200; delayMs += 40) {
-            try (PlacementCluster cluster = new PlacementCluster(directory.resolve("" + delayMs), 1, 1, FULL_REPLICATION)) {
+            try (PlacementCluster cluster =
+                    new PlacementCluster(directory.resolve("" + delayMs), 1, 1, FULL_REPLICATION)) {
                 cluster.changeNode(2, "localhost:2", false);
                 cluster.advance(delayMs);
                 cluster.start(2);
@@ -87,7 +89,8 @@ class PlacementControllerTest {
             cluster.runUntil("four groups", () -> hasServingGroups(cluster, 4) && cluster.isSettled());
             assertThat(IntStream.rangeClosed(1, 4).map(node -> replicaCount(cluster, node)))
                     .containsOnly(3);
-            cluster.proposeUntil("a drain", commands -> commands.drain(new Drain(1, -1, false)), () -> isDraining(cluster, 1));
+            cluster.proposeUntil(
+                    "a drain", commands -> commands.drain(new Drain(1, -1, false)), () -> isDraining(cluster, 1));
             cluster.runUntil("node 1 to be empty", () -> replicaCount(cluster, 1) == 0 && cluster.isSettled());
             assertThat(cluster.placement(1).voters()).doesNotContain(1);
             for (int group = 2; group <= 4; group++) {
@@ -113,7 +116,8 @@ class PlacementControllerTest {
             join(cluster, 2);
             cluster.runUntil("two groups", () -> hasServingGroups(cluster, 2) && cluster.isSettled());
             cluster.changeNode(2, "", true);
-            cluster.runUntil("group 2 to be parked", () -> phase(cluster, 2) == GroupPhase.PARKED && cluster.isSettled());
+            cluster.runUntil(
+                    "group 2 to be parked", () -> phase(cluster, 2) == GroupPhase.PARKED && cluster.isSettled());
             cluster.runUntil("node 2 to have left", () -> cluster.voters(0).equals(List.of(1)));
             assertThat(cluster.placement(2).voters()).containsExactly(1);
             assertThat(cluster.metadataLeader().cluster().table().groups()).hasSize(2);
@@ -148,11 +152,14 @@ class PlacementControllerTest {
     void cancelledDrainRestoresReplicas() throws Exception {
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 3, FULL_REPLICATION)) {
             cluster.runUntil("the initial placement to settle", cluster::isSettled);
-            cluster.proposeUntil("a drain", commands -> commands.drain(new Drain(2, -1, false)), () -> isDraining(cluster, 2));
+            cluster.proposeUntil(
+                    "a drain", commands -> commands.drain(new Drain(2, -1, false)), () -> isDraining(cluster, 2));
             cluster.runUntil("node 2 to be empty", () -> replicaCount(cluster, 2) == 0 && cluster.isSettled());
             assertThat(cluster.leader(2)).isNotEqualTo(2);
-            cluster.proposeUntil("drain cancellation", commands -> commands.cancelDrain(2), () -> !isDraining(cluster, 2));
-            cluster.runUntil("node 2 to host all groups again", () -> replicaCount(cluster, 2) == 3 && cluster.isSettled());
+            cluster.proposeUntil(
+                    "drain cancellation", commands -> commands.cancelDrain(2), () -> !isDraining(cluster, 2));
+            cluster.runUntil(
+                    "node 2 to host all groups again", () -> replicaCount(cluster, 2) == 3 && cluster.isSettled());
             cluster.runUntil("group 2 to serve again", () -> phase(cluster, 2) == GroupPhase.SERVING);
         }
     }
@@ -163,9 +170,11 @@ class PlacementControllerTest {
             cluster.runUntil("the initial placement to settle", cluster::isSettled);
             cluster.kill(2);
             join(cluster, 4);
-            cluster.proposeUntil("a replacement", commands -> commands.drain(new Drain(2, 4, false)), () -> isDraining(cluster, 2));
+            cluster.proposeUntil(
+                    "a replacement", commands -> commands.drain(new Drain(2, 4, false)), () -> isDraining(cluster, 2));
             cluster.runUntil(
-                    "node 4 to replace node 2", () -> replicaCount(cluster, 2) == 0 && replicaCount(cluster, 4) >= 3 && cluster.isSettled());
+                    "node 4 to replace node 2",
+                    () -> replicaCount(cluster, 2) == 0 && replicaCount(cluster, 4) >= 3 && cluster.isSettled());
             cluster.changeNode(2, "", true);
             cluster.runUntil("node 2 to have left", () -> cluster.voters(0).equals(List.of(1, 3, 4)));
             for (int group = 0; group <= 3; group++) {
@@ -189,7 +198,9 @@ class PlacementControllerTest {
             assertThat(cluster.voters(1)).hasSize(3);
             cluster.start(failedNode);
             cluster.runUntil("the drain to end", () -> !isDraining(cluster, failedNode));
-            cluster.runUntil("the recovered node to receive replicas", () -> replicaCount(cluster, failedNode) > 0 && cluster.isSettled());
+            cluster.runUntil(
+                    "the recovered node to receive replicas",
+                    () -> replicaCount(cluster, failedNode) > 0 && cluster.isSettled());
         }
     }
 
@@ -200,7 +211,8 @@ class PlacementControllerTest {
             cluster.runUntil("the initial placement to settle", cluster::isSettled);
             cluster.kill(2);
             cluster.advance(500);
-            cluster.proposeUntil("a drain", commands -> commands.drain(new Drain(3, -1, false)), () -> isDraining(cluster, 3));
+            cluster.proposeUntil(
+                    "a drain", commands -> commands.drain(new Drain(3, -1, false)), () -> isDraining(cluster, 3));
             cluster.advance(1_000);
             for (int group = 0; group <= 3; group++) {
                 cluster.assertCommits(group);
@@ -219,7 +231,8 @@ class PlacementControllerTest {
             cluster.advance(500);
             cluster.metadataLeader().commands().drain(new Drain(2, -1, false));
             cluster.metadataLeader().commands().drain(new Drain(3, -1, false));
-            cluster.runUntil("nodes 2 and 3 to be empty", () -> replicaCount(cluster, 2) + replicaCount(cluster, 3) == 0);
+            cluster.runUntil(
+                    "nodes 2 and 3 to be empty", () -> replicaCount(cluster, 2) + replicaCount(cluster, 3) == 0);
             cluster.assertCommits(1);
         }
     }
@@ -229,7 +242,8 @@ class PlacementControllerTest {
     void nodeThatCrashesBeforeGroupBootstrapIsDrainedAfterRestart() throws Exception {
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 3, FULL_REPLICATION)) {
             crashBeforeBootstrap(cluster, 4);
-            cluster.proposeUntil("a drain", commands -> commands.drain(new Drain(4, -1, false)), () -> isDraining(cluster, 4));
+            cluster.proposeUntil(
+                    "a drain", commands -> commands.drain(new Drain(4, -1, false)), () -> isDraining(cluster, 4));
             cluster.advance(1_000);
             cluster.start(4);
             cluster.runUntil("node 4 to be empty", () -> replicaCount(cluster, 4) == 0 && cluster.isSettled());
@@ -247,7 +261,8 @@ class PlacementControllerTest {
     void nodeThatFailsPermanentlyBeforeGroupBootstrapIsDrained() throws Exception {
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 3, FULL_REPLICATION)) {
             crashBeforeBootstrap(cluster, 4);
-            cluster.proposeUntil("a drain", commands -> commands.drain(new Drain(4, -1, false)), () -> isDraining(cluster, 4));
+            cluster.proposeUntil(
+                    "a drain", commands -> commands.drain(new Drain(4, -1, false)), () -> isDraining(cluster, 4));
             cluster.runUntil("node 4 to be empty", () -> replicaCount(cluster, 4) == 0 && cluster.isSettled());
             assertThat(phase(cluster, 4)).isEqualTo(GroupPhase.LOST);
             cluster.changeNode(4, "", false);
@@ -278,14 +293,16 @@ class PlacementControllerTest {
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 3, FULL_REPLICATION)) {
             join(cluster, 4);
             cluster.runUntil("four groups", () -> hasServingGroups(cluster, 4) && cluster.isSettled());
-            cluster.proposeUntil("a drain", commands -> commands.drain(new Drain(4, -1, false)), () -> isDraining(cluster, 4));
+            cluster.proposeUntil(
+                    "a drain", commands -> commands.drain(new Drain(4, -1, false)), () -> isDraining(cluster, 4));
             cluster.runUntil("node 4 to be empty", () -> replicaCount(cluster, 4) == 0 && cluster.isSettled());
             cluster.changeNode(4, "", false);
             cluster.runUntil("node 4 to have left", () -> cluster.voters(0).equals(List.of(1, 2, 3)));
             cluster.kill(4);
             cluster.kill(1);
             join(cluster, 5);
-            cluster.proposeUntil("a replacement", commands -> commands.drain(new Drain(1, 5, false)), () -> isDraining(cluster, 1));
+            cluster.proposeUntil(
+                    "a replacement", commands -> commands.drain(new Drain(1, 5, false)), () -> isDraining(cluster, 1));
             cluster.runUntil("node 1 to be empty", () -> replicaCount(cluster, 1) == 0 && cluster.isSettled());
             assertThat(groups(cluster)).extracting(GroupReplicas::phase).doesNotContain(GroupPhase.LOST);
         }
@@ -309,8 +326,10 @@ class PlacementControllerTest {
                     .isFalse();
             cluster.runUntil("node 4 in group 4", () -> cluster.voters(4).contains(4) && cluster.isSettled());
             long configurationIndex = metadata.configurationIndex();
-            assertThat(new StorageIdentityCheck(metadata, () -> configurationIndex - 1).getAsBoolean()).isFalse();
-            assertThat(new StorageIdentityCheck(metadata, () -> configurationIndex).getAsBoolean()).isTrue();
+            assertThat(new StorageIdentityCheck(metadata, () -> configurationIndex - 1).getAsBoolean())
+                    .isFalse();
+            assertThat(new StorageIdentityCheck(metadata, () -> configurationIndex).getAsBoolean())
+                    .isTrue();
             cluster.assertCommits(4);
         }
     }
@@ -333,7 +352,8 @@ class PlacementControllerTest {
             long index = cluster.placement(1).configurationIndex();
             cluster.metadataLeader().commands().assign(new ReplicaPlanner.Assignment(1, index, List.of(1, 2, 4)), true);
             cluster.metadataLeader().commands().assign(new ReplicaPlanner.Assignment(1, index, List.of(1, 2, 3)), true);
-            cluster.runUntil("both assignments", () -> groups(cluster).getFirst().isPinned());
+            cluster.runUntil(
+                    "both assignments", () -> groups(cluster).getFirst().isPinned());
             assertThat(cluster.placement(1).desiredVoters()).containsExactly(1, 2, 3);
             cluster.runUntil("node 4 to be free", () -> replicaCount(cluster, 4) == 0 && cluster.isSettled());
             cluster.assertMetadataConverges();
@@ -350,7 +370,9 @@ class PlacementControllerTest {
             leader.runBeforeNextPlan(() ->
                     leader.commands().assign(new ReplicaPlanner.Assignment(1, index, List.of(1, 2)), true));
             join(cluster, 4);
-            cluster.runUntil("the operator's assignment", () -> groups(cluster).getFirst().desiredVoters().size() != 3);
+            cluster.runUntil(
+                    "the operator's assignment",
+                    () -> groups(cluster).getFirst().desiredVoters().size() != 3);
             cluster.advance(1_000);
             cluster.runUntil("replicas to match the target", cluster::isSettled);
             assertThat(cluster.placement(1).isPinned()).isTrue();
@@ -361,12 +383,16 @@ class PlacementControllerTest {
     private static void join(PlacementCluster cluster, int node) throws Exception {
         cluster.changeNode(node, "host:" + node, false);
         cluster.start(node);
-        cluster.runUntil("node " + node + " to become a metadata voter", () -> cluster.voters(0).contains(node));
+        cluster.runUntil(
+                "node " + node + " to become a metadata voter",
+                () -> cluster.voters(0).contains(node));
     }
 
     private static List<GroupReplicas> groups(PlacementCluster cluster) {
         int leader = cluster.leader(0);
-        return leader < 0 ? List.of() : cluster.node(leader).cluster().replicas().groups();
+        return leader < 0
+                ? List.of()
+                : cluster.node(leader).cluster().replicas().groups();
     }
 
     private static boolean hasServingGroups(PlacementCluster cluster, int count) {

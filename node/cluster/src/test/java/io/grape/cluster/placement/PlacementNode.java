@@ -12,9 +12,9 @@ import io.grape.cluster.rebalance.ClusterStats;
 import io.grape.cluster.rebalance.RebalanceController;
 import io.grape.cluster.rebalance.RebalanceSettings;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.MigrationReportDecoder;
 import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MigrationReportDecoder;
 import io.grape.codecs.sbe.PlacementAction;
 import io.grape.codecs.sbe.PlacementCommandDecoder;
 import io.grape.raft.core.BootstrapPolicy;
@@ -86,7 +86,10 @@ final class PlacementNode {
                 .withSyncPolicy(SyncPolicy.NONE, 1)
                 .withMinFreeAndSalt(0, 7));
         NodeIncarnation incarnation = new NodeIncarnation(
-                testCluster.storageId(nodeId), Incarnation.of(testCluster.nextIncarnation(), nodeId), BootstrapPolicy.ALL_MEMBERS, false);
+                testCluster.storageId(nodeId),
+                Incarnation.of(testCluster.nextIncarnation(), nodeId),
+                BootstrapPolicy.ALL_MEMBERS,
+                false);
         int initialGroups = initialTable.groupCount() - 1;
         for (int groupId = 0; groupId <= policy.maxGroups(); groupId++) {
             boolean isVoter = groupId <= initialGroups && initialMembers.contains(nodeId);
@@ -112,7 +115,8 @@ final class PlacementNode {
             Sequence appliedIndex = applied.get(slot);
             hosted.add(new HostedGroup(
                     slot, states.get(slot), appliedIndex::get, table.at(slot).status()));
-            agents.add(new ApplyAgent(table.at(slot).log(), table.at(slot).published(), appliedIndex, states.get(slot), APPLY_LIMITS));
+            agents.add(new ApplyAgent(
+                    table.at(slot).log(), table.at(slot).published(), appliedIndex, states.get(slot), APPLY_LIMITS));
         }
         Proposer local =
                 (groupId, command, length) -> inbound.offerProposal(groupId, NO_SESSION, 0, command, 0, length);
@@ -120,8 +124,8 @@ final class PlacementNode {
         Proposer metadataProposer = new MetadataProposer(metadata, local, ports.peers());
         commands = new PlacementCommands(local);
         HostedGroups groups = new HostedGroups(hosted, router, nodeId);
-        migrationDriver =
-                new MigrationDriver(groups, cluster, local, MigrationLimits.DEFAULT, MigrationMeter.unlimited(), ports.peers());
+        migrationDriver = new MigrationDriver(
+                groups, cluster, local, MigrationLimits.DEFAULT, MigrationMeter.unlimited(), ports.peers());
         tasks.add(new CatalogPropagator(groups, cluster, local));
         tasks.add(migrationDriver);
         tasks.add(new RebalanceController(
@@ -136,7 +140,8 @@ final class PlacementNode {
             runHookIfAssignment(command);
             return local.offer(groupId, command, length);
         };
-        agents.add(new PlacementController(metadata, hosted.getFirst(), cluster, hookedProposer, policy, testCluster::nowNs));
+        agents.add(new PlacementController(
+                metadata, hosted.getFirst(), cluster, hookedProposer, policy, testCluster::nowNs));
         agents.add(new ReplicaReconciler(
                 rafts.subList(1, rafts.size()),
                 cluster,
@@ -166,8 +171,8 @@ final class PlacementNode {
 
     private RaftGroup raft(int groupId, List<Integer> voters, NodeIncarnation incarnation, long startNs) {
         GroupLog log = journal.group(groupId);
-        RaftConfig config =
-                new RaftConfig(groupId, nodeId, voters, TIMING, RaftLimits.DEFAULT, nodeId * 31L + groupId, incarnation);
+        RaftConfig config = new RaftConfig(
+                groupId, nodeId, voters, TIMING, RaftLimits.DEFAULT, nodeId * 31L + groupId, incarnation);
         return new RaftGroup(config, log, log.hardState(), startNs);
     }
 

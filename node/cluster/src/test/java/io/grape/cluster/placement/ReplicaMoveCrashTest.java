@@ -66,11 +66,13 @@ class ReplicaMoveCrashTest {
         try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, POLICY)) {
             cluster.changeNode(TO, "host:4", false);
             cluster.start(TO);
-            cluster.runUntil("node 4 to become a metadata voter", () -> cluster.voters(0).contains(TO));
+            cluster.runUntil(
+                    "node 4 to become a metadata voter", () -> cluster.voters(0).contains(TO));
             cluster.runUntil("the initial placement to settle", cluster::isSettled);
             GroupReplicas before = cluster.placement(GROUP);
             List<Integer> targetNodes = List.of(2, 3, TO);
-            ReplicaPlanner.Assignment assignment = new ReplicaPlanner.Assignment(GROUP, before.configurationIndex(), targetNodes);
+            ReplicaPlanner.Assignment assignment =
+                    new ReplicaPlanner.Assignment(GROUP, before.configurationIndex(), targetNodes);
             cluster.proposeUntil(
                     "the move",
                     commands -> commands.assign(assignment, true),

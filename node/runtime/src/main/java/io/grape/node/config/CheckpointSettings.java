@@ -33,7 +33,8 @@ public record CheckpointSettings(
             throw NodeConfig.invalid("checkpoint.trailing-mib must be at least 0, not " + trailingMib);
         }
         if (sendStreams < 1 || sendStreams > MAX_SEND_STREAMS) {
-            throw NodeConfig.invalid("checkpoint.send-streams must be between 1 and " + MAX_SEND_STREAMS + ", but is " + sendStreams);
+            throw NodeConfig.invalid(
+                    "checkpoint.send-streams must be between 1 and " + MAX_SEND_STREAMS + ", but is " + sendStreams);
         }
     }
 

@@ -26,7 +26,11 @@ public final class ConfigKeys {
     /** All keys, in documentation order. */
     public static final List<ConfigKey> ALL = List.of(
             new ConfigKey(
-                    "node", "id", INTEGER, "Unique id of this node within the cluster, from 0 to 32767", NodeConfig::nodeId),
+                    "node",
+                    "id",
+                    INTEGER,
+                    "Unique id of this node within the cluster, from 0 to 32767",
+                    NodeConfig::nodeId),
             new ConfigKey(
                     "cluster",
                     "members",
@@ -43,7 +47,8 @@ public final class ConfigKeys {
                     "cluster",
                     "groups",
                     INTEGER,
-                    "Number of data groups, fixed at bootstrap; 0 creates one per node, " + "including nodes that join later",
+                    "Number of data groups, fixed at bootstrap; 0 creates one per node, "
+                            + "including nodes that join later",
                     config -> config.groups().groups()),
             new ConfigKey(
                     "cluster",
@@ -55,25 +60,29 @@ public final class ConfigKeys {
                     "cluster",
                     "max-groups",
                     INTEGER,
-                    "Maximum number of data groups when cluster.groups is 0, from 1 to 64; " + "must match on all nodes",
+                    "Maximum number of data groups when cluster.groups is 0, from 1 to 64; "
+                            + "must match on all nodes",
                     config -> config.groups().placement().maxGroups()),
             new ConfigKey(
                     "cluster",
                     "replace-after-s",
                     "s",
-                    "Drain a node that is unreachable for this long, if other nodes can host its replicas; " + "0 disables automatic drains",
+                    "Drain a node that is unreachable for this long, if other nodes can host its replicas; "
+                            + "0 disables automatic drains",
                     config -> config.groups().placement().replaceAfterSeconds()),
             new ConfigKey(
                     "cluster",
                     "zones",
                     "map of lists",
-                    "Node ids by failure domain, such as a rack or data centre; " + "replicas are spread across zones where possible",
+                    "Node ids by failure domain, such as a rack or data centre; "
+                            + "replicas are spread across zones where possible",
                     ConfigKeys::zones),
             new ConfigKey(
                     "cluster",
                     "weights",
                     "map of numbers",
-                    "Relative capacity by node id, 1 by default; " + "if cluster.replicas is set, replicas are assigned in proportion",
+                    "Relative capacity by node id, 1 by default; "
+                            + "if cluster.replicas is set, replicas are assigned in proportion",
                     ConfigKeys::weights),
             new ConfigKey(
                     "data",
@@ -85,7 +94,8 @@ public final class ConfigKeys {
                     "sync",
                     "policy",
                     "force, async or none",
-                    "When the journal is synced: before a write is acknowledged (force), " + "periodically (async) or by the operating system (none)",
+                    "When the journal is synced: before a write is acknowledged (force), "
+                            + "periodically (async) or by the operating system (none)",
                     config -> config.syncPolicy().configName()),
             new ConfigKey(
                     "sync",
@@ -115,13 +125,16 @@ public final class ConfigKeys {
                     "raft",
                     "commit-delay-ms",
                     "ms",
-                    "How long a commit notification may wait to be piggybacked on another message; " + "0 sends it immediately, costing two extra messages per entry and follower",
+                    "How long a commit notification may wait to be piggybacked on another message; "
+                            + "0 sends it immediately, costing two extra messages per entry and follower",
                     config -> config.timing().commitDelayMs()),
             new ConfigKey(
                     "raft",
                     "lease-percent",
                     "%",
-                    "Leader lease for reads, as 0 to 90 percent of the election timeout; 0 confirms " + "leadership for every read. Only voters with leases enabled and an equal or " + "longer election timeout count towards a lease",
+                    "Leader lease for reads, as 0 to 90 percent of the election timeout; 0 confirms "
+                            + "leadership for every read. Only voters with leases enabled and an equal or "
+                            + "longer election timeout count towards a lease",
                     config -> config.timing().leasePercent()),
             new ConfigKey(
                     "journal",
@@ -163,7 +176,8 @@ public final class ConfigKeys {
                     "checkpoint",
                     "trailing-mib",
                     MIB,
-                    "Journal size above which fewer trailing entries are retained, to bound startup time; " + "followers that lag further receive a snapshot",
+                    "Journal size above which fewer trailing entries are retained, to bound startup time; "
+                            + "followers that lag further receive a snapshot",
                     config -> config.journal().checkpoint().trailingMib()),
             new ConfigKey(
                     "checkpoint",
@@ -203,13 +217,15 @@ public final class ConfigKeys {
                     "aeron",
                     "driver-threads",
                     "auto, poller, shared or dedicated",
-                    "Run the embedded driver on the pipeline thread (poller), one thread (shared) or " + "three (dedicated); auto uses poller below eight processors, otherwise shared",
+                    "Run the embedded driver on the pipeline thread (poller), one thread (shared) or "
+                            + "three (dedicated); auto uses poller below eight processors, otherwise shared",
                     config -> config.aeron().threads()),
             new ConfigKey(
                     "threads",
                     "processors",
                     "map of numbers",
-                    "Pins the pipeline, sync, apply or query thread to a Linux CPU number; " + "unlisted threads are not pinned",
+                    "Pins the pipeline, sync, apply or query thread to a Linux CPU number; "
+                            + "unlisted threads are not pinned",
                     config -> new TreeMap<>(config.aeron().processors())),
             new ConfigKey(
                     "limits",
@@ -245,7 +261,8 @@ public final class ConfigKeys {
                     "limits",
                     "max-clients",
                     INTEGER,
-                    "Maximum clients tracked for write deduplication; " + "the leader's value is replicated to its group",
+                    "Maximum clients tracked for write deduplication; "
+                            + "the leader's value is replicated to its group",
                     config -> config.limits().maxClients()),
             new ConfigKey(
                     "limits",
@@ -263,13 +280,15 @@ public final class ConfigKeys {
                     "limits",
                     "node-budget-mib",
                     MIB,
-                    "Off-heap budget for all collections on the node; " + "writes that might exceed it fail with MEMORY_LIMIT",
+                    "Off-heap budget for all collections on the node; "
+                            + "writes that might exceed it fail with MEMORY_LIMIT",
                     config -> config.limits().nodeBudgetBytes() >> 20),
             new ConfigKey(
                     "clients",
                     "expiry-ms",
                     "ms",
-                    "Discard a client's deduplication state after this long without a write; " + "the leader's value applies",
+                    "Discard a client's deduplication state after this long without a write; "
+                            + "the leader's value applies",
                     config -> config.timing().clientExpiryMs()),
             new ConfigKey(
                     "index",
@@ -293,35 +312,39 @@ public final class ConfigKeys {
                     "index",
                     "builders",
                     INTEGER,
-                    "Number of indexing threads; with more than one, " + "approximate results may differ between replicas",
+                    "Number of indexing threads; with more than one, "
+                            + "approximate results may differ between replicas",
                     config -> config.index().builders()),
             new ConfigKey(
                     "index",
                     "bulk-unindexed-mib",
                     MIB,
-                    "Indexing backlog, per collection and group, that a bulk load may defer " + "while there are no searches; 0 indexes immediately",
+                    "Indexing backlog, per collection and group, that a bulk load may defer "
+                            + "while there are no searches; 0 indexes immediately",
                     config -> config.index().backlogLimits().deferredMib()),
             new ConfigKey(
                     "index",
                     "search-unindexed-kib",
                     "KiB",
-                    "Indexing backlog, per collection and group, allowed while searches are running; " + "at twice this size, bulk writes are throttled to below the indexing rate",
+                    "Indexing backlog, per collection and group, allowed while searches are running; "
+                            + "at twice this size, bulk writes are throttled to below the indexing rate",
                     config -> config.index().backlogLimits().duringSearchKib()),
             new ConfigKey(
-                    
-                    "rebalance", "automatic",
+                    "rebalance",
+                    "automatic",
                     "true or false",
                     "Rebalance automatically when the groups' shard counts or loads deviate by over 10%",
                     config -> config.operation().balance().automatic()),
             new ConfigKey(
-                    
-                    "rebalance", "mib-per-s",
+                    "rebalance",
+                    "mib-per-s",
                     "MiB/s",
-                    "Maximum shard migration rate of a node in each direction; " + "reduced while client latency is elevated",
+                    "Maximum shard migration rate of a node in each direction; "
+                            + "reduced while client latency is elevated",
                     config -> config.operation().balance().mibPerSecond()),
             new ConfigKey(
-                    
-                    "consistency-check", "interval-s",
+                    "consistency-check",
+                    "interval-s",
                     "s",
                     "Interval between consistency checks of each group's replicas; 0 disables them",
                     config -> config.operation().balance().consistencyCheckSeconds()),
@@ -356,28 +379,30 @@ public final class ConfigKeys {
                     "File whose first line is the keystore password",
                     config -> text(config.operation().http().passwordFile())),
             new ConfigKey(
-                    
-                    "security", "keys-file",
+                    "security",
+                    "keys-file",
                     FILE,
                     "File of hashed API keys, managed with grape keys; if unset, all clients have full access",
                     config -> text(config.operation().security().keysFile())),
             new ConfigKey(
-                    
-                    "security", "failures-per-s",
+                    "security",
+                    "failures-per-s",
                     INTEGER,
                     "Maximum authentication failures per second that receive a response; the rest are dropped",
                     config -> config.operation().security().failuresPerSecond()),
             new ConfigKey(
-                    
-                    "security", "cluster-secret-file",
+                    "security",
+                    "cluster-secret-file",
                     FILE,
-                    "File whose first line is the shared cluster secret, at least 32 characters; " + "if unset, peers are not authenticated",
+                    "File whose first line is the shared cluster secret, at least 32 characters; "
+                            + "if unset, peers are not authenticated",
                     config -> text(config.operation().security().clusterSecretFile())),
             new ConfigKey(
-                    
-                    "http", "require-auth",
+                    "http",
+                    "require-auth",
                     "true or false",
-                    "Require an API key from security.keys-file (Authorization: Bearer KEY) " + "for all HTTP endpoints except health probes",
+                    "Require an API key from security.keys-file (Authorization: Bearer KEY) "
+                            + "for all HTTP endpoints except health probes",
                     config -> config.operation().security().httpRequiresAuth()));
 
     private ConfigKeys() {}

@@ -23,8 +23,7 @@ public record GroupSettings(int shards, int groups, PlacementSettings placement)
             throw NodeConfig.invalid("cluster.shards: " + ex.getMessage());
         }
         if (groups < 0 || groups > shards) {
-            throw NodeConfig.invalid(
-                    "cluster.groups: " + groups + " must be between 0 and the shard count, " + shards);
+            throw NodeConfig.invalid("cluster.groups: " + groups + " must be between 0 and the shard count, " + shards);
         }
     }
 

@@ -11,7 +11,9 @@ public record JournalSettings(int segmentMib, int minFreeMib, CheckpointSettings
     /** Validates the settings. */
     public JournalSettings {
         if (segmentMib < 4 || segmentMib > 1024 || minFreeMib < 0) {
-            throw NodeConfig.invalid("journal.segment-mib must be between 4 and 1024 and journal.min-free-mib at least 0, " + "but they are " + segmentMib + " and " + minFreeMib);
+            throw NodeConfig.invalid(
+                    "journal.segment-mib must be between 4 and 1024 and journal.min-free-mib at least 0, "
+                            + "but they are " + segmentMib + " and " + minFreeMib);
         }
     }
 

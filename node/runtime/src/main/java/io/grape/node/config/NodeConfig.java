@@ -72,7 +72,8 @@ public record NodeConfig(
             checkEndpoint(endpoint);
         }
         if (members.stream().allMatch(MemberConfig::joining)) {
-            throw invalid("cluster.members: must include the initial cluster members, but every entry has joining: true");
+            throw invalid(
+                    "cluster.members: must include the initial cluster members, but every entry has joining: true");
         }
         if (members.size() > 9) {
             throw invalid("cluster.members: at most 9 voters are supported, but " + members.size() + " are listed");
@@ -123,7 +124,17 @@ public record NodeConfig(
     /** Returns a copy with the given index settings. */
     public NodeConfig withIndex(IndexSettings settings) {
         return new NodeConfig(
-                nodeId, members, dataDirectory, syncPolicy, timing, journal, aeron, limits, groups, settings, operation);
+                nodeId,
+                members,
+                dataDirectory,
+                syncPolicy,
+                timing,
+                journal,
+                aeron,
+                limits,
+                groups,
+                settings,
+                operation);
     }
 
     /** Returns the number of data groups at bootstrap. */

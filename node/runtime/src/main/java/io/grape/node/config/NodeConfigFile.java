@@ -131,12 +131,14 @@ public final class NodeConfigFile {
         for (Object key : map.keySet()) {
             String name = String.valueOf(key);
             if (!known.contains(name)) {
-                throw NodeConfig.invalid(prefix + name + ": unknown key; did you mean " + prefix + NameSuggester.closest(name, known) + "? Valid keys: " + known);
+                throw NodeConfig.invalid(prefix + name + ": unknown key; did you mean " + prefix
+                        + NameSuggester.closest(name, known) + "? Valid keys: " + known);
             }
         }
     }
 
-    private static void applyEnvironment(Map<String, Map<String, @Nullable Object>> sections, Map<String, String> environment) {
+    private static void applyEnvironment(
+            Map<String, Map<String, @Nullable Object>> sections, Map<String, String> environment) {
         Map<String, ConfigKey> byVariable = new HashMap<>();
         ConfigKeys.ALL.forEach(key -> byVariable.put(key.environmentVariable(), key));
         for (Map.Entry<String, String> variable : environment.entrySet()) {
@@ -147,8 +149,8 @@ public final class NodeConfigFile {
                 sections.computeIfAbsent(key.section(), _ -> new HashMap<>()).put(key.name(), value);
             } else if (ConfigKeys.sections().stream()
                     .anyMatch(section -> name.startsWith(ConfigKey.variablePrefix(section)))) {
-                throw NodeConfig.invalid(
-                        name + ": unknown variable; did you mean " + NameSuggester.closest(name, byVariable.keySet()) + "?");
+                throw NodeConfig.invalid(name + ": unknown variable; did you mean "
+                        + NameSuggester.closest(name, byVariable.keySet()) + "?");
             }
         }
     }
@@ -241,7 +243,8 @@ public final class NodeConfigFile {
                     || !(weight.getValue() instanceof Number number)
                     || !(number.doubleValue() > 0)
                     || number.doubleValue() > ConsistentHashRing.MAX_WEIGHT) {
-                throw NodeConfig.invalid("cluster.weights: " + weight + " must map a node id to a weight above 0 and at most 100 (the default is 1)");
+                throw NodeConfig.invalid("cluster.weights: " + weight
+                        + " must map a node id to a weight above 0 and at most 100 (the default is 1)");
             }
             weights.put(id, number.doubleValue());
         }
@@ -264,8 +267,14 @@ public final class NodeConfigFile {
                 integer("index", "max-unindexed-mib", defaults.maxUnindexedMib()),
                 integer("index", "builders", defaults.builders()),
                 new IndexSettings.BacklogLimits(
-                        integer("index", "bulk-unindexed-mib", defaults.backlogLimits().deferredMib()),
-                        integer("index", "search-unindexed-kib", defaults.backlogLimits().duringSearchKib())));
+                        integer(
+                                "index",
+                                "bulk-unindexed-mib",
+                                defaults.backlogLimits().deferredMib()),
+                        integer(
+                                "index",
+                                "search-unindexed-kib",
+                                defaults.backlogLimits().duringSearchKib())));
     }
 
     private HttpSettings http() {
@@ -366,7 +375,8 @@ public final class NodeConfigFile {
                     || !(map.get("endpoint") instanceof String endpoint)
                     || map.size() != (map.containsKey("joining") ? 3 : 2)) {
                 throw NodeConfig.invalid(
-                        "cluster.members: each member must be {id: NUMBER, endpoint: \"host:port\"}, with " + "joining: true if it was added after bootstrap");
+                        "cluster.members: each member must be {id: NUMBER, endpoint: \"host:port\"}, with "
+                                + "joining: true if it was added after bootstrap");
             }
             members.add(new MemberConfig(id, endpoint, Boolean.TRUE.equals(map.get("joining"))));
         }

@@ -34,20 +34,24 @@ public record NodeTiming(
             throw NodeConfig.invalid("raft.heartbeat-ms and sync.interval-ms must be at least 1");
         }
         if (clientExpiryMs < MIN_CLIENT_EXPIRY_MS) {
-            throw NodeConfig.invalid("clients.expiry-ms must be at least " + MIN_CLIENT_EXPIRY_MS + " so that deduplication state outlasts retries, but is " + clientExpiryMs);
+            throw NodeConfig.invalid("clients.expiry-ms must be at least " + MIN_CLIENT_EXPIRY_MS
+                    + " so that deduplication state outlasts retries, but is " + clientExpiryMs);
         }
         if (electionPriority < 0 || electionPriority > RaftTiming.HIGHEST_PRIORITY) {
-            throw NodeConfig.invalid("raft.election-priority must be between 0 and " + RaftTiming.HIGHEST_PRIORITY + ", but is " + electionPriority);
+            throw NodeConfig.invalid("raft.election-priority must be between 0 and " + RaftTiming.HIGHEST_PRIORITY
+                    + ", but is " + electionPriority);
         }
         if (commitDelayMs < 0 || commitDelayMs > heartbeatMs) {
-            throw NodeConfig.invalid(
-                    "raft.commit-delay-ms must be between 0 and raft.heartbeat-ms (" + heartbeatMs + "), but is " + commitDelayMs);
+            throw NodeConfig.invalid("raft.commit-delay-ms must be between 0 and raft.heartbeat-ms (" + heartbeatMs
+                    + "), but is " + commitDelayMs);
         }
         if (leasePercent < 0 || leasePercent > RaftTiming.MAX_LEASE_PERCENT) {
-            throw NodeConfig.invalid("raft.lease-percent must be between 0 and " + RaftTiming.MAX_LEASE_PERCENT + " to leave a margin for clock drift, but is " + leasePercent);
+            throw NodeConfig.invalid("raft.lease-percent must be between 0 and " + RaftTiming.MAX_LEASE_PERCENT
+                    + " to leave a margin for clock drift, but is " + leasePercent);
         }
         if (electionTimeoutMs < 4 * heartbeatMs) {
-            throw NodeConfig.invalid("raft.election-timeout-ms must be at least four times raft.heartbeat-ms (" + heartbeatMs + ") to tolerate lost heartbeats, but is " + electionTimeoutMs);
+            throw NodeConfig.invalid("raft.election-timeout-ms must be at least four times raft.heartbeat-ms ("
+                    + heartbeatMs + ") to tolerate lost heartbeats, but is " + electionTimeoutMs);
         }
     }
 

@@ -13,7 +13,8 @@ import java.util.Map;
  * @param nodeSpecs the nodes that have a zone or a weight, by id; any other node is its own failure domain and has
  *     weight 1
  */
-public record PlacementSettings(int replicas, int maxGroups, int replaceAfterSeconds, Map<Integer, NodeSpec> nodeSpecs) {
+public record PlacementSettings(
+        int replicas, int maxGroups, int replaceAfterSeconds, Map<Integer, NodeSpec> nodeSpecs) {
     /** Replicates every group to every node, up to nine replicas. */
     public static final int EVERY_NODE = 0;
 
@@ -30,8 +31,8 @@ public record PlacementSettings(int replicas, int maxGroups, int replaceAfterSec
             throw NodeConfig.invalid("cluster.max-groups: " + maxGroups + " must be between 1 and 64");
         }
         if (replaceAfterSeconds != 0 && replaceAfterSeconds < MIN_REPLACE_AFTER_SECONDS) {
-            throw NodeConfig.invalid(
-                    "cluster.replace-after-s: " + replaceAfterSeconds + " must be 0 (disabled) or at least 10, so that a restart does not trigger a drain");
+            throw NodeConfig.invalid("cluster.replace-after-s: " + replaceAfterSeconds
+                    + " must be 0 (disabled) or at least 10, so that a restart does not trigger a drain");
         }
     }
 

@@ -32,7 +32,9 @@ class NodeConfigTest {
                         + " commit-delay-ms: 5}");
         assertThat(timing.heartbeatIntervalNs()).isEqualTo(20 * MS);
         assertThat(timing.electionTimeoutNs()).isEqualTo(300 * MS);
-        assertThat(timing.electionDelayNs()).as("70 percent of the election timeout").isEqualTo(210 * MS);
+        assertThat(timing.electionDelayNs())
+                .as("70 percent of the election timeout")
+                .isEqualTo(210 * MS);
         assertThat(timing.leaseNs()).isEqualTo(240 * MS);
         assertThat(timing.commitDelayNs()).isEqualTo(5 * MS);
     }
@@ -46,8 +48,8 @@ class NodeConfigTest {
 
     @ParameterizedTest
     @CsvSource({"50, 400, 100", "50, 300, 75", "50, 200, 50", "50, 5000, 100"})
-    void livenessIntervalIsQuarterTimeoutClampedToOneOrTwoHeartbeats(int heartbeatMs, int timeoutMs, int expectedIntervalMs)
-            throws IOException {
+    void livenessIntervalIsQuarterTimeoutClampedToOneOrTwoHeartbeats(
+            int heartbeatMs, int timeoutMs, int expectedIntervalMs) throws IOException {
         RaftTiming timing =
                 timingOf("raft: {heartbeat-ms: %d, election-timeout-ms: %d}".formatted(heartbeatMs, timeoutMs));
 

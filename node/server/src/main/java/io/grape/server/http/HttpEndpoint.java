@@ -90,7 +90,9 @@ public final class HttpEndpoint implements AutoCloseable {
         HttpHandler shardMetrics = new JsonPage("/metrics/shards", pages::busiestShards);
         Authenticator authenticator = context.authenticator();
         Filter concurrencyLimit = new ConcurrencyLimitFilter();
-        List<Filter> filters = authenticator == null ? List.of(concurrencyLimit) : List.of(new ApiKeyFilter(authenticator), concurrencyLimit);
+        List<Filter> filters = authenticator == null
+                ? List.of(concurrencyLimit)
+                : List.of(new ApiKeyFilter(authenticator), concurrencyLimit);
         server.createContext(
                         "/metrics",
                         exchange -> (exchange.getRequestURI().getPath().equals("/metrics") ? metrics : shardMetrics)
@@ -132,7 +134,8 @@ public final class HttpEndpoint implements AutoCloseable {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.PORT_IN_USE,
-                    "the HTTP server cannot listen on TCP " + address + ": " + ex.getMessage() + "; change http.port or set http.enabled: false",
+                    "the HTTP server cannot listen on TCP " + address + ": " + ex.getMessage()
+                            + "; change http.port or set http.enabled: false",
                     ex);
         } catch (IOException ex) {
             throw new FaultException(

@@ -29,13 +29,16 @@ public record HttpSettings(
     /** Validates the settings. */
     public HttpSettings {
         if (port < USE_NODE_PORT || port > 65_535) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "http.port must be between 0 and 65535, but was " + port);
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION, "http.port must be between 0 and 65535, but was " + port);
         }
         if (host.isBlank()) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "http.host must not be empty");
         }
         if ((keyStore == null) != (passwordFile == null)) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "http.tls-keystore and http.tls-password-file must be set together");
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "http.tls-keystore and http.tls-password-file must be set together");
         }
     }
 

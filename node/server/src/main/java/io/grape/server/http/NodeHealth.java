@@ -74,7 +74,9 @@ public final class NodeHealth {
         addGroupReasons(
                 reasons,
                 "apply lag exceeds " + MAX_LAG_ENTRIES + " entries for group ",
-                localGroups.stream().filter(group -> group.applyLag() > MAX_LAG_ENTRIES).toList());
+                localGroups.stream()
+                        .filter(group -> group.applyLag() > MAX_LAG_ENTRIES)
+                        .toList());
         return reasons;
     }
 

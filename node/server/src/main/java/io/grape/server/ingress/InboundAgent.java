@@ -5,9 +5,9 @@ import io.grape.cluster.monitor.ClusterLoads;
 import io.grape.cluster.monitor.PeerHealthMonitor;
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.MigrationReportDecoder;
 import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MigrationReportDecoder;
 import io.grape.codecs.sbe.PlacementCommandDecoder;
 import io.grape.codecs.sbe.ShardLoadsDecoder;
 import io.grape.platform.HotPath;
@@ -70,7 +70,10 @@ public final class InboundAgent implements Agent {
             InboundRing ring,
             RequestDispatcher dispatcher,
             SessionManager sessions,
-            List<PeriodicTask> tasks, PeerHealthMonitor peers, MigrationFrameHandler migrations, ClusterLoads loads,
+            List<PeriodicTask> tasks,
+            PeerHealthMonitor peers,
+            MigrationFrameHandler migrations,
+            ClusterLoads loads,
             NanoClock clock,
             IngressContext context) {
         this.transport = transport;

@@ -8,8 +8,8 @@ import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.migration.MigrationDriver;
 import io.grape.cluster.migration.MigrationRequester;
 import io.grape.cluster.monitor.ClusterMonitor;
-import io.grape.cluster.rebalance.RebalanceRequestHandler;
 import io.grape.cluster.rebalance.RebalanceController;
+import io.grape.cluster.rebalance.RebalanceRequestHandler;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.InboundRing;
 import io.grape.raft.pipeline.PeerSender;
@@ -68,7 +68,8 @@ public record Ingress(
      * @param limits shard migration limits
      * @param network sends messages to peers
      */
-    public InboundAgent createAgent(AdminRequests admin, MigrationLimits limits, PeerSender network, PeriodicTask... extraTasks) {
+    public InboundAgent createAgent(
+            AdminRequests admin, MigrationLimits limits, PeerSender network, PeriodicTask... extraTasks) {
         Proposer proposals = Proposer.into(ring);
         List<PeriodicTask> tasks = new ArrayList<>(List.of(extraTasks));
         List<PeriodicTask> groupTasks = new ArrayList<>();
@@ -81,20 +82,25 @@ public record Ingress(
         }
         ClusterMonitor monitors = context.monitorFactory().apply(groups.router());
         tasks.add(monitors.peers()::doWork);
-        monitors.digests().forEach(digests -> addConsistencyCheck(groupTasks, digests, monitors.consistencyCheckIntervalNs(), proposals));
+        monitors.digests()
+                .forEach(digests ->
+                        addConsistencyCheck(groupTasks, digests, monitors.consistencyCheckIntervalNs(), proposals));
         tasks.add(new RoundRobinTasks(groupTasks));
         tasks.add(admin::doWork);
         tasks.add(nowNs -> monitors.loads().sendReport(network, nowNs));
         InboundAgent.MigrationFrameHandler migrationFrames = InboundAgent.MigrationFrameHandler.NONE;
-        RequestDispatcher.AdminHandlers adminHandlers = new RequestDispatcher.AdminHandlers(MigrationRequester.NONE, RebalanceRequestHandler.NONE, admin);
+        RequestDispatcher.AdminHandlers adminHandlers =
+                new RequestDispatcher.AdminHandlers(MigrationRequester.NONE, RebalanceRequestHandler.NONE, admin);
         if (groups.metadata().state().commands() instanceof ClusterState cluster) {
             tasks.add(new CatalogPropagator(groups, cluster, proposals));
-            MigrationLimits effectiveLimits = limits.withMaxCopyBytes(monitors.rebalance().maxInFlightBytes());
-            MigrationDriver migrations = new MigrationDriver(groups, cluster, proposals, effectiveLimits, monitors.migrations(), network);
+            MigrationLimits effectiveLimits =
+                    limits.withMaxCopyBytes(monitors.rebalance().maxInFlightBytes());
+            MigrationDriver migrations =
+                    new MigrationDriver(groups, cluster, proposals, effectiveLimits, monitors.migrations(), network);
             tasks.add(migrations);
             migrationFrames = migrations::onPeerFrame;
-            RebalanceController rebalance =
-                    new RebalanceController(groups, cluster, migrations::request, proposals, monitors, monitors.rebalance());
+            RebalanceController rebalance = new RebalanceController(
+                    groups, cluster, migrations::request, proposals, monitors, monitors.rebalance());
             tasks.add(rebalance);
             adminHandlers = new RequestDispatcher.AdminHandlers(migrations::request, rebalance, admin);
         }
@@ -104,12 +110,16 @@ public record Ingress(
                 ring,
                 dispatcher,
                 sessions,
-                tasks, monitors.peers(), migrationFrames, monitors.loads(),
+                tasks,
+                monitors.peers(),
+                migrationFrames,
+                monitors.loads(),
                 clock,
                 context);
     }
 
-    private void addConsistencyCheck(List<PeriodicTask> tasks, GroupDigests digests, long intervalNs, Proposer proposals) {
+    private void addConsistencyCheck(
+            List<PeriodicTask> tasks, GroupDigests digests, long intervalNs, Proposer proposals) {
         HostedGroup group = groups.get(digests.groupId());
         if (group != null && intervalNs > 0) {
             ConsistencyCheckTask task = new ConsistencyCheckTask(

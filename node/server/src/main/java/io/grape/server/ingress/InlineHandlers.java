@@ -16,13 +16,18 @@ final class InlineHandlers {
     private InlineHandlers() {}
 
     /** Creates the handlers for the ingress thread. */
-    static HandlerRegistry<InlineHandler> create(IntFunction<ChangeReader> changes, RequestDispatcher.AdminHandlers controllers, ReplyPublisher replies) {
+    static HandlerRegistry<InlineHandler> create(
+            IntFunction<ChangeReader> changes, RequestDispatcher.AdminHandlers controllers, ReplyPublisher replies) {
         return HandlerRegistry.<InlineHandler>builder(Operation.Kind.INLINE)
                 .add(Operation.READ_CHANGES, readChanges(changes, replies))
                 .add(Operation.MOVE_SHARD, moveShard(controllers.migrations(), replies))
                 .add(Operation.REBALANCE, rebalance(controllers.rebalance(), replies))
-                .add(Operation.CHANGE_PLACEMENT, (request, group) -> controllers.admin().changePlacement(request))
-                .add(Operation.PLACEMENT_QUERY, (request, group) -> controllers.admin().queryPlacement(request))
+                .add(
+                        Operation.CHANGE_PLACEMENT,
+                        (request, group) -> controllers.admin().changePlacement(request))
+                .add(
+                        Operation.PLACEMENT_QUERY,
+                        (request, group) -> controllers.admin().queryPlacement(request))
                 .build();
     }
 

@@ -64,7 +64,8 @@ public final class LogChangeReader implements ChangeReader {
             Set<Integer> remainingShards = new HashSet<>(movedShards);
             int end = bytes + length;
             for (int offset = bytes; offset < end; ) {
-                int shard = command.wrapAndApplyHeader(frames, offset, frameHeader).shard();
+                int shard =
+                        command.wrapAndApplyHeader(frames, offset, frameHeader).shard();
                 int commandLength = MessageHeaderDecoder.ENCODED_LENGTH + frameHeader.blockLength();
                 // Skip duplicate commands for shards that had already moved.
                 if (remainingShards.remove(shard)) {

@@ -13,10 +13,10 @@ import io.grape.codecs.sbe.SessionCloseDecoder;
 import io.grape.codecs.sbe.SessionConnectDecoder;
 import io.grape.codecs.sbe.SessionKeepAliveDecoder;
 import io.grape.platform.HotPath;
-import io.grape.raft.pipeline.ReadConsistency;
 import io.grape.raft.pipeline.InboundRing;
-import io.grape.server.metrics.RoutingMetrics;
+import io.grape.raft.pipeline.ReadConsistency;
 import io.grape.server.metrics.RequestMetrics;
+import io.grape.server.metrics.RoutingMetrics;
 import io.grape.server.session.ErrorMessages;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
@@ -63,7 +63,8 @@ final class RequestDispatcher {
      * @param admin handles replica placement requests
      */
     record AdminHandlers(MigrationRequester migrations, RebalanceRequestHandler rebalance, AdminRequests admin) {
-        static final AdminHandlers NONE = new AdminHandlers(MigrationRequester.NONE, RebalanceRequestHandler.NONE, AdminRequests.NONE);
+        static final AdminHandlers NONE =
+                new AdminHandlers(MigrationRequester.NONE, RebalanceRequestHandler.NONE, AdminRequests.NONE);
     }
 
     RequestDispatcher(
@@ -206,7 +207,13 @@ final class RequestDispatcher {
         if (code != ErrorCode.OK) {
             return code;
         }
-        boolean accepted = ring.offerProposal(group.groupId(), request.sessionId(), request.correlationId(), request.buffer(), request.offset(), request.length());
+        boolean accepted = ring.offerProposal(
+                group.groupId(),
+                request.sessionId(),
+                request.correlationId(),
+                request.buffer(),
+                request.offset(),
+                request.length());
         return accepted ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
     }
 
@@ -230,7 +237,15 @@ final class RequestDispatcher {
 
     @HotPath
     private ErrorCode offerRead(HostedGroup group, int consistency, long minPosition) {
-        boolean accepted = ring.offerRead(group.groupId(), request.sessionId(), request.correlationId(), consistency, minPosition, request.buffer(), request.offset(), request.length());
+        boolean accepted = ring.offerRead(
+                group.groupId(),
+                request.sessionId(),
+                request.correlationId(),
+                consistency,
+                minPosition,
+                request.buffer(),
+                request.offset(),
+                request.length());
         return accepted ? ErrorCode.OK : ErrorCode.BACK_PRESSURE;
     }
 

@@ -45,11 +45,7 @@ public final class CheckpointMetrics {
     }
 
     private void registerSnapshots(MetricRegistrar registrar) {
-        sumCounter(
-                registrar,
-                "grape_snapshots_installed_total",
-                "Snapshots installed.",
-                CheckpointCounters::installed);
+        sumCounter(registrar, "grape_snapshots_installed_total", "Snapshots installed.", CheckpointCounters::installed);
         sumCounter(
                 registrar,
                 "grape_snapshot_received_bytes_total",
@@ -97,7 +93,8 @@ public final class CheckpointMetrics {
                 counters -> counters.isUnderRepair() ? 1 : 0);
     }
 
-    private void sumGauge(MetricRegistrar registrar, String name, String help, ToLongFunction<CheckpointCounters> extractor) {
+    private void sumGauge(
+            MetricRegistrar registrar, String name, String help, ToLongFunction<CheckpointCounters> extractor) {
         registrar.longGauge(
                 name,
                 help,
@@ -121,7 +118,8 @@ public final class CheckpointMetrics {
                 .orElse(0);
     }
 
-    private void sumCounter(MetricRegistrar registrar, String name, String help, ToLongFunction<CheckpointCounters> extractor) {
+    private void sumCounter(
+            MetricRegistrar registrar, String name, String help, ToLongFunction<CheckpointCounters> extractor) {
         registrar.counter(
                 name,
                 help,

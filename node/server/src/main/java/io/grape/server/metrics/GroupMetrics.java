@@ -27,9 +27,11 @@ public final class GroupMetrics {
     public void register(MetricRegistrar registrar) {
         registrar.labelledGauge("grape_groups", "Groups with a local replica, by this node's role.", "role", sink -> {
             List<GroupView> localGroups = groups.get();
-            long leaders =
-                    localGroups.stream().filter(group -> group.status().isLeader()).count();
-            long leaderless = localGroups.stream().filter(group -> !group.hasLeader()).count();
+            long leaders = localGroups.stream()
+                    .filter(group -> group.status().isLeader())
+                    .count();
+            long leaderless =
+                    localGroups.stream().filter(group -> !group.hasLeader()).count();
             sink.put("leader", (double) leaders);
             sink.put("follower", (double) (localGroups.size() - leaders - leaderless));
             sink.put("leaderless", (double) leaderless);
@@ -67,11 +69,13 @@ public final class GroupMetrics {
         maxGauge(
                 registrar,
                 "grape_raft_commit_conflicts",
-                "Leader messages rejected for conflicting with locally committed entries. A nonzero value" + " indicates a disk that lost synced data or was rolled back, or a bug.",
+                "Leader messages rejected for conflicting with locally committed entries. A nonzero value"
+                        + " indicates a disk that lost synced data or was rolled back, or a bug.",
                 group -> group.status().commitConflicts());
-        registrar.labelledGauge("grape_points", "Live points in the local replica, across all collections.", GROUP, sink -> {
-            put(sink, group -> group.state().catalog().points(), true);
-        });
+        registrar.labelledGauge(
+                "grape_points", "Live points in the local replica, across all collections.", GROUP, sink -> {
+                    put(sink, group -> group.state().catalog().points(), true);
+                });
         registrar.longGauge(
                 "grape_collections",
                 "Collections in the local catalog.",
@@ -94,7 +98,8 @@ public final class GroupMetrics {
     private void put(MetricRegistrar.Sink sink, ToLongFunction<GroupView> extractor, boolean additive) {
         List<GroupView> localGroups = groups.get();
         if (localGroups.size() <= MAX_LABELLED_GROUPS) {
-            localGroups.forEach(group -> sink.put(Integer.toString(group.groupId()), (double) extractor.applyAsLong(group)));
+            localGroups.forEach(
+                    group -> sink.put(Integer.toString(group.groupId()), (double) extractor.applyAsLong(group)));
             return;
         }
         long aggregate = additive

@@ -30,14 +30,21 @@ public record IngressMetrics(
     /** Registers the ingress metrics. */
     public void register(MetricRegistrar registrar) {
         registrar.longGauge("grape_sessions", "Open client sessions.", sessions);
-        registrar.counter("grape_sessions_rejected_total", "Client connection attempts rejected because a session could not be opened.", rejectedSessions);
         registrar.counter(
-                "grape_authentication_failures_total", "Client connection attempts with missing or invalid credentials.", failedAuthentications);
+                "grape_sessions_rejected_total",
+                "Client connection attempts rejected because a session could not be opened.",
+                rejectedSessions);
+        registrar.counter(
+                "grape_authentication_failures_total",
+                "Client connection attempts with missing or invalid credentials.",
+                failedAuthentications);
         registrar.counter(
                 "grape_unknown_session_frames_total", "Frames received for unknown sessions.", unknownSessions);
         registrar.counter("grape_malformed_frames_total", "Frames that could not be decoded.", malformed);
         registrar.counter(
-                "grape_inbound_ring_full_total", "Times a peer frame was deferred because the pipeline's ring was full.", ringFull);
+                "grape_inbound_ring_full_total",
+                "Times a peer frame was deferred because the pipeline's ring was full.",
+                ringFull);
         registrar.counter("grape_oversized_messages_total", "Messages that exceeded the maximum length.", oversized);
         registrar.counter(
                 "grape_peer_unauthenticated_total",

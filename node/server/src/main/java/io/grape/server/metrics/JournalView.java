@@ -11,4 +11,5 @@ import io.grape.raft.pipeline.PipelineCounters;
  * @param pipeline consensus agent counters
  * @param syncLatency journal sync latencies
  */
-public record JournalView(int pipelineId, JournalCounters journal, PipelineCounters pipeline, LatencyRecorder syncLatency) {}
+public record JournalView(
+        int pipelineId, JournalCounters journal, PipelineCounters pipeline, LatencyRecorder syncLatency) {}

@@ -129,12 +129,14 @@ public final class ProgressTimer implements Agent {
             state.sampledCount++;
         }
         long commitIndex = state.group.commitIndex();
-        while (state.committedCount < state.sampledCount && state.indexes[ringIndex(state.committedCount)] <= commitIndex) {
+        while (state.committedCount < state.sampledCount
+                && state.indexes[ringIndex(state.committedCount)] <= commitIndex) {
             commitLatency.record(nowNs - state.startTimesNs[ringIndex(state.committedCount)]);
             state.committedCount++;
         }
         long appliedIndex = state.group.applied();
-        while (state.appliedCount < state.committedCount && state.indexes[ringIndex(state.appliedCount)] <= appliedIndex) {
+        while (state.appliedCount < state.committedCount
+                && state.indexes[ringIndex(state.appliedCount)] <= appliedIndex) {
             applyLatency.record(nowNs - state.startTimesNs[ringIndex(state.appliedCount)]);
             state.appliedCount++;
         }

@@ -66,26 +66,24 @@ public final class RequestMetrics {
         registrar.counter("grape_requests_total", "Requests received on open sessions.", () -> requests);
         registrar.counter("grape_request_bytes_total", "Request bytes received on open sessions.", () -> requestBytes);
         registrar.counter("grape_replies_total", "Replies sent to clients.", () -> sum(ReplyRecorder::replies));
-        registrar.counter("grape_reply_bytes_total", "Reply bytes sent to clients.", () -> sum(ReplyRecorder::replyBytes));
+        registrar.counter(
+                "grape_reply_bytes_total", "Reply bytes sent to clients.", () -> sum(ReplyRecorder::replyBytes));
         registrar.counter(
                 "grape_replies_dropped_total",
                 "Replies dropped because the client was too slow or had disconnected.",
                 () -> sum(ReplyRecorder::dropped));
-        registrar.labelledCounter(
-                "grape_request_errors_total",
-                "Error responses by error code.",
-                "code",
-                sink -> {
-                    for (ErrorCode code : ErrorCode.values()) {
-                        long errors = sum(recorder -> recorder.rejected(code));
-                        if (errors > 0) {
-                            sink.put(code.name(), (double) errors);
-                        }
-                    }
-                });
+        registrar.labelledCounter("grape_request_errors_total", "Error responses by error code.", "code", sink -> {
+            for (ErrorCode code : ErrorCode.values()) {
+                long errors = sum(recorder -> recorder.rejected(code));
+                if (errors > 0) {
+                    sink.put(code.name(), (double) errors);
+                }
+            }
+        });
         registrar.latencyHistogram(
                 "grape_request_seconds",
-                "Server-side request latency by kind (search, get, upsert, delete, collection) and" + " outcome (ok, error). Sampled when thousands of requests are in flight.",
+                "Server-side request latency by kind (search, get, upsert, delete, collection) and"
+                        + " outcome (ok, error). Sampled when thousands of requests are in flight.",
                 List.of("kind", "outcome"),
                 this::latencies);
     }

@@ -34,7 +34,8 @@ public final class RoutingMetrics {
     void register(MetricRegistrar registrar) {
         registrar.labelledCounter(
                 "grape_shard_lookups_total",
-                "Sharded requests by routing result: local, not_leader (another node leads or hosts the" + " group), not_owner (the client's shard table is stale) or migrating (the shard is sealed).",
+                "Sharded requests by routing result: local, not_leader (another node leads or hosts the"
+                        + " group), not_owner (the client's shard table is stale) or migrating (the shard is sealed).",
                 "result",
                 sink -> {
                     sink.put("local", (double) local);

@@ -127,7 +127,8 @@ public final class ShardMetrics {
                 shards::underReplicated);
         registrar.labelledGauge(
                 "grape_distribution_deviation",
-                "Relative deviation of groups from their target share of shards (count), and of the" + " busiest group from its share of load (load); 0.1 means 10%.",
+                "Relative deviation of groups from their target share of shards (count), and of the"
+                        + " busiest group from its share of load (load); 0.1 means 10%.",
                 "dimension",
                 sink -> {
                     sink.put("count", deviation.get().count());

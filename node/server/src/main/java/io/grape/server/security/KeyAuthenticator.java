@@ -1,7 +1,7 @@
 package io.grape.server.security;
 
-import io.grape.codecs.Role;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.Role;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -66,7 +66,8 @@ public final class KeyAuthenticator implements Authenticator, AutoCloseable {
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the file cannot be read
      */
     public static KeyAuthenticator open(Path file) {
-        KeyAuthenticator authenticator = new KeyAuthenticator(file, read(file, new Keys(0, FileTime.fromMillis(0), Map.of())));
+        KeyAuthenticator authenticator =
+                new KeyAuthenticator(file, read(file, new Keys(0, FileTime.fromMillis(0), Map.of())));
         var _ = authenticator.reloader.scheduleWithFixedDelay(
                 authenticator::reloadIfModified, POLL_INTERVAL_MS, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
         return authenticator;
@@ -79,7 +80,9 @@ public final class KeyAuthenticator implements Authenticator, AutoCloseable {
             Entry existing = previous.byName().get(key.name());
             byName.put(
                     key.name(),
-                    existing != null && existing.hasSameKey(key) ? existing : new Entry(key, new Principal(key.name(), key.role())));
+                    existing != null && existing.hasSameKey(key)
+                            ? existing
+                            : new Entry(key, new Principal(key.name(), key.role())));
         }
         return new Keys(previous.generation() + 1, lastModified, byName);
     }
@@ -99,7 +102,10 @@ public final class KeyAuthenticator implements Authenticator, AutoCloseable {
             if (!lastModified(file).equals(current.lastModified())) {
                 Keys next = read(file, current);
                 keys = next;
-                LOG.info("API keys reloaded: file={} keys={}", file, next.byName().size());
+                LOG.info(
+                        "API keys reloaded: file={} keys={}",
+                        file,
+                        next.byName().size());
             }
         } catch (GrapeException e) {
             LOG.error("API key reload failed, keeping the previous keys: file={} error={}", file, e.getMessage());

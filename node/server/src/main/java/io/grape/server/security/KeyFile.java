@@ -1,7 +1,7 @@
 package io.grape.server.security;
 
-import io.grape.codecs.Role;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +35,8 @@ public final class KeyFile {
     public static List<ApiKey> read(Path file) {
         Object document;
         try {
-            document = new Load(LoadSettings.builder().setAllowDuplicateKeys(false).build())
+            document = new Load(
+                            LoadSettings.builder().setAllowDuplicateKeys(false).build())
                     .loadFromString(Files.readString(file));
         } catch (NoSuchFileException ex) {
             throw new GrapeException(
@@ -44,8 +45,7 @@ public final class KeyFile {
                     ex);
         } catch (IOException | RuntimeException | StackOverflowError ex) {
             // The YAML parser does not wrap every failure in its own exception type.
-            throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "cannot read key file " + file + ": " + ex, ex);
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "cannot read key file " + file + ": " + ex, ex);
         }
         if (!(document instanceof Map<?, ?> map) || !(map.get("keys") instanceof List<?> entries)) {
             throw invalid(file, "expected a top-level 'keys' list");
@@ -101,7 +101,8 @@ public final class KeyFile {
         Path temporary = file.resolveSibling(file.getFileName() + ".next");
         Files.deleteIfExists(temporary);
         if (Files.getFileStore(file.toAbsolutePath().resolveSibling("")).supportsFileAttributeView("posix")) {
-            Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Files.createFile(
+                    temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
         Files.writeString(temporary, text);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

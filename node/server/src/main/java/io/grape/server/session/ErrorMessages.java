@@ -19,46 +19,60 @@ public final class ErrorMessages {
             case MIGRATING -> "the shard is migrating to another group; retry after retryAfterMs";
             case BACK_PRESSURE -> "the node has too many requests in flight; retry after retryAfterMs";
             case NODE_STOPPING -> "the node is shutting down; retry on another node";
-            case POSITION_NOT_REACHED -> "this replica has not yet applied the requested log position; retry or read from the leader";
+            case POSITION_NOT_REACHED ->
+                "this replica has not yet applied the requested log position; retry or read from the leader";
             case SESSION_LIMIT -> "the node has reached its session limit; close idle clients or use another node";
-            case AUTHENTICATION_FAILED -> "the API key is missing or invalid; request a key from the cluster administrator";
+            case AUTHENTICATION_FAILED ->
+                "the API key is missing or invalid; request a key from the cluster administrator";
             case FORBIDDEN -> "the API key's role does not permit this operation; use a key with a higher role";
             case SEQUENCE_OUT_OF_WINDOW ->
-                "the sequence number is more than " + Sequences.WINDOW + " ahead of the oldest unacknowledged write; wait for responses before sending more";
+                "the sequence number is more than " + Sequences.WINDOW
+                        + " ahead of the oldest unacknowledged write; wait for responses before sending more";
             case SESSION_EXPIRED ->
-                "the client's deduplication state has expired, so the outcome of this write is unknown; " + "read the points to check it (later writes are accepted)";
+                "the client's deduplication state has expired, so the outcome of this write is unknown; "
+                        + "read the points to check it (later writes are accepted)";
             case VERSION_MISMATCH -> "a point does not have the expected version; the batch was not applied";
             case COMPACTED ->
-                "the requested position has been compacted; read the points again and resume from the " + "position in that response";
-            case UNSUPPORTED_VERSION -> "unsupported protocol version; use a client from the same release as the server";
+                "the requested position has been compacted; read the points again and resume from the "
+                        + "position in that response";
+            case UNSUPPORTED_VERSION ->
+                "unsupported protocol version; use a client from the same release as the server";
             case MALFORMED_MESSAGE -> "the message is truncated or inconsistent and was not processed";
             case MESSAGE_TOO_LARGE -> "the message exceeds the node's maximum message length; send smaller batches";
             case UNKNOWN_COLLECTION -> "no such collection; check the name or create the collection first";
             case COLLECTION_EXISTS ->
-                "a collection with this name already exists with a different dimension or metric; " + "drop it or choose another name";
+                "a collection with this name already exists with a different dimension or metric; "
+                        + "drop it or choose another name";
             case INVALID_COLLECTION ->
-                "the collection name must be 1 to 128 characters from a-z, 0-9, _ and -, " + "and the dimension must be between 1 and 4096";
-            case DIMENSION_MISMATCH -> "the vector's dimension does not match the collection's; " + "check that the same embedding model is used for the whole collection";
+                "the collection name must be 1 to 128 characters from a-z, 0-9, _ and -, "
+                        + "and the dimension must be between 1 and 4096";
+            case DIMENSION_MISMATCH ->
+                "the vector's dimension does not match the collection's; "
+                        + "check that the same embedding model is used for the whole collection";
             case NOT_FINITE -> "a vector contains NaN or an infinite value; the whole request was rejected";
             case ZERO_VECTOR -> "a zero vector cannot be used with the cosine metric";
             case INVALID_K -> "k must be between 1 and the node's configured maximum";
             case INVALID_EF -> "ef must be between 1 and 4096, or 0 for the default";
-            case INVALID_FILTER ->
-                "an id filter must be an allow list or a deny list of 1 to 4096 16-byte ids";
+            case INVALID_FILTER -> "an id filter must be an allow list or a deny list of 1 to 4096 16-byte ids";
             case BATCH_TOO_LARGE -> "the batch exceeds the node's maximum batch size; send smaller batches";
             case EMPTY_BATCH -> "the batch must contain at least one point";
             case PAYLOAD_TOO_LARGE -> "a payload exceeds the maximum size of 64 KiB";
             case COLLECTION_LIMIT -> "the cluster has reached its collection limit; drop a collection first";
             case MEMORY_LIMIT ->
-                "this write and those in flight could exceed the vector storage budget; delete points," + " raise limits.budget-mib (shared by the groups) or limits.node-budget-mib," + " or lower limits.in-flight-mib";
+                "this write and those in flight could exceed the vector storage budget; delete points,"
+                        + " raise limits.budget-mib (shared by the groups) or limits.node-budget-mib,"
+                        + " or lower limits.in-flight-mib";
             case STORAGE_FULL -> "not enough free disk space; free some space and retry";
             case LEADERSHIP_LOST ->
-                "the node lost leadership before the write committed; " + "retry on the new leader with the same sequence number";
+                "the node lost leadership before the write committed; "
+                        + "retry on the new leader with the same sequence number";
             case SESSION_UNKNOWN -> "the session is not open on this node; reconnect";
             case INVALID_CONFIGURATION ->
-                "invalid cluster change: the shard, group or node does not exist, the node id is in use " + "at another endpoint, or the cluster has reached its node limit";
+                "invalid cluster change: the shard, group or node does not exist, the node id is in use "
+                        + "at another endpoint, or the cluster has reached its node limit";
             case NODE_NOT_EMPTY ->
-                "the node still hosts or is assigned replicas; " + "drain it first, or force its removal if it is permanently down";
+                "the node still hosts or is assigned replicas; "
+                        + "drain it first, or force its removal if it is permanently down";
             case INTERNAL -> "internal error; please report it as a bug and include the node's log";
             default -> code.name();
         };

@@ -25,7 +25,8 @@ public final class ReplyPublisher implements ResponseSender {
     private static final int MAX_ATTEMPTS = 16;
     private static final int INITIAL_BUFFER_BYTES = 2048;
     private static final int CORRELATION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH + Long.BYTES;
-    private static final String RESPONSE_TOO_LARGE = "the response exceeds the maximum message length; request fewer results";
+    private static final String RESPONSE_TOO_LARGE =
+            "the response exceeds the maximum message length; request fewer results";
     private static final int NO_POINT = -1;
     private static final long NO_VERSION = ErrorReplyEncoder.currentVersionNullValue();
 
@@ -104,7 +105,8 @@ public final class ReplyPublisher implements ResponseSender {
     @Override
     public void versionMismatch(long sessionId, long correlationId, int point, long currentVersion) {
         String actualState = currentVersion < 0 ? "does not exist" : "has version " + currentVersion;
-        String text = "version check failed: the point at batch index " + point + " " + actualState + "; the batch was not applied";
+        String text = "version check failed: the point at batch index " + point + " " + actualState
+                + "; the batch was not applied";
         rejected(sessionId, correlationId, ErrorCode.VERSION_MISMATCH, -1, point, currentVersion, text);
     }
 

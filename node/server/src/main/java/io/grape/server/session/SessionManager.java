@@ -238,7 +238,8 @@ public final class SessionManager implements AutoCloseable {
     /** Completes pending handshakes, closes expired or revoked sessions, and reports leader changes. */
     public int doWork(long nowNs) {
         int work = 0;
-        if (nowNs - lastLeaderPollNs >= LEADER_POLL_INTERVAL_NS * Math.ceilDiv(notifiedLeaders.length, GROUPS_PER_POLL_INTERVAL)) {
+        if (nowNs - lastLeaderPollNs
+                >= LEADER_POLL_INTERVAL_NS * Math.ceilDiv(notifiedLeaders.length, GROUPS_PER_POLL_INTERVAL)) {
             lastLeaderPollNs = nowNs;
             notifyLeaderChanges();
         }

@@ -119,7 +119,9 @@ class HttpEndpointTest {
         KeyFile.write(file, List.of(generated.key()));
         try (KeyAuthenticator keys = KeyAuthenticator.open(file);
                 HttpEndpoint endpoint = HttpEndpoint.open(
-                        ANY_PORT, 0, new HttpEndpoint.Context(1, health, new PrometheusRegistry(), shards::get, keys))) {
+                        ANY_PORT,
+                        0,
+                        new HttpEndpoint.Context(1, health, new PrometheusRegistry(), shards::get, keys))) {
             assertThat(get(endpoint, "/livez").statusCode()).isEqualTo(200);
             for (String path :
                     List.of("/metrics", "/metrics/shards", "/cluster/health", "/shards", "/shards/1", "/x")) {
@@ -127,17 +129,23 @@ class HttpEndpointTest {
                 assertThat(rejection.statusCode()).as(path).isEqualTo(401);
                 assertThat(rejection.headers().firstValue("WWW-Authenticate")).contains("Bearer realm=\"grape\"");
             }
-            assertThat(statusWithAuthorization(endpoint, "/metrics", "Bearer " + generated.token())).isEqualTo(200);
+            assertThat(statusWithAuthorization(endpoint, "/metrics", "Bearer " + generated.token()))
+                    .isEqualTo(200);
             assertThat(statusWithAuthorization(endpoint, "/cluster/health", "bearer " + generated.token()))
                     .isEqualTo(200);
             for (String invalidHeader : List.of(
-                    "Bearer ", "Basic " + generated.token(), "Bearer " + generated.token() + "x", "Bearer " + "y".repeat(5000))) {
-                assertThat(statusWithAuthorization(endpoint, "/metrics", invalidHeader)).isEqualTo(401);
+                    "Bearer ",
+                    "Basic " + generated.token(),
+                    "Bearer " + generated.token() + "x",
+                    "Bearer " + "y".repeat(5000))) {
+                assertThat(statusWithAuthorization(endpoint, "/metrics", invalidHeader))
+                        .isEqualTo(401);
             }
         }
     }
 
-    private int statusWithAuthorization(HttpEndpoint endpoint, String path, String header) throws IOException, InterruptedException {
+    private int statusWithAuthorization(HttpEndpoint endpoint, String path, String header)
+            throws IOException, InterruptedException {
         return client.send(
                         HttpRequest.newBuilder(URI.create(endpoint.url() + path))
                                 .header("Authorization", header)
@@ -240,7 +248,8 @@ class HttpEndpointTest {
     void reportsPortInUse() {
         try (HttpEndpoint first = open(ANY_PORT)) {
             int port = URI.create(first.url()).getPort();
-            HttpSettings samePort = new HttpSettings(true, HttpSettings.LOOPBACK, HttpSettings.USE_NODE_PORT, null, null);
+            HttpSettings samePort =
+                    new HttpSettings(true, HttpSettings.LOOPBACK, HttpSettings.USE_NODE_PORT, null, null);
             assertThatThrownBy(() -> HttpEndpoint.open(samePort, port, newContext()))
                     .isInstanceOfSatisfying(
                             GrapeException.class,

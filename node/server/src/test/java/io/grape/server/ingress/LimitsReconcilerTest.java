@@ -25,7 +25,8 @@ class LimitsReconcilerTest {
     private final StateMachine stateMachine =
             new StateMachine(PlaceholderStore::create, new ReplyPublisher(new SessionRegistry(), 1), 10, 10);
     private final List<Runnable> commits = new ArrayList<>();
-    private final LimitsReconciler reconciler = new LimitsReconciler(new HostedGroup(1, stateMachine, () -> 0, status), DESIRED_LIMITS, this::propose);
+    private final LimitsReconciler reconciler =
+            new LimitsReconciler(new HostedGroup(1, stateMachine, () -> 0, status), DESIRED_LIMITS, this::propose);
     private boolean isFull;
 
     private boolean propose(int groupId, DirectBuffer command, int length) {

@@ -47,7 +47,8 @@ class RequestDispatcherTest {
     private final SessionRegistry registry = new SessionRegistry();
     private final ReplyPublisher replies = new ReplyPublisher(registry, HostedGroups.METADATA);
     private final ShardRouter router = new ShardRouter(InitialShardTable.of(16, 1, List.of(0)));
-    private final StateMachine state = new StateMachine(PlaceholderStore::create, replies, 16, 4, new ClusterState(router));
+    private final StateMachine state =
+            new StateMachine(PlaceholderStore::create, replies, 16, 4, new ClusterState(router));
     private final HostedGroups groups = new HostedGroups(
             List.of(new HostedGroup(HostedGroups.METADATA, state, () -> 0, new GroupStatus())), router);
     private final SessionManager sessions = new SessionManager(
@@ -145,7 +146,8 @@ class RequestDispatcherTest {
         assertThatNoException().isThrownBy(() -> new WriteValidator(NodeLimits.defaults(), 0));
         assertThatNoException().isThrownBy(() -> new QueryAgent(queries, context, replies));
         assertThatNoException()
-                .isThrownBy(() -> InlineHandlers.create(groupId -> ChangeReader.NONE, RequestDispatcher.AdminHandlers.NONE, replies));
+                .isThrownBy(() -> InlineHandlers.create(
+                        groupId -> ChangeReader.NONE, RequestDispatcher.AdminHandlers.NONE, replies));
     }
 
     private void dispatch(int bodyLength) {

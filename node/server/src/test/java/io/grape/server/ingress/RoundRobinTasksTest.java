@@ -21,7 +21,8 @@ class RoundRobinTasksTest {
             RoundRobinTasks roundRobin = new RoundRobinTasks(tasks);
             int expected = Math.min(count, RoundRobinTasks.BATCH_SIZE);
             for (int cycle = 0; cycle < 100; cycle++) {
-                assertThat(roundRobin.doWork((cycle + 1) * RoundRobinTasks.BATCH_INTERVAL_NS)).isEqualTo(expected);
+                assertThat(roundRobin.doWork((cycle + 1) * RoundRobinTasks.BATCH_INTERVAL_NS))
+                        .isEqualTo(expected);
             }
             assertThat(runCounts)
                     .containsOnly(IntStream.range(0, count)

@@ -29,7 +29,16 @@ public class MetricsPageTest {
         new NodeMetrics(0, "test", () -> true).register(registrar);
         RequestMetrics.untimed().register(registrar);
         new IngressMetrics(
-                        () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, () -> 0, new RoutingMetrics())
+                        () -> 0,
+                        () -> 0,
+                        () -> 0,
+                        () -> 0,
+                        () -> 0,
+                        () -> 0,
+                        () -> 0,
+                        () -> 0,
+                        () -> 0,
+                        new RoutingMetrics())
                 .register(registrar);
         new GroupMetrics(List::of).register(registrar);
         new ProgressTimer(List.of(), new ReadySlots(0), () -> 0, (_, _, _, _) -> {}).register(registrar);

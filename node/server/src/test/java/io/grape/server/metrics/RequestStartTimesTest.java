@@ -24,7 +24,8 @@ class RequestStartTimesTest {
         RequestStartTimes startTimes = new RequestStartTimes(1);
         for (long nowNs : new long[] {Long.MAX_VALUE - 10, -5, 0, Long.MIN_VALUE + 3, 1L << 60}) {
             startTimes.put(1, 1, nowNs, 4);
-            assertThat(RequestStartTimes.elapsedNs(startTimes.find(1, 1), nowNs + 77)).isEqualTo(77);
+            assertThat(RequestStartTimes.elapsedNs(startTimes.find(1, 1), nowNs + 77))
+                    .isEqualTo(77);
         }
     }
 

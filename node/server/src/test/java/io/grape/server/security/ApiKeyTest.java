@@ -3,8 +3,8 @@ package io.grape.server.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.Role;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.Role;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
@@ -36,7 +36,8 @@ class ApiKeyTest {
             assertThat(authenticator.authenticate(bytes(reader.token()))).isEqualTo(new Principal("reader", Role.READ));
             assertThat(authenticator.authenticate(bytes(other.token()))).isEqualTo(new Principal("other", Role.ADMIN));
             assertThat(authenticator.authenticate(bytes(reader.token() + "x"))).isNull();
-            assertThat(authenticator.authenticate(bytes(reader.token().substring(0, 20)))).isNull();
+            assertThat(authenticator.authenticate(bytes(reader.token().substring(0, 20))))
+                    .isNull();
             assertThat(authenticator.authenticate(bytes(other.token().replace("other", "reader"))))
                     .isNull();
             assertThat(authenticator.authenticate(bytes("grape_nobody_" + "A".repeat(43))))
@@ -79,9 +80,7 @@ class ApiKeyTest {
             Files.setLastModifiedTime(file, FileTime.fromMillis(2_000));
             authenticator.reloadIfModified();
             assertThat(authenticator.generation()).isGreaterThan(generation);
-            assertThat(authenticator.isValid(principal))
-                    .as("role has changed")
-                    .isFalse();
+            assertThat(authenticator.isValid(principal)).as("role has changed").isFalse();
 
             KeyFile.write(file, List.of());
             Files.setLastModifiedTime(file, FileTime.fromMillis(3_000));
@@ -107,7 +106,8 @@ class ApiKeyTest {
             authenticator.reloadIfModified();
             assertThat(authenticator.isValid(revoked)).isFalse();
             assertThat(authenticator.isValid(unaffected)).isTrue();
-            assertThat(authenticator.isValid(authenticator.authenticate(bytes(replacement.token())))).isTrue();
+            assertThat(authenticator.isValid(authenticator.authenticate(bytes(replacement.token()))))
+                    .isTrue();
         }
     }
 

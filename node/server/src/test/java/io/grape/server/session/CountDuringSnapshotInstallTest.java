@@ -49,7 +49,11 @@ class CountDuringSnapshotInstallTest {
 
     private StateMachine newStateMachine(int groupId, long points) {
         StateMachine machine = new StateMachine(
-                (id, dimension, metric) -> new FixedSizeStore(points), replies, 10, 10, new OwnedShards(groupId, TABLE));
+                (id, dimension, metric) -> new FixedSizeStore(points),
+                replies,
+                10,
+                10,
+                new OwnedShards(groupId, TABLE));
         Requests create = new Requests().create(1, 1, "points", 2, Metric.DOT);
         machine.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
         return machine;
@@ -72,7 +76,8 @@ class CountDuringSnapshotInstallTest {
                 .correlationId(1)
                 .collectionId(1)
                 .consistency(Consistency.LOCAL);
-        ring.write(QueryAgent.messageTypeOf(1), request, 0, MessageHeaderEncoder.ENCODED_LENGTH + count.encodedLength());
+        ring.write(
+                QueryAgent.messageTypeOf(1), request, 0, MessageHeaderEncoder.ENCODED_LENGTH + count.encodedLength());
         assertThat(agent.doWork()).isEqualTo(1);
     }
 

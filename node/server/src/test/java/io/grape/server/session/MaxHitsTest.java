@@ -87,8 +87,8 @@ class MaxHitsTest {
         registry.add(new Session(SESSION, 1, 1, new RecordingEgress(), Principal.ANONYMOUS, 0));
         ShardRouter router = new ShardRouter(TABLE);
         StateMachine metadata = new StateMachine(PlaceholderStore::create, replies, 10, 10, new ClusterState(router));
-        StateMachine data =
-                new StateMachine((id, dimension, metric) -> storeWithMaxHits(), replies, 10, 10, new OwnedShards(1, TABLE));
+        StateMachine data = new StateMachine(
+                (id, dimension, metric) -> storeWithMaxHits(), replies, 10, 10, new OwnedShards(1, TABLE));
         Requests create = new Requests().create(1, 1, "points", 2, Metric.EUCLIDEAN);
         data.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
         HostedGroups groups = new HostedGroups(
@@ -111,7 +111,8 @@ class MaxHitsTest {
                 .consistency(Consistency.LOCAL)
                 .putVector(new byte[2 * Float.BYTES], 0, 2 * Float.BYTES)
                 .putFilterIds(new byte[0], 0, 0);
-        ring.write(QueryAgent.messageTypeOf(1), request, 0, MessageHeaderEncoder.ENCODED_LENGTH + search.encodedLength());
+        ring.write(
+                QueryAgent.messageTypeOf(1), request, 0, MessageHeaderEncoder.ENCODED_LENGTH + search.encodedLength());
         assertThat(agent.doWork()).isEqualTo(1);
         assertThat(errors).containsExactly(ErrorCode.INVALID_K);
     }

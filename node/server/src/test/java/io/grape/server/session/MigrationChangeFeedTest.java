@@ -119,7 +119,8 @@ class MigrationChangeFeedTest {
             int frameOffset = 0;
             for (long changeIndex : indices) {
                 MessageHeaderDecoder header = new MessageHeaderDecoder();
-                GroupMigrationCommandDecoder command = new GroupMigrationCommandDecoder().wrapAndApplyHeader(frames, frameOffset, header);
+                GroupMigrationCommandDecoder command =
+                        new GroupMigrationCommandDecoder().wrapAndApplyHeader(frames, frameOffset, header);
                 received.add(changeIndex + ": " + command.shard());
                 frameOffset += MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength();
             }

@@ -189,7 +189,9 @@ class SessionManagerTest {
                 .as("valid keys are not rate limited")
                 .containsExactly(SessionStatus.OPEN);
         connect(5, 5, "invalid", 2_000 * MS);
-        assertThat(egresses.getLast().statuses).as("in the next rate limit window").containsExactly(SessionStatus.REJECTED);
+        assertThat(egresses.getLast().statuses)
+                .as("in the next rate limit window")
+                .containsExactly(SessionStatus.REJECTED);
     }
 
     @Test
@@ -218,7 +220,9 @@ class SessionManagerTest {
         connect(1, 10, "admin", MS);
         assertThat(egresses).hasSize(maxSessions + 1);
         assertThat(egresses.getLast().statuses).containsExactly(SessionStatus.OPEN);
-        assertThat(egresses.get(1).closed).as("client's oldest session is evicted").isTrue();
+        assertThat(egresses.get(1).closed)
+                .as("client's oldest session is evicted")
+                .isTrue();
         assertThat(egresses.get(1).statuses).as("eviction sends no event").containsExactly(SessionStatus.OPEN);
         assertThat(egresses.getFirst().closed).isFalse();
         assertThat(registry.size()).isEqualTo(maxSessions);

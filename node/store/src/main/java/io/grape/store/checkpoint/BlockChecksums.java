@@ -39,7 +39,8 @@ final class BlockChecksums {
         for (int file = 0; file < checksums.length; file++) {
             long bytes = image.fileBytes(file);
             checksums[file] = new int[StoreSection.blockCount(bytes)];
-            int previousFile = previous == null ? StoreImage.NEW_FILE : image.previousFileIndex(previous.manifest(), file);
+            int previousFile =
+                    previous == null ? StoreImage.NEW_FILE : image.previousFileIndex(previous.manifest(), file);
             try (StoreImage.OpenFile openFile = image.open(file)) {
                 for (int i = 0; i < checksums[file].length; i++) {
                     if (previous != null

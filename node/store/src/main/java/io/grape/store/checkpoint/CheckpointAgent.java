@@ -41,7 +41,10 @@ final class CheckpointAgent implements Agent {
 
     CheckpointAgent(
             Agent applyAgent,
-            StateMachine machine, MembershipTracker members, GroupLog log, Sequence appliedIndex,
+            StateMachine machine,
+            MembershipTracker members,
+            GroupLog log,
+            Sequence appliedIndex,
             Checkpointer checkpointer,
             CompactionScheduler compactions,
             RetiredStores retiredStores,
@@ -135,12 +138,7 @@ final class CheckpointAgent implements Agent {
 
     private void capture(long index, long nowNs) {
         log.read(index, entry);
-        StateCapture capture = StateCapture.of(
-                machine,
-                log.groupId(),
-                index,
-                entry.term(),
-                members.membership());
+        StateCapture capture = StateCapture.of(machine, log.groupId(), index, entry.term(), members.membership());
         lastIndex = index;
         lastTimeAdvances = machine.timeAdvances();
         lastJournalPosition = journalPosition.getAsLong();
@@ -159,8 +157,10 @@ final class CheckpointAgent implements Agent {
     private void swapState(PreparedState snapshot) {
         CheckpointManifest manifest = snapshot.manifest();
         compactions.abort();
-        machine
-                .load(manifest.index(), manifest.state(), id -> snapshot.stores().getOrDefault(id, PlaceholderStore.INSTANCE));
+        machine.load(
+                manifest.index(),
+                manifest.state(),
+                id -> snapshot.stores().getOrDefault(id, PlaceholderStore.INSTANCE));
         members.reset(manifest.membership());
         lastIndex = manifest.index();
         lastTimeAdvances = machine.timeAdvances();

@@ -168,7 +168,8 @@ final class CheckpointDirectory {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.DATA_CORRUPT,
-                    new String(files.read(marker), StandardCharsets.UTF_8) + "; detected by an earlier process and recorded in " + marker,
+                    new String(files.read(marker), StandardCharsets.UTF_8)
+                            + "; detected by an earlier process and recorded in " + marker,
                     null);
         }
     }
@@ -183,7 +184,9 @@ final class CheckpointDirectory {
         corrupt = true;
         try {
             for (Path file : list(SUFFIX)) {
-                files.write(markerPath(file), String.valueOf(corruption.getMessage()).getBytes(StandardCharsets.UTF_8));
+                files.write(
+                        markerPath(file),
+                        String.valueOf(corruption.getMessage()).getBytes(StandardCharsets.UTF_8));
                 files.sync(markerPath(file));
             }
             files.syncDirectory(directory);
@@ -421,6 +424,7 @@ final class CheckpointDirectory {
     }
 
     static FaultException ioFailure(String description, Exception cause) {
-        return new FaultException(FaultException.Severity.FAIL_NODE, ErrorCode.IO_FAILURE, description + ": " + cause, cause);
+        return new FaultException(
+                FaultException.Severity.FAIL_NODE, ErrorCode.IO_FAILURE, description + ": " + cause, cause);
     }
 }

@@ -109,7 +109,8 @@ public record CheckpointManifest(
     public static CheckpointManifest decode(byte[] content, Path path) {
         ByteBuffer bytes = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
         if (content.length < HEADER_BYTES + Integer.BYTES) {
-            throw corruptionError(path, 0, "at least " + (HEADER_BYTES + Integer.BYTES) + " bytes", content.length + " bytes");
+            throw corruptionError(
+                    path, 0, "at least " + (HEADER_BYTES + Integer.BYTES) + " bytes", content.length + " bytes");
         }
         expect(path, 0, MAGIC, bytes.getLong(0));
         int version = bytes.getInt(8);
@@ -117,7 +118,8 @@ public record CheckpointManifest(
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                    path + " has unsupported format version " + version + ", expected " + FORMAT_VERSION + "; run the Grape version that wrote it",
+                    path + " has unsupported format version " + version + ", expected " + FORMAT_VERSION
+                            + "; run the Grape version that wrote it",
                     null);
         }
         expect(path, LENGTH_OFFSET, content.length, bytes.getInt(LENGTH_OFFSET));

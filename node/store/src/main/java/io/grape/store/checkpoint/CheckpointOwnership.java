@@ -40,7 +40,8 @@ final class CheckpointOwnership {
             for (int shard = 0; shard < table.shardCount(); shard++) {
                 int owner = table.groupOf(shard);
                 if (owned.owns(shard) != (owner == groupId)) {
-                    return "the shard table assigns shard " + shard + " to group " + owner + ", but group " + groupId + (owner == groupId ? " does not have it" : " has it");
+                    return "the shard table assigns shard " + shard + " to group " + owner + ", but group " + groupId
+                            + (owner == groupId ? " does not have it" : " has it");
                 }
             }
         }

@@ -28,7 +28,8 @@ public record CheckpointPolicy(
         /** Validates the limits. */
         public Trailing {
             if (entries < 0 || journalBytes < 0) {
-                throw new IllegalArgumentException("trailing limits must not be negative: entries=" + entries + ", journalBytes=" + journalBytes);
+                throw new IllegalArgumentException(
+                        "trailing limits must not be negative: entries=" + entries + ", journalBytes=" + journalBytes);
             }
         }
     }
@@ -36,7 +37,10 @@ public record CheckpointPolicy(
     /** Validates the thresholds. */
     public CheckpointPolicy {
         if (entries < 1 || journalBytes < 1 || intervalNs < 1 || minIntervalNs < 0) {
-            throw new IllegalArgumentException("checkpoint thresholds must be positive and minIntervalNs non-negative: entries=" + entries + ", journalBytes=" + journalBytes + ", intervalNs=" + intervalNs + ", minIntervalNs=" + minIntervalNs);
+            throw new IllegalArgumentException(
+                    "checkpoint thresholds must be positive and minIntervalNs non-negative: entries=" + entries
+                            + ", journalBytes=" + journalBytes + ", intervalNs=" + intervalNs + ", minIntervalNs="
+                            + minIntervalNs);
         }
     }
 

@@ -60,7 +60,8 @@ final class CheckpointRecovery {
         }
     }
 
-    private void discardCorrupt(long index, RaftLog log, @Nullable LongConsumer startRepair, FaultException corruption) {
+    private void discardCorrupt(
+            long index, RaftLog log, @Nullable LongConsumer startRepair, FaultException corruption) {
         if (log.firstIndex() == 1 && log.lastIndex() >= index) {
             LOG.error(
                     "Checkpoint discarded: file={} error=\"{}\". Replaying the full log; check the disk",
@@ -74,11 +75,15 @@ final class CheckpointRecovery {
             throw new FaultException(
                     corruption.severity(),
                     corruption.code(),
-                    corruption.getMessage() + ". This node has no peers to recover from, and its log starts at entry " + log.firstIndex() + ". Check the disk and restore a backup to an empty directory with './grape restore'. " + "No files were changed",
+                    corruption.getMessage() + ". This node has no peers to recover from, and its log starts at entry "
+                            + log.firstIndex()
+                            + ". Check the disk and restore a backup to an empty directory with './grape restore'. "
+                            + "No files were changed",
                     corruption);
         }
         LOG.error(
-                "Checkpoint discarded: file={} error=\"{}\". This replica will not vote or lead " + "until it has recovered from its peers; check the disk",
+                "Checkpoint discarded: file={} error=\"{}\". This replica will not vote or lead "
+                        + "until it has recovered from its peers; check the disk",
                 directory.path(index),
                 corruption.getMessage());
         // Reset the log first, so that a restart after a crash here detects the corruption again.
@@ -96,7 +101,10 @@ final class CheckpointRecovery {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.DATA_CORRUPT,
-                    (scan.corruption() == null ? "" : scan.corruption().getMessage() + "; ") + "the log starts at entry " + log.firstIndex() + ", but the latest valid checkpoint " + directory.path(index) + " ends at entry " + index + ": entries " + (index + 1) + " to " + (log.firstIndex() - 1) + " are missing",
+                    (scan.corruption() == null ? "" : scan.corruption().getMessage() + "; ")
+                            + "the log starts at entry " + log.firstIndex() + ", but the latest valid checkpoint "
+                            + directory.path(index) + " ends at entry " + index + ": entries " + (index + 1) + " to "
+                            + (log.firstIndex() - 1) + " are missing",
                     scan.corruption());
         }
         if (manifest == null) {

@@ -40,7 +40,12 @@ public final class CheckpointResources implements AutoCloseable {
     /** Creates a pool whose threads start on demand and exit when idle. */
     static ExecutorService newOnDemandPool(int count, String name) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                count, count, IDLE_TIMEOUT_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), CpuAffinity.unboundThreads(name));
+                count,
+                count,
+                IDLE_TIMEOUT_S,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                CpuAffinity.unboundThreads(name));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

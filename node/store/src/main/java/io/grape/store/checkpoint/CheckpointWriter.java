@@ -87,7 +87,10 @@ final class CheckpointWriter {
                         store.installedAt(),
                         store.params(),
                         store.manifest(),
-                        checksums.compute(images.get(i), previousSection(newest, store), bytes -> pause.accept(READ_PAUSE_PER_BYTE_NS * bytes))));
+                        checksums.compute(
+                                images.get(i),
+                                previousSection(newest, store),
+                                bytes -> pause.accept(READ_PAUSE_PER_BYTE_NS * bytes))));
             }
         }
         stepListener.reached(CheckpointStep.CHECKSUMMED);

@@ -141,7 +141,10 @@ final class Checkpointer implements AutoCloseable {
         long startNs = clock.nanoTime();
         try {
             Checkpoint written = writer.write(
-                    capture, newest, () -> closing && clock.nanoTime() - closingSinceNs > SHUTDOWN_VERIFY_TIMEOUT_NS, this::pause);
+                    capture,
+                    newest,
+                    () -> closing && clock.nanoTime() - closingSinceNs > SHUTDOWN_VERIFY_TIMEOUT_NS,
+                    this::pause);
             if (written != null) {
                 writtenIndex = written.index();
                 newest = written;

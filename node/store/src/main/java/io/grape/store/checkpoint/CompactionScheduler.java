@@ -64,7 +64,12 @@ final class CompactionScheduler {
     private volatile @Nullable String targetDirectory;
 
     private record Job(
-            int collectionId, MappedStore source, MappedStore target, StoreCompaction compaction, CompactionThrottle throttle, long startNs) {}
+            int collectionId,
+            MappedStore source,
+            MappedStore target,
+            StoreCompaction compaction,
+            CompactionThrottle throttle,
+            long startNs) {}
 
     /** @param retiredStores closes the stores that the state machine discards */
     CompactionScheduler(
@@ -148,15 +153,18 @@ final class CompactionScheduler {
                 collectionId,
                 -startSequence,
                 points.params(),
-                StoreManifest.empty(new StoreManifest.Sizes(0, sizes.segmentRows(), sizes.extentBytes()), startSequence),
+                StoreManifest.empty(
+                        new StoreManifest.Sizes(0, sizes.segmentRows(), sizes.extentBytes()), startSequence),
                 new int[0][]);
         targetDirectory = section.directoryName();
-        if (!(opener.open(directory.prepareStorePath(section.directoryName()), section) instanceof MappedStore target)) {
+        if (!(opener.open(directory.prepareStorePath(section.directoryName()), section)
+                instanceof MappedStore target)) {
             throw new IllegalStateException("collection " + collectionId + " does not have a file-backed store");
         }
         StoreCompaction compaction = new StoreCompaction(points, target.points());
         source.setCompaction(compaction);
-        activeJob = new Job(collectionId, source, target, compaction, new CompactionThrottle(nowNs, points.rowCount()), nowNs);
+        activeJob = new Job(
+                collectionId, source, target, compaction, new CompactionThrottle(nowNs, points.rowCount()), nowNs);
         LOG.info(
                 "Compaction started: collection={} rows={} liveRows={}",
                 collectionId,

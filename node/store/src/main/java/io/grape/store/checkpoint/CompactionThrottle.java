@@ -27,7 +27,8 @@ final class CompactionThrottle {
     /** Returns the work budget available now, in row visits, or 0. Budget above the maximum is not carried over. */
     int acquire(long nowNs, long rows) {
         long elapsedNs = Math.min(nowNs - lastGrantNs, MAX_ACCRUAL_NS);
-        long budget = elapsedNs * MIN_BUDGET / MILLISECOND_NS + 2 * (rows - rowsAtLastGrant) * StoreCompaction.COPY_COST;
+        long budget =
+                elapsedNs * MIN_BUDGET / MILLISECOND_NS + 2 * (rows - rowsAtLastGrant) * StoreCompaction.COPY_COST;
         if (budget < MIN_BUDGET) {
             return 0;
         }

@@ -91,9 +91,10 @@ public final class GroupCheckpoints implements AutoCloseable {
         verifier = new CheckpointVerifier(recovered == null ? null : recovered.manifest(), directory);
         retiredStores = new RetiredStores(setup.shared().writers());
         setup.machine().setDisposal(retiredStores);
-        CompactionWindow window =
-                CompactionWindow.of(setup.journal().config().nodeId(), setup.log().groupId());
-        compactions = new CompactionScheduler(setup.machine(), setup.opener(), directory, setup.clock(), retiredStores, window);
+        CompactionWindow window = CompactionWindow.of(
+                setup.journal().config().nodeId(), setup.log().groupId());
+        compactions = new CompactionScheduler(
+                setup.machine(), setup.opener(), directory, setup.clock(), retiredStores, window);
         checkpointer = new Checkpointer(
                 new CheckpointWriter(directory, verifier, setup.stepListener(), setup.journal()::writtenPosition),
                 compactions::directories,
@@ -112,10 +113,10 @@ public final class GroupCheckpoints implements AutoCloseable {
                 checkpointer,
                 receiver,
                 setup.log().groupId(),
-                        directory,
-                        worker,
-                        setup.shared().sendLimiter(),
-                        setup.shared().blockCache(),
+                directory,
+                worker,
+                setup.shared().sendLimiter(),
+                setup.shared().blockCache(),
                 setup.policy().trailing(),
                 setup.stepListener());
         members = new MembershipTracker(
@@ -189,21 +190,23 @@ public final class GroupCheckpoints implements AutoCloseable {
     public Agent wrapApplyAgent(Agent applyAgent, Sequence appliedIndex) {
         return new CheckpointAgent(
                 applyAgent,
-                setup.machine(), members, setup.log(), appliedIndex,
+                setup.machine(),
+                members,
+                setup.log(),
+                appliedIndex,
                 checkpointer,
                 compactions,
                 retiredStores,
                 setup.policy(),
-                        setup.journal()::writtenPosition,
-                        setup.clock(),
-                        setup.stepListener(),
-                        verifier);
+                setup.journal()::writtenPosition,
+                setup.clock(),
+                setup.stepListener(),
+                verifier);
     }
 
     /** Creates the agent that compacts the log after checkpoints. It must run on the pipeline thread. */
     public Agent newLogCompactionAgent(RaftGroup group) {
-        return new LogCompactionAgent(
-                group, setup.journal(), setup.log(), snapshots, setup.clock());
+        return new LogCompactionAgent(group, setup.journal(), setup.log(), snapshots, setup.clock());
     }
 
     /** Requests a checkpoint as soon as possible. Thread-safe. */

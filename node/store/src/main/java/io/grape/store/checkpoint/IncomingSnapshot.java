@@ -74,7 +74,12 @@ final class IncomingSnapshot {
         List<StoreSection> localSections = new ArrayList<>();
         leaderManifest.stores().forEach(store -> localSections.add(store.withInstalledAt(leaderManifest.index())));
         this.manifest = new CheckpointManifest(
-                leaderManifest.groupId(), leaderManifest.index(), leaderManifest.term(), leaderManifest.membership(), leaderManifest.state(), List.copyOf(localSections));
+                leaderManifest.groupId(),
+                leaderManifest.index(),
+                leaderManifest.term(),
+                leaderManifest.membership(),
+                leaderManifest.state(),
+                List.copyOf(localSections));
         this.directory = directory;
         this.worker = worker;
         this.writer = new IncrementalSyncWriter(directory.files());
@@ -124,7 +129,11 @@ final class IncomingSnapshot {
         long reusedBytes = 0;
         for (int blockIndex = 0; blockIndex < layout.blockCount(); blockIndex++) {
             // Write zeros before checking for staged data, because a file hole would pass that check.
-            if (mayBeHole(blockIndex) || writeZeros(blockIndex) || isStaged(blockIndex) || copyFromOlderAttempt(blockIndex) || copyFromLocal(blockIndex, local)) {
+            if (mayBeHole(blockIndex)
+                    || writeZeros(blockIndex)
+                    || isStaged(blockIndex)
+                    || copyFromOlderAttempt(blockIndex)
+                    || copyFromLocal(blockIndex, local)) {
                 stored.set(blockIndex);
                 accepted.set(blockIndex);
                 reusedBytes += layout.length(blockIndex);
@@ -197,7 +206,8 @@ final class IncomingSnapshot {
             return false;
         }
         for (StoreSection localStore : local.stores()) {
-            if (localStore.collectionId() != section(blockIndex).collectionId() || !hasSameLayout(localStore, section(blockIndex))) {
+            if (localStore.collectionId() != section(blockIndex).collectionId()
+                    || !hasSameLayout(localStore, section(blockIndex))) {
                 continue;
             }
             int file = localFile(localStore.manifest(), section(blockIndex).manifest(), layout.file(blockIndex));
@@ -215,7 +225,8 @@ final class IncomingSnapshot {
     private boolean readLocal(StoreSection localStore, int file, int blockIndex) {
         StoreImage image = localStore.image(directory.collections());
         try (StoreImage.OpenFile source = image.open(file)) {
-            return reader.read(source, image.fileBytes(file), layout.indexInFile(blockIndex)) == layout.checksum(blockIndex);
+            return reader.read(source, image.fileBytes(file), layout.indexInFile(blockIndex))
+                    == layout.checksum(blockIndex);
         } catch (VectorsException ex) {
             LOG.warn("Cannot reuse a local block for the snapshot: {}", ex.getMessage());
             return false;
@@ -350,7 +361,8 @@ final class IncomingSnapshot {
      */
     private void failIfRejectedTwice(int block) throws IOException {
         if (rejected.get(block)) {
-            throw new IOException("block " + block + " failed verification twice; a new leader may be sending a different checkpoint");
+            throw new IOException("block " + block
+                    + " failed verification twice; a new leader may be sending a different checkpoint");
         }
         rejected.set(block);
     }

@@ -84,7 +84,12 @@ public final class LocalBackup {
     }
 
     static List<Summary> copy(
-            Path from, Path to, @Nullable Membership members, ShardTableReader tableReader, CheckpointFiles files, CheckpointStep.Listener stepListener) {
+            Path from,
+            Path to,
+            @Nullable Membership members,
+            ShardTableReader tableReader,
+            CheckpointFiles files,
+            CheckpointStep.Listener stepListener) {
         requireEmpty(to);
         List<Integer> groups = listGroups(from);
         requireConsistentCatalog(from, groups);
@@ -168,31 +173,37 @@ public final class LocalBackup {
         if (groups.isEmpty()) {
             throw noCheckpoint(from);
         }
-        long metadataRevision = StateCodec.catalogRevision(latestManifest(from, groups.getFirst()).state());
+        long metadataRevision = StateCodec.catalogRevision(
+                latestManifest(from, groups.getFirst()).state());
         for (int groupId : groups) {
             if (StateCodec.catalogRevision(latestManifest(from, groupId).state()) > metadataRevision) {
                 throw new GrapeException(
                         ErrorCode.BACK_PRESSURE,
-                        "the checkpoint of group " + groupId + " has a newer catalog revision than that of group " + groups.getFirst() + "; retry in a second");
+                        "the checkpoint of group " + groupId + " has a newer catalog revision than that of group "
+                                + groups.getFirst() + "; retry in a second");
             }
         }
     }
 
     /** Rejects checkpoints taken on either side of a migration, which would lose or duplicate the shard. */
     private static void requireConsistentOwnership(Path from, List<Integer> groups, ShardTableReader tableReader) {
-        byte[] metadata = StateCodec.commands(latestManifest(from, groups.getFirst()).state());
+        byte[] metadata =
+                StateCodec.commands(latestManifest(from, groups.getFirst()).state());
         if (metadata.length == 0) {
             return;
         }
         Map<Integer, byte[]> dataStates = new TreeMap<>();
         for (int groupId : groups.subList(1, groups.size())) {
-            dataStates.put(groupId, StateCodec.commands(latestManifest(from, groupId).state()));
+            dataStates.put(
+                    groupId, StateCodec.commands(latestManifest(from, groupId).state()));
         }
         String conflict = CheckpointOwnership.findConflict(tableReader.read(metadata), dataStates);
         if (conflict != null) {
             throw new GrapeException(
                     ErrorCode.BACK_PRESSURE,
-                    "the checkpoints in " + from + " span a shard migration: " + conflict + ". Retry after each group's next checkpoint (within checkpoint.interval-s). " + "If a group has moved off this node, restart the node to delete its files");
+                    "the checkpoints in " + from + " span a shard migration: " + conflict
+                            + ". Retry after each group's next checkpoint (within checkpoint.interval-s). "
+                            + "If a group has moved off this node, restart the node to delete its files");
         }
     }
 
@@ -223,7 +234,8 @@ public final class LocalBackup {
      */
     public static List<Integer> missingGroups(Path backup, ShardTableReader tableReader) {
         List<Integer> groups = listGroups(backup);
-        byte[] metadata = StateCodec.commands(latestManifest(backup, groups.getFirst()).state());
+        byte[] metadata =
+                StateCodec.commands(latestManifest(backup, groups.getFirst()).state());
         return metadata.length == 0
                 ? List.of()
                 : CheckpointOwnership.owningGroups(tableReader.read(metadata)).stream()
@@ -291,10 +303,12 @@ public final class LocalBackup {
     private static GrapeException noCheckpoint(Path directory) {
         return new GrapeException(
                 ErrorCode.INVALID_CONFIGURATION,
-                directory + " contains no checkpoint. A node writes one on clean shutdown, and as configured by " + "checkpoint.entries, checkpoint.journal-mib and checkpoint.interval-s");
+                directory + " contains no checkpoint. A node writes one on clean shutdown, and as configured by "
+                        + "checkpoint.entries, checkpoint.journal-mib and checkpoint.interval-s");
     }
 
-    private static Summary copy(CheckpointManifest manifest, GroupPaths from, Target target, @Nullable Membership members)
+    private static Summary copy(
+            CheckpointManifest manifest, GroupPaths from, Target target, @Nullable Membership members)
             throws IOException {
         GroupPaths to = GroupPaths.of(target.dataDirectory(), manifest.groupId());
         target.files().createDirectories(to.manifests());

@@ -32,7 +32,11 @@ public final class MissingLogCheck {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.DATA_CORRUPT,
-                    "the journal is corrupt and has no records of group " + setup.log().groupId() + ", so this node's votes and acknowledgements are lost. Check the disk, " + "move the data directory away and let the node recover from its peers. " + "No files were changed",
+                    "the journal is corrupt and has no records of group "
+                            + setup.log().groupId()
+                            + ", so this node's votes and acknowledgements are lost. Check the disk, "
+                            + "move the data directory away and let the node recover from its peers. "
+                            + "No files were changed",
                     setup.journal().corruptions().getFirst());
         }
     }

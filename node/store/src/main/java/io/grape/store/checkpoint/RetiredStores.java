@@ -90,10 +90,7 @@ final class RetiredStores implements StoreDisposal {
             if (!(ex.getCause() instanceof VectorsException cause)) {
                 throw ex;
             }
-            LOG.warn(
-                    "Failed to close retired store: directory={} error=\"{}\"",
-                    entry.directory(),
-                    cause.getMessage());
+            LOG.warn("Failed to close retired store: directory={} error=\"{}\"", entry.directory(), cause.getMessage());
         } finally {
             directories.remove(entry.directory());
         }

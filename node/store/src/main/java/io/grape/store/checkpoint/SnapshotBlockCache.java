@@ -62,7 +62,13 @@ final class SnapshotBlockCache {
     }
 
     /** Copies part of a block. Returns the number of bytes copied, or 0 if the block is not cached. */
-    int copy(SnapshotStream stream, int block, int blockOffset, MutableDirectBuffer target, int targetOffset, int length) {
+    int copy(
+            SnapshotStream stream,
+            int block,
+            int blockOffset,
+            MutableDirectBuffer target,
+            int targetOffset,
+            int length) {
         Buffer cached = find(stream, block);
         if (cached == null || cached.state != State.READY) {
             return 0;

@@ -55,7 +55,8 @@ final class SnapshotLayout {
                     indexes[block] = i;
                     checksums[block] = section.checksums()[f][i];
                     block++;
-                    position += Math.min(StoreSection.BLOCK_BYTES, image.fileBytes(f) - (long) i * StoreSection.BLOCK_BYTES);
+                    position += Math.min(
+                            StoreSection.BLOCK_BYTES, image.fileBytes(f) - (long) i * StoreSection.BLOCK_BYTES);
                 }
             }
         }

@@ -126,7 +126,9 @@ final class SnapshotReceiver {
         }
         lastKeepAliveNs = nowNs;
         // Request the previous byte again. The duplicate is ignored on arrival.
-        return phase == Phase.PREFILLING ? manifestLength - 1 : requireIncoming().nextOffset() - 1;
+        return phase == Phase.PREFILLING
+                ? manifestLength - 1
+                : requireIncoming().nextOffset() - 1;
     }
 
     private void start(long newIndex, long newTerm, long newTotalLength) {
@@ -157,7 +159,9 @@ final class SnapshotReceiver {
             fail(ex.toString());
         }
         IncomingSnapshot snapshot = incoming;
-        checkpointer.counters().setIncomingProgress(snapshot == null ? manifestLength : snapshot.nextOffset(), totalLength);
+        checkpointer
+                .counters()
+                .setIncomingProgress(snapshot == null ? manifestLength : snapshot.nextOffset(), totalLength);
         return accepted;
     }
 
@@ -176,7 +180,8 @@ final class SnapshotReceiver {
 
     private void appendManifest(DirectBuffer chunk, int chunkOffset, int length) throws IOException {
         if (manifestLength + length > manifestBuffer.length) {
-            manifestBuffer = Arrays.copyOf(manifestBuffer, Math.max(manifestLength + length, 2 * manifestBuffer.length));
+            manifestBuffer =
+                    Arrays.copyOf(manifestBuffer, Math.max(manifestLength + length, 2 * manifestBuffer.length));
         }
         chunk.getBytes(chunkOffset, manifestBuffer, manifestLength, length);
         manifestLength += length;
@@ -193,12 +198,13 @@ final class SnapshotReceiver {
         byte[] encoded = Arrays.copyOf(manifestBuffer, declaredLength);
         CheckpointManifest manifest = CheckpointManifest.decode(encoded, Path.of("the snapshot sent by the leader"));
         if (manifest.index() != index || manifest.term() != term) {
-            throw new IOException("snapshot with index " + index + " and term " + term + " contains a checkpoint with index " + manifest.index() + " and term " + manifest.term());
+            throw new IOException("snapshot with index " + index + " and term " + term
+                    + " contains a checkpoint with index " + manifest.index() + " and term " + manifest.term());
         }
         IncomingSnapshot snapshot = new IncomingSnapshot(manifest, declaredLength, directory, worker, stepListener);
         if (snapshot.totalBytes() != totalLength) {
-            throw new IOException(
-                    "snapshot " + index + " has " + totalLength + " bytes, but its manifest describes " + snapshot.totalBytes());
+            throw new IOException("snapshot " + index + " has " + totalLength + " bytes, but its manifest describes "
+                    + snapshot.totalBytes());
         }
         incoming = snapshot;
         stepListener.reached(CheckpointStep.INCOMING_MANIFEST);
@@ -303,8 +309,8 @@ final class SnapshotReceiver {
     Checkpoint install(long installedIndex, long installedTerm) {
         PreparedState state = prepared;
         if (phase != Phase.COMPLETE || state == null || installedIndex != index || installedTerm != term) {
-            throw new IllegalStateException(
-                    "snapshot " + installedIndex + " is not ready to install: phase=" + phase + ", receivingIndex=" + index);
+            throw new IllegalStateException("snapshot " + installedIndex + " is not ready to install: phase=" + phase
+                    + ", receivingIndex=" + index);
         }
         Checkpoint checkpoint = Checkpoint.of(state.manifest());
         checkpointer.onSnapshotInstalled(checkpoint);

@@ -58,7 +58,9 @@ public final class SnapshotSendLimiter {
         for (Slot slot : slots) {
             if (slot.isHeldBy(groupId, nodeId)) {
                 // A stalled stream waits for one more timeout, so that another stream can take the slot.
-                if (slot.offset == offset && slot.isFree(nowNs) && nowNs - slot.lastProgressNs <= 2 * STALL_TIMEOUT_NS) {
+                if (slot.offset == offset
+                        && slot.isFree(nowNs)
+                        && nowNs - slot.lastProgressNs <= 2 * STALL_TIMEOUT_NS) {
                     return false;
                 }
                 if (slot.offset != offset || slot.isFree(nowNs)) {

@@ -32,7 +32,11 @@ final class SnapshotStream {
     private int currentSection = NONE;
     private int currentFileIndex = NONE;
 
-    SnapshotStream(Checkpoint checkpoint, CheckpointDirectory directory, SnapshotBlockCache blockCache, SnapshotWorker worker) {
+    SnapshotStream(
+            Checkpoint checkpoint,
+            CheckpointDirectory directory,
+            SnapshotBlockCache blockCache,
+            SnapshotWorker worker) {
         this.checkpoint = checkpoint;
         this.directory = directory;
         this.blockCache = blockCache;
@@ -62,7 +66,9 @@ final class SnapshotStream {
 
     /** Returns whether {@link #read} has data at an offset, and starts loading it if not. */
     boolean isAvailable(long offset) {
-        return offset < layout.manifestBytes() || isTrailer(offset) || blockCache.isAvailable(this, layout.blockAt(offset));
+        return offset < layout.manifestBytes()
+                || isTrailer(offset)
+                || blockCache.isAvailable(this, layout.blockAt(offset));
     }
 
     /**

@@ -14,7 +14,8 @@ import io.grape.vectors.graph.GraphConfig;
  * @param builders number of indexing threads, 1 to {@value #MAX_BUILDERS}
  * @param backlogLimits limits on deferred indexing during bulk loads
  */
-public record IndexSettings(boolean enabled, int minRows, int maxUnindexedMib, int builders, BacklogLimits backlogLimits) {
+public record IndexSettings(
+        boolean enabled, int minRows, int maxUnindexedMib, int builders, BacklogLimits backlogLimits) {
     private static final int MAX_BUILDERS = 64;
 
     /**
@@ -31,8 +32,10 @@ public record IndexSettings(boolean enabled, int minRows, int maxUnindexedMib, i
         /** Validates the limits. */
         public BacklogLimits {
             if (deferredMib < 0 || duringSearchKib < 1) {
-                throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, 
-                        "index.bulk-unindexed-mib must be at least 0 and index.search-unindexed-kib at least 1, " + "but they are " + deferredMib + " and " + duringSearchKib);
+                throw new GrapeException(
+                        ErrorCode.INVALID_CONFIGURATION,
+                        "index.bulk-unindexed-mib must be at least 0 and index.search-unindexed-kib at least 1, "
+                                + "but they are " + deferredMib + " and " + duringSearchKib);
             }
         }
     }
@@ -40,17 +43,26 @@ public record IndexSettings(boolean enabled, int minRows, int maxUnindexedMib, i
     /** Validates the settings. */
     public IndexSettings {
         if (minRows < 1 || maxUnindexedMib < 1) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "index.min-rows and index.max-unindexed-mib must be at least 1, but are " + minRows + " and " + maxUnindexedMib);
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "index.min-rows and index.max-unindexed-mib must be at least 1, but are " + minRows + " and "
+                            + maxUnindexedMib);
         }
         if (builders < 1 || builders > MAX_BUILDERS) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "index.builders must be within 1.." + MAX_BUILDERS + ", but is " + builders);
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "index.builders must be within 1.." + MAX_BUILDERS + ", but is " + builders);
         }
     }
 
     /** Returns the defaults: indexing starts at 2,000 rows, allows 256 MiB of unindexed vectors and uses one thread. */
     public static IndexSettings defaults() {
         return new IndexSettings(
-                true, IndexConfig.DEFAULT_MIN_ROWS, (int) (IndexConfig.DEFAULT_MAX_UNINDEXED_BYTES >> 20), 1, BacklogLimits.DEFAULT);
+                true,
+                IndexConfig.DEFAULT_MIN_ROWS,
+                (int) (IndexConfig.DEFAULT_MAX_UNINDEXED_BYTES >> 20),
+                1,
+                BacklogLimits.DEFAULT);
     }
 
     /** Returns the index configuration for a collection with the given dimension. */

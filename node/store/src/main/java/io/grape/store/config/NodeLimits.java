@@ -52,7 +52,8 @@ public record NodeLimits(
                     "limits must be positive, and maxMessageLength and inFlightBytes must be at least 32 KiB");
         }
         if (maxDimension < 1 || maxDimension > MAX_DIMENSION) {
-            throw new IllegalArgumentException("maxDimension must be between 1 and " + MAX_DIMENSION + ", but is " + maxDimension);
+            throw new IllegalArgumentException(
+                    "maxDimension must be between 1 and " + MAX_DIMENSION + ", but is " + maxDimension);
         }
     }
 

@@ -135,7 +135,8 @@ public final class GroupDigests implements ConsistencyCheckListener, AutoCloseab
         if (differs) {
             mismatches++;
             LOG.error(
-                    "Replica diverged from the leader: group={} shard={} index={} rows={} leaderRows={}. " + "Compare both with a third replica and replace the one that differs",
+                    "Replica diverged from the leader: group={} shard={} index={} rows={} leaderRows={}. "
+                            + "Compare both with a third replica and replace the one that differs",
                     groupId,
                     expected.shard(),
                     expected.markIndex(),

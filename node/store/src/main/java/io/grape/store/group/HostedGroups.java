@@ -49,7 +49,8 @@ public final class HostedGroups {
         int maxGroupId = groups.stream().mapToInt(HostedGroup::groupId).max().orElse(METADATA);
         this.byId = new HostedGroup[maxGroupId + 1];
         this.all = List.copyOf(groups);
-        this.dataGroups = all.stream().filter(group -> group.groupId() != METADATA).toList();
+        this.dataGroups =
+                all.stream().filter(group -> group.groupId() != METADATA).toList();
         this.router = router;
         for (HostedGroup group : groups) {
             byId[group.groupId()] = group;

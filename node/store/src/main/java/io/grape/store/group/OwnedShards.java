@@ -14,10 +14,10 @@ import io.grape.shards.ShardTable;
 import io.grape.shards.load.ShardCounters;
 import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.RowDigest;
-import io.grape.shards.migration.group.ShardAccess;
 import io.grape.shards.migration.group.ChangeConsumer;
 import io.grape.shards.migration.group.ChunkHeader;
 import io.grape.shards.migration.group.GroupShards;
+import io.grape.shards.migration.group.ShardAccess;
 import io.grape.shards.migration.group.ShardViews;
 import io.grape.store.digest.ConsistencyCheckListener;
 import io.grape.store.migration.ShardRows;
@@ -288,7 +288,8 @@ public final class OwnedShards implements GroupCommands {
                     sealedClients.remove(shard);
                 }
             }
-            default -> throw new IllegalStateException("entry " + index + " has an unknown migration action: " + action);
+            default ->
+                throw new IllegalStateException("entry " + index + " has an unknown migration action: " + action);
         }
     }
 
@@ -309,7 +310,11 @@ public final class OwnedShards implements GroupCommands {
         });
         Map<Integer, RowDigest> digests = new HashMap<>();
         commands.forEach((shard, command) -> digests.put(shard, new RowDigest()));
-        digests.keySet().removeIf(shard -> shards.access(shard) != ShardAccess.OWNED); // Already sealed shards were removed above, so a duplicate command scans no rows.
+        digests.keySet()
+                .removeIf(shard -> shards.access(shard)
+                        != ShardAccess
+                                .OWNED); // Already sealed shards were removed above, so a duplicate command scans no
+        // rows.
         shardRows.digest(rows().catalog(), digests);
         digests.forEach((shard, digest) -> {
             StagedShards.addClients(clients, digest);

@@ -68,7 +68,8 @@ final class OwnedShardsCodec {
         int version = in.getInt();
         int shardCount = in.getInt();
         if (version != VERSION || shardCount != expectedShards) {
-            throw new IllegalArgumentException("cannot load shard ownership state: found version " + version + " with " + shardCount + " shards, expected version " + VERSION + " with " + expectedShards);
+            throw new IllegalArgumentException("cannot load shard ownership state: found version " + version + " with "
+                    + shardCount + " shards, expected version " + VERSION + " with " + expectedShards);
         }
         long[] epochs = new long[shardCount];
         for (int shard = 0; shard < shardCount; shard++) {

@@ -1,8 +1,8 @@
 package io.grape.store.group;
 
 import io.grape.shards.ShardCoverage;
-import io.grape.shards.migration.group.ShardAccess;
 import io.grape.shards.migration.group.GroupShards;
+import io.grape.shards.migration.group.ShardAccess;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;

@@ -18,7 +18,8 @@ import org.agrona.DirectBuffer;
  * @param sealedIndex for {@code VERIFY}, the index at which the source sealed the shard
  * @param sealedDigest for {@code VERIFY}, the source's digest at that index
  */
-record ShardMigrationCommand(long migrationId, int otherGroup, long shardEpoch, long sealedIndex, ContentDigest sealedDigest) {
+record ShardMigrationCommand(
+        long migrationId, int otherGroup, long shardEpoch, long sealedIndex, ContentDigest sealedDigest) {
     /** Returns the action of an entry. */
     static GroupMigrationAction action(DirectBuffer payload, int offset) {
         return new GroupMigrationCommandDecoder()

@@ -102,7 +102,8 @@ final class ChunkRows {
             position += HEADER_BYTES;
             long dataBytes = (long) entry.vectorBytes() + entry.payloadBytes();
             if (entry.vectorBytes() < 0 || entry.payloadBytes() < 0 || dataBytes > end - position) {
-                throw new IllegalArgumentException("entry of " + dataBytes + " bytes does not fit in the remaining " + (end - position) + " bytes of the chunk");
+                throw new IllegalArgumentException("entry of " + dataBytes + " bytes does not fit in the remaining "
+                        + (end - position) + " bytes of the chunk");
             }
             consumer.onEntry(entry, rows, position);
             position += (int) dataBytes;

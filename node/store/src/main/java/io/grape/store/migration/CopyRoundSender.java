@@ -153,7 +153,8 @@ public final class CopyRoundSender implements AutoCloseable {
                 source.forEachChangeAfter(
                         plan.shard(),
                         plan.from(),
-                        (collectionId, idHigh, idLow) -> changedPoints.add(new ChangedPoint(collectionId, idHigh, idLow)));
+                        (collectionId, idHigh, idLow) ->
+                                changedPoints.add(new ChangedPoint(collectionId, idHigh, idLow)));
                 clients = plan.isSealed()
                         ? source.sealedClients(plan.shard()).entrySet().iterator()
                         : null;

@@ -40,7 +40,8 @@ final class CountHandler implements ReadHandler {
         if (code != ErrorCode.OK) {
             return code;
         }
-        countReply.wrapAndApplyHeader(reply, 0, replyHeader)
+        countReply
+                .wrapAndApplyHeader(reply, 0, replyHeader)
                 .sessionId(request.sessionId())
                 .correlationId(request.correlationId())
                 .groupId(group.groupId())

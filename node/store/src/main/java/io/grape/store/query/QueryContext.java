@@ -21,6 +21,8 @@ public record QueryContext(NodeIdentity identity, HostedGroups groups, NodeLimit
      */
     @HotPath
     ErrorCode missingCollectionError(HostedGroup group, int collectionId) {
-        return groups.isCollectionPropagating(group, collectionId) ? ErrorCode.BACK_PRESSURE : ErrorCode.UNKNOWN_COLLECTION;
+        return groups.isCollectionPropagating(group, collectionId)
+                ? ErrorCode.BACK_PRESSURE
+                : ErrorCode.UNKNOWN_COLLECTION;
     }
 }

@@ -67,7 +67,9 @@ final class ScrollHandler implements ReadHandler {
             }
             // Later pages read the first page's snapshot, so migrations since then do not affect them.
             ErrorCode ownershipCode = scroll.readSnapshot() == LATEST_SNAPSHOT ? ownership.end() : ErrorCode.OK;
-            return ownershipCode != ErrorCode.OK ? ownershipCode : send(group.groupId(), index, collection.dimension(), scanner, scannedCount);
+            return ownershipCode != ErrorCode.OK
+                    ? ownershipCode
+                    : send(group.groupId(), index, collection.dimension(), scanner, scannedCount);
         } finally {
             scanner.finish();
         }

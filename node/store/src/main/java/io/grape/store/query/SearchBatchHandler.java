@@ -9,8 +9,8 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.ResponseSender;
-import io.grape.store.state.WireConversions;
 import io.grape.store.state.StoreSearcher;
+import io.grape.store.state.WireConversions;
 import io.grape.vectors.model.VectorValidator;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
@@ -100,7 +100,10 @@ final class SearchBatchHandler implements ReadHandler {
         }
         for (int i = 0; i < queries; i++) {
             VectorValidator.Result verdict = vectorValidator.validate(
-                    message, vectors + i * rowBytes, collection.dimension(), WireConversions.metric(collection.metric()));
+                    message,
+                    vectors + i * rowBytes,
+                    collection.dimension(),
+                    WireConversions.metric(collection.metric()));
             if (verdict != VectorValidator.Result.OK) {
                 return WireConversions.errorCode(verdict);
             }
@@ -138,7 +141,8 @@ final class SearchBatchHandler implements ReadHandler {
     }
 
     private void send(int groupId, long index, int queries, int hits) {
-        batchReply.wrapAndApplyHeader(reply, 0, replyHeader)
+        batchReply
+                .wrapAndApplyHeader(reply, 0, replyHeader)
                 .sessionId(batch.sessionId())
                 .correlationId(batch.correlationId())
                 .groupId(groupId)
@@ -157,7 +161,8 @@ final class SearchBatchHandler implements ReadHandler {
         for (int i = 0; i < hits; i++) {
             int position = i * 4 * Long.BYTES;
             hit.next().id().high(hitBuffer.getLong(position)).low(hitBuffer.getLong(position + Long.BYTES));
-            hit.score(hitBuffer.getFloat(position + 3 * Long.BYTES)).version(hitBuffer.getLong(position + 2 * Long.BYTES));
+            hit.score(hitBuffer.getFloat(position + 3 * Long.BYTES))
+                    .version(hitBuffer.getLong(position + 2 * Long.BYTES));
         }
         replies.send(batch.sessionId(), reply, MessageHeaderEncoder.ENCODED_LENGTH + batchReply.encodedLength());
     }

@@ -12,8 +12,8 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.ResponseSender;
-import io.grape.store.state.WireConversions;
 import io.grape.store.state.StoreSearcher;
+import io.grape.store.state.WireConversions;
 import io.grape.vectors.model.VectorValidator;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
@@ -85,8 +85,8 @@ final class SearchHandler implements ReadHandler {
         if (vectorLength != collection.dimension() * Float.BYTES) {
             return ErrorCode.DIMENSION_MISMATCH;
         }
-        VectorValidator.Result verdict =
-                vectorValidator.validate(message, vectorOffset, collection.dimension(), WireConversions.metric(collection.metric()));
+        VectorValidator.Result verdict = vectorValidator.validate(
+                message, vectorOffset, collection.dimension(), WireConversions.metric(collection.metric()));
         return WireConversions.errorCode(verdict);
     }
 

@@ -81,7 +81,10 @@ final class SearchParametersReader {
         if (bytes == 0 || bytes % ID_BYTES != 0 || bytes > NodeLimits.MAX_FILTER_IDS * ID_BYTES) {
             return ErrorCode.INVALID_FILTER;
         }
-        parameters.idFilterMode(filter == IdFilter.ALLOW ? SearchParameters.IdFilterMode.ALLOWED : SearchParameters.IdFilterMode.DENIED);
+        parameters.idFilterMode(
+                filter == IdFilter.ALLOW
+                        ? SearchParameters.IdFilterMode.ALLOWED
+                        : SearchParameters.IdFilterMode.DENIED);
         readIds(message, offset, bytes);
         return ErrorCode.OK;
     }

@@ -3,9 +3,9 @@ package io.grape.store.query;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardCoverage;
-import io.grape.store.group.ReadableShards;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.OwnedShards;
+import io.grape.store.group.ReadableShards;
 import org.agrona.DirectBuffer;
 
 /**

@@ -51,7 +51,8 @@ public record CatalogEntry(long revision, int nextCollectionId, List<CollectionS
         int nextId = decoder.nextCollectionId();
         List<CollectionSchema> collections = new ArrayList<>();
         for (SetCatalogDecoder.CollectionsDecoder entry : decoder.collections()) {
-            collections.add(new CollectionSchema(entry.collectionId(), entry.name(), entry.dimension(), entry.metric()));
+            collections.add(
+                    new CollectionSchema(entry.collectionId(), entry.name(), entry.dimension(), entry.metric()));
         }
         return new CatalogEntry(revision, nextId, collections);
     }

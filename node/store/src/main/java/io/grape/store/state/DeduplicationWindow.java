@@ -169,7 +169,11 @@ final class DeduplicationWindow {
                     outcomesHash -= outcomeHash(slot);
                 }
                 boolean isVersionMismatch = other.codes[sourceSlot] == ErrorCode.VERSION_MISMATCH.value();
-                put(sequence, isVersionMismatch ? other.indices[sourceSlot] : index, other.changedCounts[sourceSlot], other.codes[sourceSlot]);
+                put(
+                        sequence,
+                        isVersionMismatch ? other.indices[sourceSlot] : index,
+                        other.changedCounts[sourceSlot],
+                        other.codes[sourceSlot]);
             }
         }
     }

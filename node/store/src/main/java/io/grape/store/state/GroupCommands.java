@@ -34,7 +34,8 @@ public interface GroupCommands {
         @Override
         public void load(byte[] state) {
             if (state.length != 0) {
-                throw new IllegalArgumentException("cannot load " + state.length + " bytes of command state into a group without commands");
+                throw new IllegalArgumentException(
+                        "cannot load " + state.length + " bytes of command state into a group without commands");
             }
         }
 

@@ -23,7 +23,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class IndexingBackpressure implements IndexingPolicy {
     /** Never defers indexing, and throttles writes only at the collection's own backlog limit. */
-    public static final IndexingBackpressure NONE = new IndexingBackpressure(new WorkloadMonitor(), 0, Long.MAX_VALUE / 2);
+    public static final IndexingBackpressure NONE =
+            new IndexingBackpressure(new WorkloadMonitor(), 0, Long.MAX_VALUE / 2);
 
     private static final int INDEXED_ROWS_PER_WRITTEN_ROW = 2;
 
@@ -136,7 +137,8 @@ public final class IndexingBackpressure implements IndexingPolicy {
         /** Returns whether the last admitted batch has neither been stored nor timed out. */
         @HotPath
         private boolean isBatchPending(VectorCollection collection) {
-            return collection.points().rowCount() < requiredStoredRows && workload.lastSampleNs() - lastBatchNs < BATCH_TIMEOUT_NS;
+            return collection.points().rowCount() < requiredStoredRows
+                    && workload.lastSampleNs() - lastBatchNs < BATCH_TIMEOUT_NS;
         }
     }
 }

@@ -14,8 +14,8 @@ final class MigrationEventRecorder {
 
     /** Records the migration steps in an entry, if any. Row chunks are too frequent to record. */
     void record(int templateId, long index, DirectBuffer payload, int offset, int length) {
-        boolean isStep =
-                templateId == MigrationCommandDecoder.TEMPLATE_ID || templateId == GroupMigrationCommandDecoder.TEMPLATE_ID;
+        boolean isStep = templateId == MigrationCommandDecoder.TEMPLATE_ID
+                || templateId == GroupMigrationCommandDecoder.TEMPLATE_ID;
         int position = offset;
         while (isStep && position < offset + length) {
             recordStep(templateId, index, payload, position);
@@ -34,7 +34,10 @@ final class MigrationEventRecorder {
         } else {
             groupCommand.wrapAndApplyHeader(payload, position, header);
             StoreEvents.migrationStep(
-                    groupCommand.migrationId(), groupCommand.shard(), groupCommand.action().name(), index);
+                    groupCommand.migrationId(),
+                    groupCommand.shard(),
+                    groupCommand.action().name(),
+                    index);
         }
     }
 }

@@ -118,7 +118,8 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
 
     /** Serializes the state held outside the collection stores. Apply thread only. */
     public byte[] save() {
-        return StateCodec.encode(nextCollectionId, catalogRevision, catalog, commands.save(), deduplicator.clients(), limits);
+        return StateCodec.encode(
+                nextCollectionId, catalogRevision, catalog, commands.save(), deduplicator.clients(), limits);
     }
 
     /**
@@ -159,7 +160,8 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         index = entryIndex;
         deduplicator.effects().record(entryIndex, false);
         if (entryType == EntryType.COMMAND.value()) {
-            boolean isClientWrite = request.tryWrap(payload, offset, length) && request.operation().kind() == Operation.Kind.WRITE;
+            boolean isClientWrite = request.tryWrap(payload, offset, length)
+                    && request.operation().kind() == Operation.Kind.WRITE;
             if (!isClientWrite) {
                 applyInternalCommand(payload, offset, length);
             } else if (deduplicator.begin(index, request)) {
@@ -189,7 +191,8 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
             return;
         }
         // Skipping the command would make this replica diverge from replicas that support it.
-        throw new IllegalStateException("entry " + index + " contains unknown command " + templateId + "; run the Grape version that wrote it, or a newer one");
+        throw new IllegalStateException("entry " + index + " contains unknown command " + templateId
+                + "; run the Grape version that wrote it, or a newer one");
     }
 
     /** Returns the checker for conditional writes. Apply thread only. */

@@ -28,7 +28,8 @@ final class UpsertHandler implements WriteHandler {
         if (!upsert.isConsistent()) {
             return ErrorCode.MALFORMED_MESSAGE;
         }
-        ErrorCode code = checkCapacity(collection, limits.maxInFlightBytes() + state.commands().incomingBytes());
+        ErrorCode code = checkCapacity(
+                collection, limits.maxInFlightBytes() + state.commands().incomingBytes());
         if (code == ErrorCode.OK) {
             code = checkPoints(collection, limits.node());
         }
@@ -36,7 +37,9 @@ final class UpsertHandler implements WriteHandler {
             code = Ownership.checkBeforeAppend(request, state.commands());
         }
         // Back-pressure is checked last, because points that pass it are counted as written.
-        return code == ErrorCode.OK && collection.store().shouldThrottle(upsert.count()) ? ErrorCode.BACK_PRESSURE : code;
+        return code == ErrorCode.OK && collection.store().shouldThrottle(upsert.count())
+                ? ErrorCode.BACK_PRESSURE
+                : code;
     }
 
     @Override
@@ -90,7 +93,10 @@ final class UpsertHandler implements WriteHandler {
                 return ErrorCode.PAYLOAD_TOO_LARGE;
             }
             VectorValidator.Result verdict = vectorValidator.validate(
-                    upsert.buffer(), upsert.vectorOffset(i), collection.dimension(), WireConversions.metric(collection.metric()));
+                    upsert.buffer(),
+                    upsert.vectorOffset(i),
+                    collection.dimension(),
+                    WireConversions.metric(collection.metric()));
             if (verdict != VectorValidator.Result.OK) {
                 return WireConversions.errorCode(verdict);
             }

@@ -34,7 +34,8 @@ class BackupCrashScenario {
     /** Creates a data directory with two groups that have identical contents. */
     @BeforeEach
     void createDataDirectory() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             cluster.start(1);
             cluster.createCollection("a");
             cluster.createCollection("b");
@@ -154,7 +155,9 @@ class BackupCrashScenario {
                 try {
                     // Bytes after the last row or payload are not part of the backup.
                     assertThat(LocalBackup.verify(backup)).isEqualTo(summaries);
-                    assertThat(file.getFileName().toString()).as("byte %d", position).matches("(segment|payload)-.*");
+                    assertThat(file.getFileName().toString())
+                            .as("byte %d", position)
+                            .matches("(segment|payload)-.*");
                 } catch (GrapeException ex) {
                     assertThat(ex.code()).isIn(ErrorCode.DATA_CORRUPT, ErrorCode.DATA_FORMAT_UNSUPPORTED);
                     assertThat(ex).hasMessageContaining(file.getFileName().toString());

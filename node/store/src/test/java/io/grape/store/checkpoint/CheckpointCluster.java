@@ -119,8 +119,8 @@ final class CheckpointCluster implements AutoCloseable {
     private CheckpointReplica start(Path home, int nodeId, CheckpointStep.Listener stepListener) {
         // Drop messages sent while the node was down. They could deliver entries that the test expects to be compacted.
         network.removeIf(message -> message.to() == nodeId);
-        CheckpointReplica replica =
-                new CheckpointReplica(nodeId, new CheckpointReplica.Config(home, members, this, policy, segmentRows), files, stepListener);
+        CheckpointReplica replica = new CheckpointReplica(
+                nodeId, new CheckpointReplica.Config(home, members, this, policy, segmentRows), files, stepListener);
         running.put(nodeId, replica);
         return replica;
     }
@@ -192,7 +192,9 @@ final class CheckpointCluster implements AutoCloseable {
     void runUntil(String description, BooleanSupplier condition) throws Exception {
         long deadline = System.nanoTime() + TIMEOUT_NS;
         while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("timed out waiting for %s; %s", description, this).isLessThan(deadline);
+            assertThat(System.nanoTime())
+                    .as("timed out waiting for %s; %s", description, this)
+                    .isLessThan(deadline);
             step();
         }
     }
@@ -221,7 +223,10 @@ final class CheckpointCluster implements AutoCloseable {
 
     CheckpointReplica leader() throws Exception {
         runUntil("a leader", () -> running.values().stream().anyMatch(CheckpointCluster::isLeader));
-        return running.values().stream().filter(CheckpointCluster::isLeader).findFirst().orElseThrow();
+        return running.values().stream()
+                .filter(CheckpointCluster::isLeader)
+                .findFirst()
+                .orElseThrow();
     }
 
     private static boolean isLeader(CheckpointReplica replica) {
@@ -258,7 +263,9 @@ final class CheckpointCluster implements AutoCloseable {
 
     private void awaitApplied(CheckpointReplica leader) throws Exception {
         step();
-        runUntil("the leader to apply all entries", () -> leader.appliedIndex() == leader.log().lastIndex());
+        runUntil(
+                "the leader to apply all entries",
+                () -> leader.appliedIndex() == leader.log().lastIndex());
     }
 
     /** Returns the stamp of the latest write that a replica holds in a collection. */
@@ -278,8 +285,9 @@ final class CheckpointCluster implements AutoCloseable {
                 expected.put(write.id(), write.stamp());
             }
         }
-        expected.forEach((id, expectedStamp) ->
-                assertThat(stampOf(replica, collectionId, id)).as("point %d", id).isEqualTo(expectedStamp));
+        expected.forEach((id, expectedStamp) -> assertThat(stampOf(replica, collectionId, id))
+                .as("point %d", id)
+                .isEqualTo(expectedStamp));
         assertThat(replica.machine().catalog().points()).isEqualTo(expected.size());
     }
 
@@ -301,8 +309,9 @@ final class CheckpointCluster implements AutoCloseable {
         runUntil(
                 "all replicas to converge",
                 () -> running.values().stream()
-                        .allMatch(replica -> replica.appliedIndex() == leader.log().lastIndex()
-                                && replica.appliedIndex() == leader.appliedIndex()));
+                        .allMatch(replica ->
+                                replica.appliedIndex() == leader.log().lastIndex()
+                                        && replica.appliedIndex() == leader.appliedIndex()));
         for (CheckpointReplica replica : running.values()) {
             assertThat(replica.hash()).as("state of node %d", replica.nodeId()).isEqualTo(leader.hash());
             assertThat(replica.machine().save())

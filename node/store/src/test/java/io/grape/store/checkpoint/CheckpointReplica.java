@@ -22,9 +22,9 @@ import io.grape.store.request.Requests;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.Replies;
-import io.grape.store.state.WireConversions;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StateSample;
+import io.grape.store.state.WireConversions;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.VectorParams;
@@ -61,7 +61,12 @@ final class CheckpointReplica implements AutoCloseable {
     private volatile boolean applySuspended;
 
     /** The settings of a replica. */
-    record Config(Path directory, List<Integer> members, CheckpointCluster cluster, CheckpointPolicy policy, int segmentRows) {
+    record Config(
+            Path directory,
+            List<Integer> members,
+            CheckpointCluster cluster,
+            CheckpointPolicy policy,
+            int segmentRows) {
         Config withPolicy(CheckpointPolicy newPolicy) {
             return new Config(directory, members, cluster, newPolicy, segmentRows);
         }
@@ -74,8 +79,9 @@ final class CheckpointReplica implements AutoCloseable {
         JournalConfig config = JournalConfig.defaults(directory.resolve("journal"), nodeId, 0)
                 .withSizes(1 << 20, 1 << 19, 1 << 18)
                 .withMinFreeAndSalt(0, 7);
-        journal =
-                replicaConfig.members().size() > 1 ? Journal.openForRepair(config, new PlatformFiles()) : Journal.open(config);
+        journal = replicaConfig.members().size() > 1
+                ? Journal.openForRepair(config, new PlatformFiles())
+                : Journal.open(config);
         StateMachine state = new StateMachine(
                 (id, dimension, metric) -> new MappedStore(PointStore.open(storeConfig(
                         directory.resolve("collections").resolve(Integer.toString(id)),
@@ -97,12 +103,12 @@ final class CheckpointReplica implements AutoCloseable {
                             log,
                             Membership.ofVoters(replicaConfig.members()),
                             replicaConfig.policy(),
-                                    shared,
-                                    replicaConfig.members().size() > 1,
-                                    replicaConfig.cluster()::nowNs,
-                                    thrown -> failure.compareAndSet(null, thrown),
-                                    stepListener,
-                                    "test-" + nodeId),
+                            shared,
+                            replicaConfig.members().size() > 1,
+                            replicaConfig.cluster()::nowNs,
+                            thrown -> failure.compareAndSet(null, thrown),
+                            stepListener,
+                            "test-" + nodeId),
                     files);
         } catch (RuntimeException ex) {
             state.close();
@@ -131,9 +137,13 @@ final class CheckpointReplica implements AutoCloseable {
         ConsensusAgent consensus =
                 new ConsensusAgent(group, journal, inbound, this::sync, appliedIndex, ports, PipelineConfig.defaults());
         applyAgent = checkpoints.wrapApplyAgent(
-                new ApplyAgent(log, consensus.published(), appliedIndex, checkpoints.applier(), ApplyAgent.Budget.of(64)),
+                new ApplyAgent(
+                        log, consensus.published(), appliedIndex, checkpoints.applier(), ApplyAgent.Budget.of(64)),
                 appliedIndex);
-        pipeline = List.of(consensus, new JournalMaintenance(journal, log, appliedIndex), checkpoints.newLogCompactionAgent(group));
+        pipeline = List.of(
+                consensus,
+                new JournalMaintenance(journal, log, appliedIndex),
+                checkpoints.newLogCompactionAgent(group));
     }
 
     private CollectionStore openStore(Path directory, StoreSection section) {

@@ -15,7 +15,8 @@ class CheckpointerTest {
 
     @Test
     void storeRetainedForStreamingIsDeletedWithoutAnotherCheckpoint(@TempDir Path home) throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(home, 1, CheckpointCluster.checkpointEvery(1 << 20, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                home, 1, CheckpointCluster.checkpointEvery(1 << 20, 0), CheckpointReplica.SEGMENT_ROWS)) {
             cluster.start(1);
             cluster.createCollection("a");
             cluster.stop(1);

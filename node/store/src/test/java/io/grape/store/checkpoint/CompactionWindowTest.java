@@ -38,7 +38,8 @@ class CompactionWindowTest {
 
     private static long minGapMs(int nodes, int groups) {
         long[] startTimes = IntStream.range(0, nodes * groups)
-                .mapToLong(i -> CompactionWindow.of(1 + i % nodes, 1 + i / nodes).nextStartNs(0))
+                .mapToLong(
+                        i -> CompactionWindow.of(1 + i % nodes, 1 + i / nodes).nextStartNs(0))
                 .sorted()
                 .toArray();
         long minGapNs = startTimes[0] + PERIOD_NS - startTimes[startTimes.length - 1];

@@ -47,7 +47,8 @@ class CorruptionMarkerTest {
 
     @Test
     void orphanedMarkerDoesNotInvalidateLaterCheckpointWithSameIndex() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(1_000_000, 1_000_000), 1024)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(1_000_000, 1_000_000), 1024)) {
             cluster.startAll();
             cluster.createCollection("a");
             cluster.write(1, 0, 50);
@@ -61,7 +62,9 @@ class CorruptionMarkerTest {
             assertThatThrownBy(() -> cluster.start(member)).isInstanceOf(SimulatedCrashException.class);
             cluster.files(new PlatformCheckpointFiles());
             CheckpointReplica replaying = cluster.start(member);
-            assertThat(replaying.appliedIndex()).as("the corrupt checkpoint is discarded").isZero();
+            assertThat(replaying.appliedIndex())
+                    .as("the corrupt checkpoint is discarded")
+                    .isZero();
             cluster.awaitConvergence();
             assertThat(replaying.appliedIndex()).isEqualTo(index);
 

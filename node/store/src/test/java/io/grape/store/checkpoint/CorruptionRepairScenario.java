@@ -140,7 +140,8 @@ class CorruptionRepairScenario {
     @ParameterizedTest(name = "{0}")
     @EnumSource(Corruption.class)
     void memberRepairsCorruptionFromPeersAtStartup(Corruption corruption) throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
             int corruptNode = compactedFollower(cluster);
             long lastIndex = cluster.replica(corruptNode).log().lastIndex();
             cluster.kill(corruptNode);
@@ -168,7 +169,8 @@ class CorruptionRepairScenario {
 
     @Test
     void repairConvergesAfterCrashAtAnyFileOperation() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
             int corruptNode = compactedFollower(cluster);
             cluster.kill(corruptNode);
             Corruption.PAYLOAD_HEADER.inject(cluster.directory(corruptNode));
@@ -200,7 +202,8 @@ class CorruptionRepairScenario {
 
     @Test
     void memberUnderRepairDoesNotVote() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
             int corruptNode = compactedFollower(cluster);
             int leader = cluster.leader().nodeId();
             int laggingNode = 6 - corruptNode - leader;
@@ -226,16 +229,18 @@ class CorruptionRepairScenario {
 
     @ParameterizedTest(name = "(background verification: {0})")
     @ValueSource(booleans = {true, false})
-    void corruptBlockStopsNodeAndRepairReusesIntactBlocks(boolean verifyInBackground)
-            throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 16_384)) {
+    void corruptBlockStopsNodeAndRepairReusesIntactBlocks(boolean verifyInBackground) throws Exception {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 16_384)) {
             int corruptNode = compactedFollower(cluster);
             cluster.kill(corruptNode);
             // Corrupt a row id and force the id map to be rebuilt from it, as after a crash.
             flipBit(newest(cluster.directory(corruptNode).resolve("collections"), "segment-0"), 64 + 16 + 8);
             deleteIdMapCleanMarkers(cluster.directory(corruptNode));
             CheckpointReplica failing = cluster.start(corruptNode);
-            assertThat(failing.appliedIndex()).as("the corruption is not detected yet").isPositive();
+            assertThat(failing.appliedIndex())
+                    .as("the corruption is not detected yet")
+                    .isPositive();
             assertFailure(cluster, "segment-0", () -> {
                 if (verifyInBackground) {
                     failing.checkpoints().verifyInBackground();
@@ -255,7 +260,8 @@ class CorruptionRepairScenario {
 
     @Test
     void nextCheckpointDoesNotMaskCorruption() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
             int corruptNode = compactedFollower(cluster);
             cluster.kill(corruptNode);
             // Corrupt a payload, which normal operation does not read.
@@ -263,7 +269,8 @@ class CorruptionRepairScenario {
             CheckpointReplica failing = cluster.start(corruptNode);
             cluster.write(1, 0, 10);
             cluster.runUntil(
-                    "the entries", () -> failing.appliedIndex() > failing.checkpoints().recoveredIndex());
+                    "the entries",
+                    () -> failing.appliedIndex() > failing.checkpoints().recoveredIndex());
             failing.checkpoints().request();
             assertFailure(cluster, "payload-0", () -> {});
             assertThat(failing.checkpoints().counters().completed()).isZero();
@@ -275,7 +282,8 @@ class CorruptionRepairScenario {
 
     @Test
     void leaderThatDetectsCorruptionWhileStreamingStopsAndIsRepaired() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
             int laggingNode = compactedFollower(cluster);
             cluster.kill(laggingNode);
             CheckpointReplica leader = cluster.leader();
@@ -311,7 +319,8 @@ class CorruptionRepairScenario {
 
     /** Creates a stopped single node with a compacted log. */
     private void createSingleNode() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             CheckpointReplica replica = cluster.start(1);
             cluster.createCollection("a");
             cluster.write(1, 0, 200);
@@ -330,7 +339,8 @@ class CorruptionRepairScenario {
         Path node = directory.resolve("n1");
         corruption.inject(node);
         Map<Path, Integer> before = contents(node);
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             assertThatThrownBy(() -> cluster.start(1))
                     .isInstanceOfSatisfying(
                             FaultException.class,
@@ -346,7 +356,8 @@ class CorruptionRepairScenario {
     void singleNodeDoesNotRestartAfterDetectingCorruption() throws Exception {
         createSingleNode();
         flipBit(newest(directory.resolve("n1").resolve("collections"), "payload-0"), 64 + 2);
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             CheckpointReplica failing = cluster.start(1);
             failing.checkpoints().verifyInBackground();
             assertFailure(cluster, "payload-0", () -> {});
@@ -360,11 +371,13 @@ class CorruptionRepairScenario {
     @ParameterizedTest(name = "{0}")
     @EnumSource(Corruption.class)
     void singleNodeRecoversFromFullLog(Corruption corruption) throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 1_000_000), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(60, 1_000_000), CheckpointReplica.SEGMENT_ROWS)) {
             CheckpointReplica replica = cluster.start(1);
             cluster.createCollection("a");
             cluster.write(1, 0, 200);
-            cluster.runUntil("a checkpoint", () -> replica.checkpoints().counters().completed() > 0);
+            cluster.runUntil(
+                    "a checkpoint", () -> replica.checkpoints().counters().completed() > 0);
             long applied = replica.appliedIndex();
             long hash = replica.hash();
             cluster.kill(1);
@@ -378,7 +391,8 @@ class CorruptionRepairScenario {
 
     @Test
     void bitFlipInAnyStoreFileIsHarmlessOrRepaired() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
             int corruptNode = compactedFollower(cluster);
             Random random = new Random(3);
             for (int round = 0; round < 12; round++) {
@@ -397,7 +411,8 @@ class CorruptionRepairScenario {
                     // Taking a checkpoint first verifies the recovered one.
                     restarted.checkpoints().request();
                     cluster.runUntil(
-                            "a checkpoint", () -> restarted.checkpoints().counters().completed() > 0);
+                            "a checkpoint",
+                            () -> restarted.checkpoints().counters().completed() > 0);
                 } catch (FaultException ex) {
                     assertThat(ex.code()).isEqualTo(ErrorCode.DATA_CORRUPT);
                     cluster.kill(corruptNode);

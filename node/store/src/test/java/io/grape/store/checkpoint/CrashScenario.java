@@ -43,7 +43,10 @@ class CrashScenario {
     void crashDuringCheckpointLosesNoWrites(CheckpointStep step) throws Exception {
         for (int occurrence = 1; occurrence <= 2; occurrence++) {
             try (CheckpointCluster cluster = new CheckpointCluster(
-                    directory.resolve(Integer.toString(occurrence)), 1, CheckpointCluster.checkpointEvery(60, 10), CheckpointReplica.SEGMENT_ROWS)) {
+                    directory.resolve(Integer.toString(occurrence)),
+                    1,
+                    CheckpointCluster.checkpointEvery(60, 10),
+                    CheckpointReplica.SEGMENT_ROWS)) {
                 CheckpointReplica crashing = cluster.start(1, crashAt(step, occurrence));
                 CrashTestSupport.runUntilCrash(step, () -> {
                     cluster.createCollection("a");
@@ -56,7 +59,8 @@ class CrashScenario {
                 cluster.kill(1);
                 CheckpointReplica restarted = cluster.start(1);
                 assertThat(restarted.appliedIndex()).isLessThanOrEqualTo(applied);
-                CrashTestSupport.assertRecovered(cluster, restarted, applied, stamp, step + ", occurrence " + occurrence);
+                CrashTestSupport.assertRecovered(
+                        cluster, restarted, applied, stamp, step + ", occurrence " + occurrence);
             }
         }
     }
@@ -64,7 +68,8 @@ class CrashScenario {
     @ParameterizedTest(name = "crash at {0}")
     @MethodSource("io.grape.store.checkpoint.CrashTestSupport#installSteps")
     void crashDuringSnapshotInstallLosesNoWrites(CheckpointStep step) throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 20), 4096)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 20), 4096)) {
             int follower = CrashTestSupport.createLaggingFollower(cluster);
             cluster.start(follower, crashAt(step, 1));
             CrashTestSupport.runUntilCrash(step, cluster::awaitConvergence);
@@ -84,7 +89,8 @@ class CrashScenario {
             int position = round < 8 ? 8 * round : random.nextInt(corrupt.length);
             corrupt[position] ^= (byte) (1 << random.nextInt(8));
             Files.write(manifest, corrupt);
-            try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
+            try (CheckpointCluster cluster = new CheckpointCluster(
+                    directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
                 assertThatThrownBy(() -> cluster.start(1))
                         .as("bit flip in byte %d", position)
                         .isInstanceOfSatisfying(FaultException.class, fault -> {
@@ -95,14 +101,16 @@ class CrashScenario {
         }
         for (int length : new int[] {0, 7, 48, intact.length - 1}) {
             Files.write(manifest, java.util.Arrays.copyOf(intact, length));
-            try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
+            try (CheckpointCluster cluster = new CheckpointCluster(
+                    directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
                 assertThatThrownBy(() -> cluster.start(1))
                         .hasMessageContaining("expected")
                         .hasMessageContaining("found");
             }
         }
         Files.write(manifest, intact);
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             assertThat(cluster.start(1).machine().catalog().points()).isEqualTo(200);
         }
     }
@@ -138,7 +146,8 @@ class CrashScenario {
                 directory.resolve("n1").resolve("collections").resolve("1").resolve("segment-1");
         byte[] intact = Files.readAllBytes(segment);
         Files.write(segment, java.util.Arrays.copyOf(intact, 100));
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             assertThatThrownBy(() -> cluster.start(1))
                     .hasMessageContaining("segment-1")
                     .hasMessageContaining("100 bytes instead of " + intact.length);
@@ -153,7 +162,8 @@ class CrashScenario {
 
     /** Creates a stopped node with 200 points and a compacted log, and returns the path of its manifest. */
     private Path createStoppedNode() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             cluster.start(1);
             cluster.createCollection("a");
             cluster.write(1, 0, 200);

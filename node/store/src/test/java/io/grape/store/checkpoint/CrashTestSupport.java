@@ -57,7 +57,13 @@ final class CrashTestSupport {
      *
      * @param minAppliedIndex index that replay must reach
      */
-    static void assertRecovered(CheckpointCluster cluster, CheckpointReplica restarted, long minAppliedIndex, long stamp, String description) throws Exception {
+    static void assertRecovered(
+            CheckpointCluster cluster,
+            CheckpointReplica restarted,
+            long minAppliedIndex,
+            long stamp,
+            String description)
+            throws Exception {
         cluster.runUntil(
                 "the replay",
                 () -> restarted.appliedIndex() >= minAppliedIndex

@@ -47,8 +47,7 @@ final class FullDisk implements CheckpointFiles {
 
     private synchronized void countWritten(Path file, long bytes) {
         unsynced.merge(file, bytes, Long::sum);
-        maxUnsyncedBytes =
-                Math.max(maxUnsyncedBytes, unsynced.values().stream().reduce(0L, Long::sum));
+        maxUnsyncedBytes = Math.max(maxUnsyncedBytes, unsynced.values().stream().reduce(0L, Long::sum));
     }
 
     private synchronized boolean tryConsumeWrite() {

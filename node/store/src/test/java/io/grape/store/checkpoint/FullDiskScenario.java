@@ -31,19 +31,22 @@ class FullDiskScenario {
 
             replica.propose(new Requests().timeAdvance(1, 60_000));
 
-            cluster.runUntil("a checkpoint", () -> replica.checkpoints().counters().completed() > 0);
+            cluster.runUntil(
+                    "a checkpoint", () -> replica.checkpoints().counters().completed() > 0);
         }
     }
 
     @Test
     void fullDiskFailsOnlyCurrentCheckpoint() throws Exception {
         FullDisk files = new FullDisk(Long.MAX_VALUE);
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             cluster.files(files);
             CheckpointReplica replica = cluster.start(1);
             cluster.createCollection("a");
             cluster.write(1, 0, 100);
-            cluster.runUntil("a checkpoint", () -> replica.checkpoints().counters().completed() > 0);
+            cluster.runUntil(
+                    "a checkpoint", () -> replica.checkpoints().counters().completed() > 0);
             files.allowWrites(0);
             long before = replica.checkpoints().counters().lastIndex();
             cluster.write(1, 0, 100);
@@ -51,7 +54,9 @@ class FullDiskScenario {
             assertThat(replica.checkpoints().counters().lastIndex()).isEqualTo(before);
             files.allowWrites(Long.MAX_VALUE);
             cluster.write(1, 100, 200);
-            cluster.runUntil("the next checkpoint", () -> replica.checkpoints().counters().lastIndex() > before);
+            cluster.runUntil(
+                    "the next checkpoint",
+                    () -> replica.checkpoints().counters().lastIndex() > before);
             long hash = replica.hash();
             long applied = replica.appliedIndex();
             cluster.kill(1);
@@ -63,7 +68,8 @@ class FullDiskScenario {
 
     @Test
     void snapshotInstallRecoversFromFullDiskAtAnyWrite() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(200, 20), 4096)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(200, 20), 4096)) {
             cluster.startAll();
             cluster.createCollection("a");
             int follower = cluster.leader().nodeId() % 3 + 1;
@@ -79,7 +85,9 @@ class FullDiskScenario {
                 cluster.files(disk);
                 CheckpointReplica lagging = cluster.start(follower);
                 CheckpointCounters counters = lagging.checkpoints().counters();
-                cluster.runUntil("the installation to fail or complete", () -> counters.failed() > 0 || counters.installed() > 0);
+                cluster.runUntil(
+                        "the installation to fail or complete",
+                        () -> counters.failed() > 0 || counters.installed() > 0);
                 allWritesTested = counters.failed() == 0;
                 if (!allWritesTested) {
                     assertThat(disk.rejectedWrites()).isPositive();
@@ -87,7 +95,9 @@ class FullDiskScenario {
                 }
                 disk.allowWrites(Long.MAX_VALUE);
                 cluster.awaitConvergence();
-                assertThat(counters.installed()).as("disk full after %d writes", allowedWrites).isEqualTo(1);
+                assertThat(counters.installed())
+                        .as("disk full after %d writes", allowedWrites)
+                        .isEqualTo(1);
             }
             assertThat(allWritesTested).isTrue();
         }

@@ -19,7 +19,8 @@ class GroupCheckpointsTest {
 
     @Test
     void restartLoadsCheckpointAndReplaysOnlyLaterEntries() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(100, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(100, 0), CheckpointReplica.SEGMENT_ROWS)) {
             cluster.start(1);
             cluster.createCollection("a");
             cluster.createCollection("b");
@@ -45,7 +46,8 @@ class GroupCheckpointsTest {
 
     @Test
     void cleanShutdownLeavesNothingToReplay() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(1000, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(1000, 0), CheckpointReplica.SEGMENT_ROWS)) {
             cluster.start(1);
             cluster.createCollection("a");
             cluster.write(1, 0, 70);
@@ -62,7 +64,8 @@ class GroupCheckpointsTest {
 
     @Test
     void journalRecyclesSegmentsCoveredByCheckpoint() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(2000, 100), 1024)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(2000, 100), 1024)) {
             cluster.start(1);
             cluster.createCollection("a");
             long written = 0;
@@ -73,7 +76,8 @@ class GroupCheckpointsTest {
             CheckpointReplica replica = cluster.replica(1);
             cluster.runUntil(
                     "a compaction",
-                    () -> replica.log().firstIndex() > checkpointIndex(cluster) - 200 && checkpointIndex(cluster) > 15_000);
+                    () -> replica.log().firstIndex() > checkpointIndex(cluster) - 200
+                            && checkpointIndex(cluster) > 15_000);
             for (int i = 0; i < 2000; i++) {
                 cluster.step();
             }
@@ -96,7 +100,8 @@ class GroupCheckpointsTest {
             cluster.write(1, 0, 2500);
             CheckpointReplica replica = cluster.replica(1);
             cluster.runUntil(
-                    "a compaction", () -> checkpointIndex(cluster) > 0 && replica.log().firstIndex() > 1);
+                    "a compaction",
+                    () -> checkpointIndex(cluster) > 0 && replica.log().firstIndex() > 1);
             long first = replica.log().firstIndex();
             assertThat(first)
                     .as("fewer than 1,000 entries before the checkpoint")
@@ -144,7 +149,8 @@ class GroupCheckpointsTest {
 
             cluster.write(1, 0, 1);
             advanceTime(cluster, 1);
-            cluster.runUntil("a checkpoint of the write", () -> checkpointIndex(cluster) >= restarted.appliedIndex() - 1);
+            cluster.runUntil(
+                    "a checkpoint of the write", () -> checkpointIndex(cluster) >= restarted.appliedIndex() - 1);
         }
     }
 
@@ -157,9 +163,11 @@ class GroupCheckpointsTest {
             long startedNs = cluster.nowNs();
             CheckpointReplica replica = cluster.start(1);
             cluster.createCollection("a");
-            cluster.runUntil("a checkpoint", () -> replica.checkpoints().counters().completed() > 0);
+            cluster.runUntil(
+                    "a checkpoint", () -> replica.checkpoints().counters().completed() > 0);
             long intervals = (cluster.nowNs() - startedNs) / intervalNs + 2;
-            cluster.runUntil("an idle period", () -> cluster.nowNs() - startedNs > intervals * intervalNs + intervalNs / 10);
+            cluster.runUntil(
+                    "an idle period", () -> cluster.nowNs() - startedNs > intervals * intervalNs + intervalNs / 10);
 
             cluster.write(1, 0, 1);
             cluster.write(1, 1, 2);
@@ -181,7 +189,8 @@ class GroupCheckpointsTest {
 
     @Test
     void droppedCollectionFilesAreDeletedAndIdIsNotReused() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(50, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(50, 0), CheckpointReplica.SEGMENT_ROWS)) {
             cluster.start(1);
             cluster.createCollection("a");
             cluster.createCollection("b");
@@ -205,12 +214,14 @@ class GroupCheckpointsTest {
     void closingDroppedStoreDelaysCheckpointButNotApply() throws Exception {
         // Count here, because the node's counter is updated only after the checkpoint is published.
         AtomicInteger written = new AtomicInteger();
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(1, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(1, 0), CheckpointReplica.SEGMENT_ROWS)) {
             CheckpointReplica replica =
                     cluster.start(1, step -> written.addAndGet(step == CheckpointStep.MANIFEST_DURABLE ? 1 : 0));
             cluster.createCollection("a");
             cluster.write(1, 0, 10);
-            cluster.runUntil("a checkpoint", () -> replica.checkpoints().counters().lastIndex() == replica.appliedIndex());
+            cluster.runUntil(
+                    "a checkpoint", () -> replica.checkpoints().counters().lastIndex() == replica.appliedIndex());
             Runnable release = replica.blockWriters();
             int before = written.get();
 
@@ -226,7 +237,8 @@ class GroupCheckpointsTest {
 
     @Test
     void retiredStoreTriggersCheckpointThatDeletesItsFiles() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(1_000_000, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(1_000_000, 0), CheckpointReplica.SEGMENT_ROWS)) {
             cluster.start(1);
             cluster.createCollection("a");
             assertThat(stores(cluster)).containsExactly("1");
@@ -239,7 +251,8 @@ class GroupCheckpointsTest {
 
     @Test
     void restartWithoutCheckpointReplaysFullLog() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(1_000_000, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(1_000_000, 0), CheckpointReplica.SEGMENT_ROWS)) {
             cluster.start(1);
             cluster.createCollection("a");
             cluster.write(1, 0, 90);

@@ -1,7 +1,7 @@
 package io.grape.store.checkpoint;
 
-import static io.grape.store.checkpoint.StoreSection.BLOCK_BYTES;
 import static io.grape.store.checkpoint.IncrementalSyncWriter.MAX_UNSYNCED_BYTES;
+import static io.grape.store.checkpoint.StoreSection.BLOCK_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,7 +27,8 @@ class IncrementalSyncWriterTest {
 
     @Test
     void snapshotIsSyncedIncrementally() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(200, 20), SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(200, 20), SEGMENT_ROWS)) {
             CheckpointReplica lagging = startLaggingFollower(cluster);
 
             cluster.awaitConvergence();
@@ -39,7 +40,8 @@ class IncrementalSyncWriterTest {
 
     @Test
     void syncFailureStopsFollower() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(200, 20), SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(200, 20), SEGMENT_ROWS)) {
             CheckpointReplica lagging = startLaggingFollower(cluster);
             disk.failSyncs();
 
@@ -54,7 +56,8 @@ class IncrementalSyncWriterTest {
 
     @Test
     void backupIsSyncedIncrementally() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), SEGMENT_ROWS)) {
             cluster.start(1);
             cluster.createCollection("a");
             cluster.write(1, 0, 10);
@@ -66,8 +69,13 @@ class IncrementalSyncWriterTest {
                     directory.resolve("n1").resolve(part), data.resolve(part).resolve("0"));
         }
 
-        List<LocalBackup.Summary> copied =
-                LocalBackup.copy(data, directory.resolve("backup"), null, CheckpointReplica.NO_SHARD_TABLE, disk, CheckpointStep.Listener.NONE);
+        List<LocalBackup.Summary> copied = LocalBackup.copy(
+                data,
+                directory.resolve("backup"),
+                null,
+                CheckpointReplica.NO_SHARD_TABLE,
+                disk,
+                CheckpointStep.Listener.NONE);
 
         assertThat(copied.getFirst().bytes()).isGreaterThan(2L * MAX_UNSYNCED_BYTES);
         assertUnsyncedBytesBounded();

@@ -68,7 +68,8 @@ class LoopDevicePowerCutScenario {
             })
     void powerLossLosesNoWrites(CheckpointStep step) throws Exception {
         Path copy = directory.resolve("copy");
-        try (CheckpointCluster cluster = new CheckpointCluster(disk, 1, CheckpointCluster.checkpointEvery(60, 10), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                disk, 1, CheckpointCluster.checkpointEvery(60, 10), CheckpointReplica.SEGMENT_ROWS)) {
             Copier copier = new Copier(step, image, copy, () -> cluster.latestStamp(cluster.replica(1), 1));
             cluster.beforeStep(copier::copyIfRequested);
             cluster.start(1, copier);
@@ -89,7 +90,9 @@ class LoopDevicePowerCutScenario {
             mounted = mountDisk(copy);
             assertThat(mounted).isTrue();
             CheckpointReplica restarted = cluster.start(1);
-            cluster.runUntil("the replay", () -> restarted.appliedIndex() == restarted.log().lastIndex());
+            cluster.runUntil(
+                    "the replay",
+                    () -> restarted.appliedIndex() == restarted.log().lastIndex());
             long newest = cluster.latestStamp(restarted, 1);
             assertThat(newest).isGreaterThanOrEqualTo(stamp);
             cluster.assertContainsWritesThrough(restarted, 1, newest);

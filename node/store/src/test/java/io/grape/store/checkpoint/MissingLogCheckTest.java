@@ -45,7 +45,8 @@ class MissingLogCheckTest {
                     .isInstanceOf(FaultException.class)
                     .hasMessageContaining("has no records of group 1")
                     .hasMessageContaining("move the data directory away");
-            assertThatThrownBy(() -> MissingLogCheck.check(setup(journal, LOST, List.of()), reported(List.of(1, 4)), NODE))
+            assertThatThrownBy(
+                            () -> MissingLogCheck.check(setup(journal, LOST, List.of()), reported(List.of(1, 4)), NODE))
                     .isInstanceOf(FaultException.class);
             assertAccepted(journal, LOST, List.of(1, 2, 3), reported(List.of(2, 3)));
             assertAccepted(journal, LOST, List.of(), reported(List.of(2, 3), List.of(NODE)));
@@ -61,7 +62,8 @@ class MissingLogCheckTest {
         }
     }
 
-    private void assertAccepted(Journal journal, int groupId, List<Integer> initialMembers, @Nullable GroupReplicas replicas) {
+    private void assertAccepted(
+            Journal journal, int groupId, List<Integer> initialMembers, @Nullable GroupReplicas replicas) {
         assertThatCode(() -> MissingLogCheck.check(setup(journal, groupId, initialMembers), replicas, NODE))
                 .doesNotThrowAnyException();
     }
@@ -124,11 +126,11 @@ class MissingLogCheckTest {
                 journal.group(groupId),
                 Membership.ofVoters(initialMembers),
                 CheckpointCluster.checkpointEvery(100, 0),
-                        new CheckpointResources(new SnapshotSendLimiter(1 << 20, 1), "test"),
-                        true,
-                        System::nanoTime,
-                        thrown -> {},
-                        step -> {},
-                        "test");
+                new CheckpointResources(new SnapshotSendLimiter(1 << 20, 1), "test"),
+                true,
+                System::nanoTime,
+                thrown -> {},
+                step -> {},
+                "test");
     }
 }

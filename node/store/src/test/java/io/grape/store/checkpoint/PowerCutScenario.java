@@ -71,10 +71,12 @@ class PowerCutScenario {
         for (int seed = 0; seed < 2; seed++) {
             Path home = directory.resolve(Integer.toString(seed));
             Path surviving = home.resolve("left");
-            try (CheckpointCluster cluster = new CheckpointCluster(home, 1, CheckpointCluster.checkpointEvery(60, 10), CheckpointReplica.SEGMENT_ROWS)) {
+            try (CheckpointCluster cluster = new CheckpointCluster(
+                    home, 1, CheckpointCluster.checkpointEvery(60, 10), CheckpointReplica.SEGMENT_ROWS)) {
                 PowerLossDisk disk = new PowerLossDisk(cluster.directory(1));
                 cluster.files(disk);
-                CheckpointReplica crashing = cluster.start(1, new PowerLossInjector(step, 1 + seed % 2, disk, surviving, seed));
+                CheckpointReplica crashing =
+                        cluster.start(1, new PowerLossInjector(step, 1 + seed % 2, disk, surviving, seed));
                 CrashTestSupport.runUntilCrash(step, () -> {
                     cluster.createCollection("a");
                     for (int i = 0; i < 2000; i++) {
@@ -96,7 +98,11 @@ class PowerCutScenario {
         Path images = directory.resolve("images");
         Random random = new Random(11);
         int rounds = 16;
-        try (CheckpointCluster cluster = new CheckpointCluster(directory.resolve("run"), 1, CheckpointCluster.checkpointEvery(40, 10), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory.resolve("run"),
+                1,
+                CheckpointCluster.checkpointEvery(40, 10),
+                CheckpointReplica.SEGMENT_ROWS)) {
             PowerLossDisk disk = new PowerLossDisk(cluster.directory(1));
             cluster.files(disk);
             CheckpointReplica replica = cluster.start(1);
@@ -121,7 +127,9 @@ class PowerCutScenario {
                 long stamp = stamps.get(round);
                 CheckpointReplica restarted =
                         cluster.startIn(images.resolve(Integer.toString(round)).resolve("n1"), 1);
-                cluster.runUntil("the replay", () -> restarted.appliedIndex() == restarted.log().lastIndex());
+                cluster.runUntil(
+                        "the replay",
+                        () -> restarted.appliedIndex() == restarted.log().lastIndex());
                 long newest = cluster.latestStamp(restarted, 1);
                 assertThat(newest).as("image %d", round).isGreaterThanOrEqualTo(stamp);
                 cluster.assertContainsWritesThrough(restarted, 1, newest);
@@ -134,7 +142,8 @@ class PowerCutScenario {
     @MethodSource("io.grape.store.checkpoint.CrashTestSupport#installSteps")
     void powerLossDuringSnapshotInstallLosesNoWrites(CheckpointStep step) throws Exception {
         Path surviving = directory.resolve("left");
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 20), 4096)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 20), 4096)) {
             int follower = CrashTestSupport.createLaggingFollower(cluster);
             PowerLossDisk disk = new PowerLossDisk(cluster.directory(follower));
             // Treat the files from the previous run as durable.

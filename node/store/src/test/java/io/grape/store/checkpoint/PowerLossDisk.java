@@ -156,7 +156,8 @@ final class PowerLossDisk implements CheckpointFiles {
         }
     }
 
-    private void writeSurvivors(Inode directory, @Nullable Path currentPath, Path target, Random random) throws IOException {
+    private void writeSurvivors(Inode directory, @Nullable Path currentPath, Path target, Random random)
+            throws IOException {
         Files.createDirectories(target);
         Map<String, Path> present = new TreeMap<>();
         for (Path child : currentPath == null ? List.<Path>of() : children(currentPath)) {
@@ -209,11 +210,16 @@ final class PowerLossDisk implements CheckpointFiles {
         byte[] synced = node.synced == null ? new byte[0] : node.synced;
         byte[] written = currentPath == null || !Files.exists(currentPath) ? synced : Files.readAllBytes(currentPath);
         boolean keepNewLength = random.nextBoolean();
-        byte[] surviving = Arrays.copyOf(synced, keepNewLength ? Math.max(synced.length, written.length) : synced.length);
+        byte[] surviving =
+                Arrays.copyOf(synced, keepNewLength ? Math.max(synced.length, written.length) : synced.length);
         for (int position = 0; position < Math.min(surviving.length, written.length); position += PAGE_BYTES) {
             if (random.nextBoolean()) {
                 System.arraycopy(
-                        written, position, surviving, position, Math.min(PAGE_BYTES, Math.min(surviving.length, written.length) - position));
+                        written,
+                        position,
+                        surviving,
+                        position,
+                        Math.min(PAGE_BYTES, Math.min(surviving.length, written.length) - position));
             }
         }
         return surviving;

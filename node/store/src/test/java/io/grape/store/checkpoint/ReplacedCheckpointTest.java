@@ -31,7 +31,8 @@ class ReplacedCheckpointTest {
                 exposed.set(describeExposedCheckpoint(running.get(), first.get()));
             }
         };
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(1L << 40, 0), 1024)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(1L << 40, 0), 1024)) {
             CheckpointReplica replica = cluster.start(1, stepListener);
             running.set(replica);
             cluster.createCollection("a");

@@ -35,7 +35,8 @@ class SnapshotBlocksTest {
     /** Creates a checkpoint with two collections and about a dozen blocks. */
     @BeforeEach
     void createCheckpoint() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             cluster.start(1);
             cluster.createCollection("a");
             cluster.createCollection("b");
@@ -98,7 +99,9 @@ class SnapshotBlocksTest {
         assertThat(stream.read(layout.start(0), target, 0, 4096)).isPositive();
         await(() -> stream.isAvailable(layout.start(1)));
         CountDownLatch secondLatch = blockWorker();
-        assertThat(stream.isAvailable(layout.start(1))).as("the block was prefetched").isTrue();
+        assertThat(stream.isAvailable(layout.start(1)))
+                .as("the block was prefetched")
+                .isTrue();
         assertThat(stream.isAvailable(layout.start(7))).isFalse();
         secondLatch.countDown();
         assertThat(stream.isTrailer(layout.trailerOffset())).isTrue();
@@ -154,7 +157,11 @@ class SnapshotBlocksTest {
         CheckpointDirectory receiverDirectory = checkpointDirectory(directory.resolve("receiver"));
         CheckpointCounters counters = new CheckpointCounters();
         IncomingSnapshot incoming = new IncomingSnapshot(
-                checkpoint.manifest(), checkpoint.manifestBytes(), receiverDirectory, worker, CheckpointStep.Listener.NONE);
+                checkpoint.manifest(),
+                checkpoint.manifestBytes(),
+                receiverDirectory,
+                worker,
+                CheckpointStep.Listener.NONE);
         byte[][] blocks = new byte[layout.blockCount()][];
         for (int i = 0; i < blocks.length; i++) {
             blocks[i] = readBlock(i);
@@ -169,7 +176,9 @@ class SnapshotBlocksTest {
         assertThat(sent).as("blocks in memory").isEqualTo(4);
         long offset = incoming.nextOffset();
         incoming.write(offset, new UnsafeBuffer(blocks[sent]), 0, 8);
-        assertThat(incoming.nextOffset()).as("the chunk is ignored without a free buffer").isEqualTo(offset);
+        assertThat(incoming.nextOffset())
+                .as("the chunk is ignored without a free buffer")
+                .isEqualTo(offset);
         incoming.pollCompletions(counters);
         assertThat(counters.receivedBytes()).isZero();
         diskLatch.countDown();
@@ -200,7 +209,9 @@ class SnapshotBlocksTest {
     @Test
     void filesDeletedByNewerCheckpointAreNotCorruption() throws IOException {
         CheckpointVerifier verifier = new CheckpointVerifier(checkpoint.manifest(), source);
-        assertThat(verifier.tryVerify(() -> true)).as("verification was cancelled").isFalse();
+        assertThat(verifier.tryVerify(() -> true))
+                .as("verification was cancelled")
+                .isFalse();
         verifier.verifyThrottled(() -> {
             // Simulate a newer checkpoint that completes between two blocks and deletes the old files.
             verifier.requireVerified();

@@ -18,7 +18,8 @@ class SnapshotInstallTest {
 
     @Test
     void stoppedFollowerCatchesUpBySnapshot() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), ROWS)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), ROWS)) {
             cluster.startAll();
             cluster.createCollection("a");
             cluster.write(1, 0, 100);
@@ -40,11 +41,13 @@ class SnapshotInstallTest {
 
     @Test
     void interruptedTransferResumes() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), ROWS)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), ROWS)) {
             int follower = createLaggingFollower(cluster, 3000);
             cluster.dropEvery(7);
             CheckpointReplica lagging = cluster.start(follower);
-            cluster.runUntil("a partial transfer", () -> lagging.checkpoints().counters().incomingBytes() > 1 << 20);
+            cluster.runUntil(
+                    "a partial transfer", () -> lagging.checkpoints().counters().incomingBytes() > 1 << 20);
             long receivedBytes = lagging.checkpoints().counters().incomingBytes();
             cluster.kill(follower);
             CheckpointReplica restarted = cluster.start(follower);
@@ -56,7 +59,8 @@ class SnapshotInstallTest {
 
     @Test
     void locallyAvailableBlocksAreNotSent() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), 1024)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), 1024)) {
             cluster.startAll();
             cluster.createCollection("a");
             cluster.write(1, 0, 3000);
@@ -91,7 +95,8 @@ class SnapshotInstallTest {
 
     @Test
     void corruptBlockIsRequestedAgain() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), ROWS)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), ROWS)) {
             int follower = createLaggingFollower(cluster, 2000);
             CheckpointReplica lagging = cluster.start(follower, step -> {
                 if (step == CheckpointStep.INCOMING_MANIFEST) {
@@ -106,7 +111,8 @@ class SnapshotInstallTest {
 
     @Test
     void shutdownWithPendingSnapshotIsClean() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), ROWS)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), ROWS)) {
             cluster.startAll();
             cluster.createCollection("a");
             cluster.write(1, 0, 10);
@@ -123,18 +129,22 @@ class SnapshotInstallTest {
                     cluster.replica(follower).suspendApply();
                 }
             });
-            cluster.runUntil("the install", () -> lagging.checkpoints().counters().installed() == 1);
+            cluster.runUntil(
+                    "the install", () -> lagging.checkpoints().counters().installed() == 1);
             assertThat(lagging.appliedIndex()).isLessThan(lagging.log().firstIndex());
             long installed = lagging.checkpoints().snapshots().index();
             cluster.stop(follower);
-            assertThat(cluster.start(follower).appliedIndex()).isGreaterThan(1000).isEqualTo(installed);
+            assertThat(cluster.start(follower).appliedIndex())
+                    .isGreaterThan(1000)
+                    .isEqualTo(installed);
             cluster.awaitConvergence();
         }
     }
 
     @Test
     void shutdownDoesNotWaitForStoppedApplyThreadToPause() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), ROWS)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), ROWS)) {
             int follower = createLaggingFollower(cluster, 2000);
             AtomicBoolean isReady = new AtomicBoolean();
             cluster.start(follower, step -> {

@@ -50,10 +50,13 @@ class SnapshotSendLimiterTest {
     void stalledStreamResumesIfNoneIsWaiting() {
         SnapshotSendLimiter limiter = new SnapshotSendLimiter(1 << 20, 1);
         assertThat(limiter.admit(1, 7, 0, 0)).isTrue();
-        assertThat(limiter.admit(1, 7, 0, 2 * SnapshotSendLimiter.STALL_TIMEOUT_NS + 1)).isTrue();
-        assertThat(limiter.admit(1, 7, 4096, 3 * SnapshotSendLimiter.STALL_TIMEOUT_NS)).isTrue();
+        assertThat(limiter.admit(1, 7, 0, 2 * SnapshotSendLimiter.STALL_TIMEOUT_NS + 1))
+                .isTrue();
+        assertThat(limiter.admit(1, 7, 4096, 3 * SnapshotSendLimiter.STALL_TIMEOUT_NS))
+                .isTrue();
         // Late progress renews the slot immediately.
-        assertThat(limiter.admit(1, 7, 8192, 5 * SnapshotSendLimiter.STALL_TIMEOUT_NS)).isTrue();
+        assertThat(limiter.admit(1, 7, 8192, 5 * SnapshotSendLimiter.STALL_TIMEOUT_NS))
+                .isTrue();
     }
 
     @Test
@@ -68,7 +71,8 @@ class SnapshotSendLimiterTest {
 
     @Test
     void singleSlotServesLaggingFollowersSequentially() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 5, CheckpointCluster.checkpointEvery(300, 20), 4096)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 5, CheckpointCluster.checkpointEvery(300, 20), 4096)) {
             cluster.sendLimiter(new SnapshotSendLimiter(1L << 40, 1));
             cluster.startAll();
             cluster.createCollection("a");

@@ -54,7 +54,8 @@ class TwoLeadersSnapshotTest {
 
     private Sender sender(String name, int firstId) throws Exception {
         Path home = directory.resolve(name);
-        try (CheckpointCluster cluster = new CheckpointCluster(home, 1, CheckpointCluster.checkpointEvery(1 << 20, 0), CheckpointReplica.SEGMENT_ROWS * 4)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                home, 1, CheckpointCluster.checkpointEvery(1 << 20, 0), CheckpointReplica.SEGMENT_ROWS * 4)) {
             cluster.start(1);
             cluster.createCollection("a");
             cluster.write(1, firstId, POINTS);
@@ -91,7 +92,9 @@ class TwoLeadersSnapshotTest {
                 leader.checkpoint().index(),
                 leader.checkpoint().manifest().term(),
                 leader.layout().totalBytes());
-        if (offset >= 0 && offset < leader.layout().trailerOffset() && leader.stream().isAvailable(offset)) {
+        if (offset >= 0
+                && offset < leader.layout().trailerOffset()
+                && leader.stream().isAvailable(offset)) {
             int length = leader.stream().read(offset, target, 0, StoreSection.BLOCK_BYTES);
             receiver.write(offset, target, 0, length);
         }
@@ -100,8 +103,11 @@ class TwoLeadersSnapshotTest {
 
     @Test
     void transferContinuedByNewLeaderRestartsAndCompletes() {
-        CheckpointWriter writer =
-                new CheckpointWriter(followerDirectory, new CheckpointVerifier(null, followerDirectory), CheckpointStep.Listener.NONE, () -> 0);
+        CheckpointWriter writer = new CheckpointWriter(
+                followerDirectory,
+                new CheckpointVerifier(null, followerDirectory),
+                CheckpointStep.Listener.NONE,
+                () -> 0);
         Checkpointer checkpointer = new Checkpointer(
                 writer, Set::of, null, thrown -> failure.set(thrown), () -> nowNs, Runnable::run, "test");
         SnapshotReceiver receiver = new SnapshotReceiver(

@@ -43,13 +43,13 @@ class UnreadableCheckpointTest {
     }
 
     private static byte[] badBlock(Path file) {
-        throw new VectorsException(
-                Reason.CORRUPT_FILE, "file " + file + " cannot be read at offset 4096: EIO");
+        throw new VectorsException(Reason.CORRUPT_FILE, "file " + file + " cannot be read at offset 4096: EIO");
     }
 
     @Test
     void permissionErrorFailsStartupWithoutDiscardingCheckpoint() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
             cluster.startAll();
             cluster.createCollection("a");
             cluster.write(1, 0, 700);
@@ -76,7 +76,8 @@ class UnreadableCheckpointTest {
 
     @Test
     void mediaErrorIsRepairedInClusterAndFatalOnSingleNode() throws Exception {
-        try (CheckpointCluster cluster = new CheckpointCluster(directory.resolve("three"), 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
+        try (CheckpointCluster cluster = new CheckpointCluster(
+                directory.resolve("three"), 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
             cluster.startAll();
             cluster.createCollection("a");
             cluster.write(1, 0, 700);
@@ -93,7 +94,8 @@ class UnreadableCheckpointTest {
             cluster.awaitConvergence();
             assertThat(restarted.log().isUnderRepair()).isFalse();
         }
-        try (CheckpointCluster cluster = new CheckpointCluster(directory.resolve("alone"), 1, CheckpointCluster.checkpointEvery(60, 0), 4096)) {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory.resolve("alone"), 1, CheckpointCluster.checkpointEvery(60, 0), 4096)) {
             CheckpointReplica replica = cluster.start(1);
             cluster.createCollection("a");
             cluster.write(1, 0, 200);

@@ -13,9 +13,9 @@ import io.grape.store.state.CatalogEntry;
 import io.grape.store.state.CollectionSchema;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.Replies;
-import io.grape.store.state.WireConversions;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StoreFactory;
+import io.grape.store.state.WireConversions;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.VectorParams;
@@ -60,7 +60,9 @@ class GroupDigestsTest {
         Replica(String name) {
             owned.setCheckListener(digests);
             StoreFactory stores = (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                    directory.resolve(name + id), new VectorParams(dimension, WireConversions.metric(metric)), 1L << 30)));
+                    directory.resolve(name + id),
+                    new VectorParams(dimension, WireConversions.metric(metric)),
+                    1L << 30)));
             machine = new StateMachine(stores, new NoOpReplies(), 100, 10, owned);
         }
 
@@ -100,7 +102,9 @@ class GroupDigestsTest {
         replicas.add(new Replica("a"));
         replicas.add(new Replica("b"));
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        append(buffer, new CatalogEntry(7, 2, List.of(new CollectionSchema(1, "points", 2, Metric.DOT))).encode(buffer));
+        append(
+                buffer,
+                new CatalogEntry(7, 2, List.of(new CollectionSchema(1, "points", 2, Metric.DOT))).encode(buffer));
         for (long id = 0; id < POINTS; id++) {
             if (isOwned(id)) {
                 upsert(id, id);
@@ -156,7 +160,11 @@ class GroupDigestsTest {
         UnsafeBuffer corruptVector = new UnsafeBuffer(new byte[8]);
         corruptVector.putFloat(0, -1f, ByteOrder.LITTLE_ENDIAN);
         Replica diverged = replicas.getLast();
-        diverged.machine.catalog().byId(1).store().upsert(0, corruptId, corruptId + 2, corruptVector, 0, corruptVector, 0, 0);
+        diverged.machine
+                .catalog()
+                .byId(1)
+                .store()
+                .upsert(0, corruptId, corruptId + 2, corruptVector, 0, corruptVector, 0, 0);
         runCheck(task, 3 * INTERVAL_NS);
         assertThat(replicas.getFirst().digests.mismatches()).isZero();
         assertThat(diverged.digests.mismatches()).isEqualTo(1);
@@ -255,7 +263,11 @@ class GroupDigestsTest {
         Replica diverged = replicas.getLast();
         replicas.forEach(Replica::applyAll);
         UnsafeBuffer corruptVector = new UnsafeBuffer(new byte[8]);
-        diverged.machine.catalog().byId(1).store().upsert(0, firstOwnedId(), 1000, corruptVector, 0, corruptVector, 0, 0);
+        diverged.machine
+                .catalog()
+                .byId(1)
+                .store()
+                .upsert(0, firstOwnedId(), 1000, corruptVector, 0, corruptVector, 0, 0);
         ConsistencyCheckTask task = leaderTask(leader);
         for (int cycle = 0; cycle < 500; cycle++) {
             task.doWork(cycle * INTERVAL_NS);
@@ -272,7 +284,8 @@ class GroupDigestsTest {
     void followerProposesNothing() {
         start();
         int before = log.size();
-        ConsistencyCheckTask task = new ConsistencyCheckTask(replicas.getFirst().digests, () -> false, this::append, INTERVAL_NS);
+        ConsistencyCheckTask task =
+                new ConsistencyCheckTask(replicas.getFirst().digests, () -> false, this::append, INTERVAL_NS);
         task.doWork(0);
         assertThat(task.doWork(9 * INTERVAL_NS)).isZero();
         assertThat(log).hasSize(before);

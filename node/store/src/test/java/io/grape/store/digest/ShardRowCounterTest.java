@@ -15,8 +15,8 @@ import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionSchema;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.Replies;
-import io.grape.store.state.WireConversions;
 import io.grape.store.state.StateMachine;
+import io.grape.store.state.WireConversions;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.VectorParams;
@@ -66,13 +66,16 @@ class ShardRowCounterTest {
     void start() {
         machine = new StateMachine(
                 (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                        directory.resolve("s" + id), new VectorParams(dimension, WireConversions.metric(metric)), 1L << 30))),
+                        directory.resolve("s" + id),
+                        new VectorParams(dimension, WireConversions.metric(metric)),
+                        1L << 30))),
                 new NoOpReplies(),
                 100,
                 10,
                 new OwnedShards(1, InitialShardTable.of(SHARDS, 1, List.of(0))));
         counter = new ShardRowCounter(SHARDS, machine::catalog);
-        setCatalog(7, new CollectionSchema(1, "points", 2, Metric.DOT), new CollectionSchema(2, "others", 2, Metric.DOT));
+        setCatalog(
+                7, new CollectionSchema(1, "points", 2, Metric.DOT), new CollectionSchema(2, "others", 2, Metric.DOT));
     }
 
     @AfterEach

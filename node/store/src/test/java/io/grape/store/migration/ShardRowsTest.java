@@ -16,8 +16,8 @@ import io.grape.store.state.CollectionSchema;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.Replies;
-import io.grape.store.state.WireConversions;
 import io.grape.store.state.StateMachine;
+import io.grape.store.state.WireConversions;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.VectorParams;
@@ -52,8 +52,8 @@ class ShardRowsTest {
 
     private StateMachine machine() {
         StateMachine machine = new StateMachine(
-                (id, dimension, metric) -> new MappedStore(PointStore.open(
-                        PointStoreConfig.of(directory, new VectorParams(dimension, WireConversions.metric(metric)), 1L << 28))),
+                (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
+                        directory, new VectorParams(dimension, WireConversions.metric(metric)), 1L << 28))),
                 new NoOpReplies(),
                 1,
                 1,

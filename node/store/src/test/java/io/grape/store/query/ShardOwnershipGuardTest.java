@@ -54,7 +54,8 @@ class ShardOwnershipGuardTest {
     @Test
     void readOfStoreReplacedBySnapshotIsRejected() {
         // The snapshot owns a different set of shards.
-        byte[] snapshot = machine(PlaceholderStore::create, new OwnedShards(2, TABLE)).save();
+        byte[] snapshot =
+                machine(PlaceholderStore::create, new OwnedShards(2, TABLE)).save();
         state.load(9, snapshot, id -> PlaceholderStore.INSTANCE);
         assertThat(results).containsExactly(ErrorCode.MIGRATING);
         ShardOwnershipGuard guard = new ShardOwnershipGuard(group);

@@ -25,12 +25,14 @@ import org.junit.jupiter.api.Test;
 class StoreReaderCacheTest {
     private static final int GROUP = HostedGroups.METADATA;
 
-    private final StateMachine state = new StateMachine((id, dimension, metric) -> new EmptyStore(), new NoOpReplies(), 9, 9);
+    private final StateMachine state =
+            new StateMachine((id, dimension, metric) -> new EmptyStore(), new NoOpReplies(), 9, 9);
     private final HostedGroups groups = new HostedGroups(
             List.of(new HostedGroup(GROUP, state, () -> 1, new GroupStatus())),
             new ShardRouter(InitialShardTable.of(16, 1, List.of(0))));
     private final List<CollectionStore> openReaders = new ArrayList<>();
-    private final StoreReaderCache<CollectionStore> readers = new StoreReaderCache<>(groups, this::open, openReaders::remove);
+    private final StoreReaderCache<CollectionStore> readers =
+            new StoreReaderCache<>(groups, this::open, openReaders::remove);
     private long index;
 
     private CollectionStore open(CollectionStore store) {

@@ -47,7 +47,9 @@ class UpsertViewTest {
             assertThat(view.isConsistent()).isTrue();
             int position = MessageHeaderEncoder.ENCODED_LENGTH + UpsertEncoder.BLOCK_LENGTH + 4 + 16;
             requests.buffer().putInt(position, invalidLength, ByteOrder.LITTLE_ENDIAN);
-            assertThat(view.isConsistent()).as("payload length " + invalidLength).isFalse();
+            assertThat(view.isConsistent())
+                    .as("payload length " + invalidLength)
+                    .isFalse();
         }
     }
 }

@@ -37,7 +37,8 @@ class ClientExpiryTest {
 
     /** Applies a single-point write with the given known index. */
     private String write(long client, long sequence, long knownIndex) {
-        return state.apply(requests.withKnownIndex(knownIndex).upsert(client, sequence, 0, 1, 100 + sequence, false, VECTOR));
+        return state.apply(
+                requests.withKnownIndex(knownIndex).upsert(client, sequence, 0, 1, 100 + sequence, false, VECTOR));
     }
 
     private void advance(long elapsedMs) {
@@ -199,9 +200,7 @@ class ClientExpiryTest {
         assertThat(table.size()).isEqualTo(3);
         for (long client = 1; client <= 3; client++) {
             DeduplicationWindow window = table.beginUpdate(client, client);
-            assertThat(window)
-                    .as("window of local client %s", client)
-                    .isNotNull();
+            assertThat(window).as("window of local client %s", client).isNotNull();
             assertThat(window.isNew(client)).isTrue();
             table.endUpdate(window, 10 + client);
         }

@@ -108,7 +108,8 @@ class ConditionalWritesTest {
         upsert(2, UpsertView.ABSENT_VERSION, 10, A);
         state.apply(requests.drop(1, 3, 1));
         state.apply(requests.create(1, 4, "c", 1, Metric.DOT));
-        String reply = state.apply(requests.withExpectedVersion(UpsertView.ABSENT_VERSION).upsert(1, 5, 0, 2, 10, false, A));
+        String reply = state.apply(
+                requests.withExpectedVersion(UpsertView.ABSENT_VERSION).upsert(1, 5, 0, 2, 10, false, A));
         assertThat(reply).isEqualTo("5: 1 at 5");
     }
 

@@ -15,7 +15,8 @@ public class EmptyStore implements CollectionStore {
             DirectBuffer payload,
             int payloadOffset,
             int payloadLength) {
-        PlaceholderStore.INSTANCE.upsert(idHigh, idLow, version, vectors, offset, payload, payloadOffset, payloadLength);
+        PlaceholderStore.INSTANCE.upsert(
+                idHigh, idLow, version, vectors, offset, payload, payloadOffset, payloadLength);
     }
 
     @Override

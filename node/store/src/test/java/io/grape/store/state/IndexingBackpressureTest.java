@@ -86,9 +86,7 @@ class IndexingBackpressureTest {
             searches++;
             advance(1, 0);
             for (int write = 0; write < 50; write++) {
-                assertThat(gate.shouldThrottle(points, 10))
-                        .as("no bulk load")
-                        .isFalse();
+                assertThat(gate.shouldThrottle(points, 10)).as("no bulk load").isFalse();
             }
             advance(20, 1_000_000);
             assertThat(gate.shouldThrottle(points, 10)).isFalse();
@@ -130,7 +128,9 @@ class IndexingBackpressureTest {
                     .as("a single write does not wait")
                     .isFalse();
             fill(points, dimension, 2_500, 1);
-            assertThat(gate.shouldThrottle(points, 100)).as("a single write does not unblock the batch").isTrue();
+            assertThat(gate.shouldThrottle(points, 100))
+                    .as("a single write does not unblock the batch")
+                    .isTrue();
             fill(points, dimension, 2_501, 100);
             assertThat(gate.shouldThrottle(points, 100)).isFalse();
             assertThat(gate.shouldThrottle(points, 100)).isTrue();

@@ -34,7 +34,9 @@ final class StateMachineFixture implements AutoCloseable {
             }
         };
         StoreFactory stores = (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                directory.resolve("collection" + id), new VectorParams(dimension, WireConversions.metric(metric)), 1L << 30)));
+                directory.resolve("collection" + id),
+                new VectorParams(dimension, WireConversions.metric(metric)),
+                1L << 30)));
         machine = new StateMachine(stores, recorder, maxClients, 4);
     }
 

@@ -97,7 +97,8 @@ class StateMachineTest {
         apply(requests.upsert(1, outOfWindow, 0, 1, 1, false, new float[] {1, 1}));
         apply(requests.upsert(1, outOfWindow, 1, 1, 1, false, new float[] {1, 1}));
         assertThat(replies)
-                .containsExactly("1: 1 at 1", outOfWindow + ": SEQUENCE_OUT_OF_WINDOW", outOfWindow + ": 1 at " + index);
+                .containsExactly(
+                        "1: 1 at 1", outOfWindow + ": SEQUENCE_OUT_OF_WINDOW", outOfWindow + ": 1 at " + index);
     }
 
     @Test

@@ -40,7 +40,8 @@ public final class HeartbeatPublisher {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final NodeHeartbeatEncoder heartbeat = new NodeHeartbeatEncoder();
     private final NodeHeartbeatReplyEncoder reply = new NodeHeartbeatReplyEncoder();
-    private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[HEARTBEATS_OFFSET + HEARTBEAT_LENGTH * MAX_GROUPS_PER_FRAME]);
+    private final UnsafeBuffer buffer =
+            new UnsafeBuffer(new byte[HEARTBEATS_OFFSET + HEARTBEAT_LENGTH * MAX_GROUPS_PER_FRAME]);
     private int groupCount;
 
     /**
@@ -101,8 +102,10 @@ public final class HeartbeatPublisher {
         buffer.putInt(offset + NodeHeartbeatDecoder.GroupsDecoder.groupIdEncodingOffset(), batch.groupId(i), ORDER);
         buffer.putLong(offset + NodeHeartbeatDecoder.GroupsDecoder.termEncodingOffset(), batch.term(i), ORDER);
         buffer.putLong(offset + NodeHeartbeatDecoder.GroupsDecoder.indexEncodingOffset(), batch.index(i), ORDER);
-        buffer.putLong(offset + NodeHeartbeatDecoder.GroupsDecoder.indexTermEncodingOffset(), batch.indexTerm(i), ORDER);
-        buffer.putLong(offset + NodeHeartbeatDecoder.GroupsDecoder.requestIdEncodingOffset(), batch.requestId(i), ORDER);
+        buffer.putLong(
+                offset + NodeHeartbeatDecoder.GroupsDecoder.indexTermEncodingOffset(), batch.indexTerm(i), ORDER);
+        buffer.putLong(
+                offset + NodeHeartbeatDecoder.GroupsDecoder.requestIdEncodingOffset(), batch.requestId(i), ORDER);
         buffer.putLong(offset + NodeHeartbeatDecoder.GroupsDecoder.readIdEncodingOffset(), batch.readId(i), ORDER);
         buffer.putByte(offset + NodeHeartbeatDecoder.GroupsDecoder.stateEncodingOffset(), (byte) batch.state(i));
     }
@@ -110,7 +113,8 @@ public final class HeartbeatPublisher {
     @HotPath
     private void putResponse(HeartbeatBatch batch, int i) {
         int offset = RESPONSES_OFFSET + RESPONSE_LENGTH * groupCount++;
-        buffer.putInt(offset + NodeHeartbeatReplyDecoder.GroupsDecoder.groupIdEncodingOffset(), batch.groupId(i), ORDER);
+        buffer.putInt(
+                offset + NodeHeartbeatReplyDecoder.GroupsDecoder.groupIdEncodingOffset(), batch.groupId(i), ORDER);
         buffer.putLong(offset + NodeHeartbeatReplyDecoder.GroupsDecoder.termEncodingOffset(), batch.term(i), ORDER);
         buffer.putLong(
                 offset + NodeHeartbeatReplyDecoder.GroupsDecoder.requestIdEncodingOffset(), batch.requestId(i), ORDER);

@@ -6,12 +6,12 @@ import static io.grape.raft.journal.record.RecordDescriptor.BATCH_TRAILER_LENGTH
 import static io.grape.raft.journal.record.RecordDescriptor.COVERAGE_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.COVERS_CHECKSUMS;
 import static io.grape.raft.journal.record.RecordDescriptor.CRC_OFFSET;
-import static io.grape.raft.journal.record.RecordDescriptor.SYNCED_POSITION_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_CRC_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_LENGTH_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.HEADER_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.OPEN_ID_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.RECORD_TYPE_OFFSET;
+import static io.grape.raft.journal.record.RecordDescriptor.SYNCED_POSITION_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 

@@ -6,12 +6,12 @@ import static io.grape.raft.journal.record.RecordDescriptor.BATCH_TRAILER_LENGTH
 import static io.grape.raft.journal.record.RecordDescriptor.COVERAGE_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.COVERS_BYTES;
 import static io.grape.raft.journal.record.RecordDescriptor.COVERS_CHECKSUMS;
-import static io.grape.raft.journal.record.RecordDescriptor.SYNCED_POSITION_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_CRC_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_LENGTH_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.FRAME_OVERHEAD;
 import static io.grape.raft.journal.record.RecordDescriptor.HEADER_LENGTH;
 import static io.grape.raft.journal.record.RecordDescriptor.RECORD_TYPE_OFFSET;
+import static io.grape.raft.journal.record.RecordDescriptor.SYNCED_POSITION_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 
 import io.grape.platform.SaltedCrc;

@@ -49,7 +49,9 @@ final class SegmentAllocator {
             throw new FaultException(
                     Severity.RETRY,
                     ErrorCode.STORAGE_FULL,
-                    "a journal segment in " + settings.directory() + " needs " + settings.segmentBytes() + " bytes plus a reserve of " + settings.minFreeBytes() + " (" + requiredBytes + " in total), but only " + usableBytes + " are available: free some space",
+                    "a journal segment in " + settings.directory() + " needs " + settings.segmentBytes()
+                            + " bytes plus a reserve of " + settings.minFreeBytes() + " (" + requiredBytes
+                            + " in total), but only " + usableBytes + " are available: free some space",
                     null);
         }
         Path path =

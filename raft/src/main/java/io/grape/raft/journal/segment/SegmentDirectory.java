@@ -177,7 +177,9 @@ public final class SegmentDirectory {
         } else if (header.segmentLength() != settings.segmentBytes()) {
             problem = new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "journal.segmentBytes is " + settings.segmentBytes() + ", but the journal in " + settings.directory() + " was created with " + header.segmentLength() + ": set it to that value");
+                    "journal.segmentBytes is " + settings.segmentBytes() + ", but the journal in "
+                            + settings.directory() + " was created with " + header.segmentLength()
+                            + ": set it to that value");
         }
         if (problem != null) {
             file.close();

@@ -3,8 +3,8 @@ package io.grape.raft.core.liveness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.FrameValidator;
-import io.grape.codecs.sbe.HeartbeatState;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.HeartbeatState;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.NodeHeartbeatDecoder;
 import io.grape.codecs.sbe.NodeHeartbeatReplyDecoder;
@@ -40,8 +40,8 @@ class HeartbeatFramesTest {
 
     private static String describe(HeartbeatAdapter heartbeat) {
         String position = heartbeat.isResponse() ? "" : heartbeat.index() + "@" + heartbeat.indexTerm() + " ";
-        return heartbeat.groupId() + " term " + heartbeat.term() + " " + position + heartbeat.requestId() + "/" + heartbeat.readId() + " "
-                + heartbeat.state();
+        return heartbeat.groupId() + " term " + heartbeat.term() + " " + position + heartbeat.requestId() + "/"
+                + heartbeat.readId() + " " + heartbeat.state();
     }
 
     private List<String> read(byte[] bytes) {
@@ -80,7 +80,8 @@ class HeartbeatFramesTest {
         HeartbeatBatch batch = batch(2 * 1024);
         int frames = publisher.sendHeartbeats(batch, 1, false, sink);
         assertThat(frames)
-                .isEqualTo((1024 + HeartbeatPublisher.MAX_GROUPS_PER_FRAME - 1) / HeartbeatPublisher.MAX_GROUPS_PER_FRAME);
+                .isEqualTo(
+                        (1024 + HeartbeatPublisher.MAX_GROUPS_PER_FRAME - 1) / HeartbeatPublisher.MAX_GROUPS_PER_FRAME);
         List<String> all = new ArrayList<>();
         for (Frame frame : sent) {
             assertThat(frame.bytes().length).isLessThan(16 * 1024);
@@ -109,9 +110,9 @@ class HeartbeatFramesTest {
         publisher.sendResponses(batch(0), 1, true, sink);
         assertThat(sent)
                 .hasSize(4)
-                .allSatisfy(
-                        frame -> assertThat(FrameValidator.validate(new UnsafeBuffer(frame.bytes()), 0, frame.bytes().length))
-                                .isEqualTo(ErrorCode.OK));
+                .allSatisfy(frame -> assertThat(
+                                FrameValidator.validate(new UnsafeBuffer(frame.bytes()), 0, frame.bytes().length))
+                        .isEqualTo(ErrorCode.OK));
     }
 
     @Test
@@ -130,13 +131,18 @@ class HeartbeatFramesTest {
         newer.putShort(groupsOffset, (short) (elementLength + 5), ORDER);
         newer.putShort(groupsOffset + 2, (short) 2, ORDER);
         for (int i = 0; i < 2; i++) {
-            newer.putBytes(groupsOffset + 4 + i * (elementLength + 5), source, HEADER_LENGTH + blockLength + 4 + i * elementLength, elementLength);
+            newer.putBytes(
+                    groupsOffset + 4 + i * (elementLength + 5),
+                    source,
+                    HEADER_LENGTH + blockLength + 4 + i * elementLength,
+                    elementLength);
         }
         newer.putByte(groupsOffset + 4 + NodeHeartbeatDecoder.GroupsDecoder.stateEncodingOffset(), (byte) 9);
         byte[] bytes = newer.byteArray();
         assertThat(FrameValidator.validate(newer, 0, bytes.length)).isEqualTo(ErrorCode.OK);
         assertThat(read(bytes))
-                .containsExactly("1001 term 6 11@5 101/201 " + HeartbeatState.AWAKE.value(), "1003 term 8 13@7 103/203 0");
+                .containsExactly(
+                        "1001 term 6 11@5 101/201 " + HeartbeatState.AWAKE.value(), "1003 term 8 13@7 103/203 0");
     }
 
     /** Valid frames must be decoded completely, and invalid frames must never be read past their length. */
@@ -162,7 +168,8 @@ class HeartbeatFramesTest {
                 describe(adapter);
                 groupsRead++;
             }
-            boolean isFrame = length >= HEADER_LENGTH && HeartbeatAdapter.supportsTemplate(buffer.getShort(2, ORDER) & 0xFFFF);
+            boolean isFrame =
+                    length >= HEADER_LENGTH && HeartbeatAdapter.supportsTemplate(buffer.getShort(2, ORDER) & 0xFFFF);
             if (valid && isFrame && buffer.getInt(HEADER_LENGTH, ORDER) >= 0) {
                 accepted++;
                 int blockLength = buffer.getShort(0, ORDER) & 0xFFFF;

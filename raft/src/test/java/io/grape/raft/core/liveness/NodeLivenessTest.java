@@ -10,7 +10,9 @@ class NodeLivenessTest {
     @Test
     void lossIsReportedOnceAndOnlyAfterContact() {
         int peer = liveness.getOrAddSlot(7);
-        assertThat(liveness.pollLost(peer, 1_000_000)).as("no frame received yet").isFalse();
+        assertThat(liveness.pollLost(peer, 1_000_000))
+                .as("no frame received yet")
+                .isFalse();
         liveness.onFrameReceived(7, 1, 0, true, 50);
         assertThat(liveness.pollLost(peer, 150)).isFalse();
         assertThat(liveness.pollLost(peer, 151)).isTrue();
@@ -21,7 +23,9 @@ class NodeLivenessTest {
 
     @Test
     void newerIncarnationSignalsRestartAndOlderIsIgnored() {
-        assertThat(liveness.onFrameReceived(7, 5, 0, true, 0)).as("first contact").isFalse();
+        assertThat(liveness.onFrameReceived(7, 5, 0, true, 0))
+                .as("first contact")
+                .isFalse();
         assertThat(liveness.onFrameReceived(7, 5, 0, true, 10)).isFalse();
         assertThat(liveness.onFrameReceived(7, 6, 0, true, 20)).isTrue();
         assertThat(liveness.onFrameReceived(7, 6, 0, true, 30)).isFalse();

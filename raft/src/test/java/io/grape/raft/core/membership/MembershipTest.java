@@ -26,7 +26,9 @@ class MembershipTest {
         assertThat(joint).hasToString("voters=[2, 4] outgoing=[1, 2, 3] learners=[1]");
         assertThat(joint.isJoint()).isTrue();
         assertThat(joint.memberCount()).isEqualTo(4);
-        assertThat(joint.isVoter(1)).as("a demoted voter votes until the change completes").isTrue();
+        assertThat(joint.isVoter(1))
+                .as("a demoted voter votes until the change completes")
+                .isTrue();
         assertThat(joint.isIncoming(1)).isFalse();
         assertThat(joint.leaveJoint()).isEqualTo(Membership.of(List.of(2, 4), List.of(1)));
         assertThat(joint.leaveJoint()).isNotEqualTo(joint);

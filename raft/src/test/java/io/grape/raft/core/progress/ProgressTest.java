@@ -25,7 +25,9 @@ class ProgressTest {
         Progress progress = newProgress(9);
         long id = progress.sentEntries(12, 30, 5);
         assertThat(progress.probeOutstanding()).isTrue();
-        assertThat(progress.next()).as("a probe does not advance the next index").isEqualTo(10);
+        assertThat(progress.next())
+                .as("a probe does not advance the next index")
+                .isEqualTo(10);
         assertThat(progress.onAccepted(id, 12)).isTrue();
         assertThat(progress.state()).isEqualTo(ProgressState.REPLICATE);
         assertThat(progress.next()).isEqualTo(13);
@@ -59,7 +61,9 @@ class ProgressTest {
     @Test
     void windowLimitsAppendsAndBytes() {
         InflightWindow window = new InflightWindow(3, 100);
-        assertThat(window.hasCapacityFor(500)).as("an empty window accepts any append").isTrue();
+        assertThat(window.hasCapacityFor(500))
+                .as("an empty window accepts any append")
+                .isTrue();
         window.add(5, 60, 1);
         assertThat(window.hasCapacityFor(41)).isFalse();
         assertThat(window.hasCapacityFor(40)).isTrue();

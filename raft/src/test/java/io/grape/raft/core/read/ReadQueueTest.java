@@ -54,7 +54,9 @@ class ReadQueueTest {
         assertThat(queue.ready(1)).isTrue();
         assertThat(queue.index()).isEqualTo(7);
         queue.remove();
-        assertThat(queue.ready(1)).as("the other reads arrived after the round started").isFalse();
+        assertThat(queue.ready(1))
+                .as("the other reads arrived after the round started")
+                .isFalse();
         assertThat(queue.ready(2)).isTrue();
     }
 }

@@ -17,4 +17,12 @@ package io.grape.shards.migration.group;
  * @param crc CRC32C of the encoded rows
  */
 public record ChunkHeader(
-        long migrationId, int shard, long fromIndex, long toIndex, long attempt, int sequence, int rows, boolean isLast, int crc) {}
+        long migrationId,
+        int shard,
+        long fromIndex,
+        long toIndex,
+        long attempt,
+        int sequence,
+        int rows,
+        boolean isLast,
+        int crc) {}

@@ -20,7 +20,8 @@ import org.agrona.DirectBuffer;
  * <p>Confined to the apply thread.
  */
 final class DestinationShard {
-    private static final List<Verification> VERIFICATION_BY_CODE = List.of(Verification.PENDING, Verification.EQUAL, Verification.DIFFERENT);
+    private static final List<Verification> VERIFICATION_BY_CODE =
+            List.of(Verification.PENDING, Verification.EQUAL, Verification.DIFFERENT);
 
     private ShardOwnershipState ownership;
     private int rounds;
@@ -62,7 +63,8 @@ final class DestinationShard {
         }
         boolean isNewAttempt = chunk.attempt() > attempt;
         int expectedSequence = isNewAttempt ? 0 : nextSequence;
-        if (!guards.mayStage(ownership.stagedIndex(), chunk.fromIndex()) || !guards.mayStage(expectedSequence, chunk.sequence())) {
+        if (!guards.mayStage(ownership.stagedIndex(), chunk.fromIndex())
+                || !guards.mayStage(expectedSequence, chunk.sequence())) {
             boolean isStale = chunk.fromIndex() < ownership.stagedIndex() || chunk.sequence() < expectedSequence;
             return isStale ? ChunkResult.STALE : ChunkResult.GAP;
         }
@@ -131,9 +133,12 @@ final class DestinationShard {
         return !ownership.takeOwnership(migrationId, migrationCommitted, guards).equals(ownership);
     }
 
-    void takeOwnership(long migrationId, boolean migrationCommitted, ContentDigest publishedDigest, MigrationGuards guards) {
+    void takeOwnership(
+            long migrationId, boolean migrationCommitted, ContentDigest publishedDigest, MigrationGuards guards) {
         ownership = ownership.takeOwnership(migrationId, migrationCommitted, guards);
-        verification = verification == Verification.EQUAL && publishedDigest.equals(digest) ? Verification.EQUAL : Verification.DIFFERENT;
+        verification = verification == Verification.EQUAL && publishedDigest.equals(digest)
+                ? Verification.EQUAL
+                : Verification.DIFFERENT;
     }
 
     boolean open(long migrationId, boolean sourceReleased, MigrationGuards guards) {

@@ -103,7 +103,10 @@ public final class GroupShards {
 
     /** Returns whether two shards have no migration state and equal {@link #views}, without creating the views. */
     public boolean haveSameIdleState(int shard, int otherShard) {
-        return owned[shard] == owned[otherShard] && closedThrough[shard] == closedThrough[otherShard] && isIdle(shard) && isIdle(otherShard);
+        return owned[shard] == owned[otherShard]
+                && closedThrough[shard] == closedThrough[otherShard]
+                && isIdle(shard)
+                && isIdle(otherShard);
     }
 
     private boolean isIdle(int shard) {
@@ -215,16 +218,19 @@ public final class GroupShards {
         DestinationShard destination = destinations.get(shard);
         return destination == null
                 ? new ChunkCursor(0, 0, 0)
-                : new ChunkCursor(destination.ownership().stagedIndex(), destination.attempt(), destination.nextSequence());
+                : new ChunkCursor(
+                        destination.ownership().stagedIndex(), destination.attempt(), destination.nextSequence());
     }
 
     /** Step 6: the destination compares its staged index, row count and digest with the sealed source. */
-    public DestinationView.Verification verify(int shard, long migrationId, long sealedIndex, ContentDigest sealedDigest) {
+    public DestinationView.Verification verify(
+            int shard, long migrationId, long sealedIndex, ContentDigest sealedDigest) {
         DestinationShard destination = destinations.get(shard);
         if (destination == null || destination.ownership().staging() != migrationId) {
             return DestinationView.Verification.PENDING;
         }
-        return destination.verify(migrationId, sealedIndex, sealedDigest, () -> staging.digest(shard, migrationId), guards);
+        return destination.verify(
+                migrationId, sealedIndex, sealedDigest, () -> staging.digest(shard, migrationId), guards);
     }
 
     /**
@@ -253,7 +259,8 @@ public final class GroupShards {
         Map<Integer, ContentDigest> published = acquired.isEmpty() ? Map.of() : staging.drainPublishedDigests();
         acquired.forEach((shard, migrationId) -> {
             DestinationShard destination = Objects.requireNonNull(destinations.get(shard));
-            ContentDigest digest = Objects.requireNonNull(published.get(shard), "no digest for published shard " + shard);
+            ContentDigest digest =
+                    Objects.requireNonNull(published.get(shard), "no digest for published shard " + shard);
             destination.takeOwnership(migrationId, migrationCommitted, digest, guards);
             updateOwnership(shard, destination.ownership());
         });
@@ -313,7 +320,8 @@ public final class GroupShards {
         }
         return destination != null
                 ? destination.ownership()
-                : new ShardOwnershipState(owned[shard], 0, 0, ShardOwnershipState.NOT_SEALED, 0, 0, closedThrough[shard]);
+                : new ShardOwnershipState(
+                        owned[shard], 0, 0, ShardOwnershipState.NOT_SEALED, 0, 0, closedThrough[shard]);
     }
 
     private boolean clearMigration(int shard, ShardOwnershipState state) {
@@ -386,7 +394,8 @@ public final class GroupShards {
         in.requireVersion(VERSION, "shards");
         int count = in.getInt();
         if (count != owned.length) {
-            throw new IllegalArgumentException("saved state has " + count + " shards, but the cluster has " + owned.length);
+            throw new IllegalArgumentException(
+                    "saved state has " + count + " shards, but the cluster has " + owned.length);
         }
         int[] newOwners = new int[count];
         for (int shard = 0; shard < count; shard++) {

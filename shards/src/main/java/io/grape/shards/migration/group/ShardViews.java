@@ -41,7 +41,8 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
 
     private static final int VERSION = 1;
     private static final int VERIFICATION_OFFSET = 152;
-    private static final List<Verification> VERIFICATION_BY_CODE = List.of(Verification.PENDING, Verification.EQUAL, Verification.DIFFERENT);
+    private static final List<Verification> VERIFICATION_BY_CODE =
+            List.of(Verification.PENDING, Verification.EQUAL, Verification.DIFFERENT);
 
     /** Serializes the views deterministically. */
     public byte[] encode() {
@@ -80,7 +81,10 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
         SourceView source = new SourceView(
                 ShardOwnershipState.decode(in), in.getInt() != 0, ContentDigest.decode(in), in.getInt() != 0);
         DestinationView destination = new DestinationView(
-                ShardOwnershipState.decode(in), in.getInt(), in.getLong(), VERIFICATION_BY_CODE.get(in.getIntBelow(VERIFICATION_BY_CODE.size())));
+                ShardOwnershipState.decode(in),
+                in.getInt(),
+                in.getLong(),
+                VERIFICATION_BY_CODE.get(in.getIntBelow(VERIFICATION_BY_CODE.size())));
         return new ShardViews(source, destination, new ChunkCursor(in.getLong(), in.getLong(), in.getInt()));
     }
 }

@@ -46,12 +46,15 @@ class MigrationDataLossTest {
     @Test
     void emptyChunkDoesNotEndRound() {
         begin();
-        assertThat(destination.importChunk(chunk(0, 10, 1, 0, false), NO_ROWS, 0, 0)).isEqualTo(ChunkResult.ACCEPTED);
+        assertThat(destination.importChunk(chunk(0, 10, 1, 0, false), NO_ROWS, 0, 0))
+                .isEqualTo(ChunkResult.ACCEPTED);
         assertThat(destination.destination(SHARD).ownership().stagedIndex()).isZero();
         assertThat(nextStep()).isEqualTo(MigrationStep.COPY);
-        assertThat(destination.verify(SHARD, 1, 10, ContentDigest.EMPTY)).isEqualTo(DestinationView.Verification.PENDING);
+        assertThat(destination.verify(SHARD, 1, 10, ContentDigest.EMPTY))
+                .isEqualTo(DestinationView.Verification.PENDING);
 
-        assertThat(destination.importChunk(chunk(0, 10, 1, 1, true), NO_ROWS, 0, 0)).isEqualTo(ChunkResult.ROUND_COMPLETE);
+        assertThat(destination.importChunk(chunk(0, 10, 1, 1, true), NO_ROWS, 0, 0))
+                .isEqualTo(ChunkResult.ROUND_COMPLETE);
         assertThat(destination.destination(SHARD).ownership().stagedIndex()).isEqualTo(10);
     }
 
@@ -90,7 +93,8 @@ class MigrationDataLossTest {
         begin();
         destination.importChunk(chunk(0, 10, 1, 0, true), NO_ROWS, 0, 0);
         source.seal(SHARD, 1, 10, new ContentDigest(1, 7, 7));
-        assertThat(destination.verify(SHARD, 1, 10, source.source(SHARD).sealedDigest())).isEqualTo(DestinationView.Verification.DIFFERENT);
+        assertThat(destination.verify(SHARD, 1, 10, source.source(SHARD).sealedDigest()))
+                .isEqualTo(DestinationView.Verification.DIFFERENT);
         assertThat(nextStep()).isEqualTo(MigrationStep.ABORT);
         assertThat(migrations.abort(SHARD, 1)).isTrue();
         assertThat(nextStep()).isEqualTo(MigrationStep.CLEAN_SOURCE);
@@ -130,7 +134,9 @@ class MigrationDataLossTest {
     void neitherGroupAcceptsWritesDuringCutover() {
         begin();
         destination.importChunk(chunk(0, 10, 1, 0, true), NO_ROWS, 0, 0);
-        assertThat(destination.access(SHARD)).as("staging a copy does not grant ownership").isEqualTo(ShardAccess.NOT_OWNED);
+        assertThat(destination.access(SHARD))
+                .as("staging a copy does not grant ownership")
+                .isEqualTo(ShardAccess.NOT_OWNED);
         source.seal(SHARD, 1, 10, ContentDigest.EMPTY);
         assertThat(source.access(SHARD)).isEqualTo(ShardAccess.SEALED);
         assertThat(source.onTimeout(SHARD, 1)).isFalse();
@@ -151,7 +157,8 @@ class MigrationDataLossTest {
     void corruptChunkIsRejectedAndRetrySucceeds() {
         begin();
         UnsafeBuffer rows = new UnsafeBuffer(new byte[] {1, 2, 3});
-        assertThat(destination.importChunk(chunk(0, 10, 1, 0, true), rows, 0, 3)).isEqualTo(ChunkResult.CORRUPT);
+        assertThat(destination.importChunk(chunk(0, 10, 1, 0, true), rows, 0, 3))
+                .isEqualTo(ChunkResult.CORRUPT);
         assertThat(destination.cursor(SHARD)).isEqualTo(new ChunkCursor(0, 0, 0));
         ChunkHeader validHeader = new ChunkHeader(1, SHARD, 0, 10, 1, 0, 1, true, DestinationShard.crc(rows, 0, 3));
         assertThat(destination.importChunk(validHeader, rows, 0, 3)).isEqualTo(ChunkResult.ROUND_COMPLETE);

@@ -23,8 +23,12 @@ class MigrationGuardsTest {
             MigrationSimulation simulation = new MigrationSimulation(seed, MigrationGuards.ALL, true);
             assertThat(run(simulation)).as("seed %d", seed).isEmpty();
             simulation.complete();
-            assertThat(simulation.findViolation()).as("seed %d, after completion", seed).isEmpty();
-            assertThat(simulation.findLeftovers()).as("seed %d, after completion", seed).isEmpty();
+            assertThat(simulation.findViolation())
+                    .as("seed %d, after completion", seed)
+                    .isEmpty();
+            assertThat(simulation.findLeftovers())
+                    .as("seed %d, after completion", seed)
+                    .isEmpty();
             commits += simulation.commits();
             aborts += simulation.aborts();
         }

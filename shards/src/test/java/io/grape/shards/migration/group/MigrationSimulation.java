@@ -6,8 +6,8 @@ import io.grape.shards.migration.DestinationView;
 import io.grape.shards.migration.MigrationCoordinator;
 import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.MigrationLimits;
-import io.grape.shards.migration.MigrationStep;
 import io.grape.shards.migration.MigrationRecord.State;
+import io.grape.shards.migration.MigrationStep;
 import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.migration.SourceView;
 import java.util.ArrayList;
@@ -53,7 +53,8 @@ final class MigrationSimulation {
     MigrationSimulation(long seed, MigrationGuards guards, boolean verifyDigests) {
         this.random = new SplittableRandom(seed);
         this.guards = guards;
-        this.stores = new InMemoryShardStore[] {new InMemoryShardStore(verifyDigests), new InMemoryShardStore(verifyDigests)};
+        this.stores =
+                new InMemoryShardStore[] {new InMemoryShardStore(verifyDigests), new InMemoryShardStore(verifyDigests)};
         for (int i = 0; i < 2; i++) {
             groups[i] = new GroupShards(1, 3, stores[i], guards);
         }
@@ -163,7 +164,8 @@ final class MigrationSimulation {
     }
 
     private MigrationStep sendNextCommand(Observation view, boolean abortRequested) {
-        MigrationStep step = MigrationCoordinator.next(view.entry(), view.source(), view.destination(), LIMITS, abortRequested);
+        MigrationStep step =
+                MigrationCoordinator.next(view.entry(), view.source(), view.destination(), LIMITS, abortRequested);
         long id = view.entry().migration().migrationId();
         int from = view.entry().migration().source();
         int to = view.entry().migration().destination();
@@ -279,8 +281,8 @@ final class MigrationSimulation {
             }
             byte[] rows = chunk.bytes();
             int crc = DestinationShard.crc(new UnsafeBuffer(rows), 0, rows.length);
-            ChunkHeader header =
-                    new ChunkHeader(migrationId, SHARD, fromIndex, toIndex, attempt, sequence++, chunk.count(), isLast, crc);
+            ChunkHeader header = new ChunkHeader(
+                    migrationId, SHARD, fromIndex, toIndex, attempt, sequence++, chunk.count(), isLast, crc);
             messages.add(() -> groups[to].importChunk(header, new UnsafeBuffer(rows), 0, rows.length));
             return !isLast;
         }

@@ -46,7 +46,8 @@ public final class BinaryDotProduct {
 
     /** Accumulates one SIMD block of every code, keeping the query planes in registers. */
     @HotPath
-    private static void accumulateBlock(long planes, int planeBytes, int offset, long[] addresses, int count, long[] products) {
+    private static void accumulateBlock(
+            long planes, int planeBytes, int offset, long[] addresses, int count, long[] products) {
         LongVector ones = load(planes + offset);
         LongVector twos = load(planes + offset + planeBytes);
         LongVector minusFours = load(planes + offset + 2L * planeBytes);

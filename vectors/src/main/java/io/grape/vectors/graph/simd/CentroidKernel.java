@@ -35,8 +35,10 @@ public final class CentroidKernel {
                 int offset = i * centroidCount + first;
                 a = FloatVector.fromArray(FLOATS, coordinates, offset).fma(component, a);
                 b = FloatVector.fromArray(FLOATS, coordinates, offset + LANES).fma(component, b);
-                c = FloatVector.fromArray(FLOATS, coordinates, offset + 2 * LANES).fma(component, c);
-                d = FloatVector.fromArray(FLOATS, coordinates, offset + 3 * LANES).fma(component, d);
+                c = FloatVector.fromArray(FLOATS, coordinates, offset + 2 * LANES)
+                        .fma(component, c);
+                d = FloatVector.fromArray(FLOATS, coordinates, offset + 3 * LANES)
+                        .fma(component, d);
             }
             a.intoArray(scores, first);
             b.intoArray(scores, first + LANES);

@@ -54,7 +54,8 @@ public final class LowerBoundFilter {
                         .add(shift);
                 FloatVector bound = FloatVector.fromArray(FLOATS, offsets, first + i)
                         .sub(FloatVector.fromArray(FLOATS, factors, first + i).mul(product));
-                rejectedMask |= (int) bound.compare(VectorOperators.GT, threshold).toLong() << i;
+                rejectedMask |=
+                        (int) bound.compare(VectorOperators.GT, threshold).toLong() << i;
             }
             for (int acceptedMask = ~rejectedMask; acceptedMask != 0; acceptedMask &= acceptedMask - 1) {
                 selected[selectedCount++] = first + Integer.numberOfTrailingZeros(acceptedMask);

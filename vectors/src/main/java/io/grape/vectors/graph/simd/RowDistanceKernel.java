@@ -44,7 +44,8 @@ public final class RowDistanceKernel {
     public static float squaredWithScales(long a, float aScale, long b, float bScale, int bytes) {
         FloatVector sum = FloatVector.zero(SPECIES);
         for (int offset = 0; offset < bytes; offset += SIMD_BYTES) {
-            FloatVector difference = load(a, offset).mul(aScale).sub(load(b, offset).mul(bScale));
+            FloatVector difference =
+                    load(a, offset).mul(aScale).sub(load(b, offset).mul(bScale));
             sum = difference.fma(difference, sum);
         }
         return LaneSum.of(sum);

@@ -25,7 +25,8 @@ public final class Await {
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNs > 0) {
                 throw new GrapeException(
-                        ErrorCode.TIMED_OUT, "timed out after " + timeout.toMillis() + " ms waiting for: " + description);
+                        ErrorCode.TIMED_OUT,
+                        "timed out after " + timeout.toMillis() + " ms waiting for: " + description);
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new GrapeException(ErrorCode.TIMED_OUT, "interrupted while waiting for: " + description);

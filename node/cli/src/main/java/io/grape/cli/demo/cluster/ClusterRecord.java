@@ -112,7 +112,8 @@ public record ClusterRecord(List<Member> members) {
             }
         }
         if (members.isEmpty()) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, file + " lists no nodes; delete the file and try again");
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION, file + " lists no nodes; delete the file and try again");
         }
         return Optional.of(new ClusterRecord(members));
     }

@@ -21,7 +21,8 @@ public record ClusterSpec(int nodes, Path directory, List<String> program, Strin
     public ClusterSpec {
         if (nodes < 1 || nodes > MAX_NODES) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "the number of nodes must be 1 to " + MAX_NODES + ", got " + nodes);
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "the number of nodes must be 1 to " + MAX_NODES + ", got " + nodes);
         }
         program = List.copyOf(program);
     }

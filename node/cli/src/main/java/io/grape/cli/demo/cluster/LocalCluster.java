@@ -65,11 +65,11 @@ public final class LocalCluster implements AutoCloseable {
     private NodeProcess prepare(int nodeId) throws IOException {
         Path directory = Files.createDirectories(spec.directory().resolve("node-" + nodeId));
         List<String> command = new ArrayList<>(hosts.command(nodeId, spec.program()));
-        command.addAll(List.of(
-                "serve", "--config", NodeProcess.configFile(directory).toString()));
+        command.addAll(
+                List.of("serve", "--config", NodeProcess.configFile(directory).toString()));
         if (!detachable) {
-            command.addAll(
-                    List.of("--parent-pid", Long.toString(ProcessHandle.current().pid())));
+            command.addAll(List.of(
+                    "--parent-pid", Long.toString(ProcessHandle.current().pid())));
         }
         NodeProcess process = new NodeProcess(nodeId, directory, command);
         Files.writeString(NodeProcess.configFile(directory), configuration(nodeId, process.dataDirectory()));
@@ -202,7 +202,8 @@ public final class LocalCluster implements AutoCloseable {
             if (!isRunning(nodeId)) {
                 throw new GrapeException(
                         ErrorCode.IO_FAILURE,
-                        "node " + nodeId + " exited unexpectedly; last lines of " + log(nodeId) + ":\n" + node(nodeId).logTail());
+                        "node " + nodeId + " exited unexpectedly; last lines of " + log(nodeId) + ":\n"
+                                + node(nodeId).logTail());
             }
         }
     }

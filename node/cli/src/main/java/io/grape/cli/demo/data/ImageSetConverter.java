@@ -36,7 +36,8 @@ public final class ImageSetConverter {
         int count = readHeader(images, pixels, IMAGES_MAGIC, 3);
         long pixelsPerImage = (long) pixels.getInt(Integer.BYTES * 2) * pixels.getInt(Integer.BYTES * 3);
         if (pixelsPerImage > VectorFile.MAX_DIMENSION) {
-            throw malformed(images, "images have " + pixelsPerImage + " pixels; the maximum is " + VectorFile.MAX_DIMENSION);
+            throw malformed(
+                    images, "images have " + pixelsPerImage + " pixels; the maximum is " + VectorFile.MAX_DIMENSION);
         }
         int dimension = (int) pixelsPerImage;
         if (readHeader(labels, digits, LABELS_MAGIC, 1) != count

@@ -145,7 +145,8 @@ public final class VectorFile implements AutoCloseable {
             if (version > FORMAT_VERSION) {
                 throw new GrapeException(
                         ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                        path + ": unsupported format version " + version + "; the latest supported version is " + FORMAT_VERSION);
+                        path + ": unsupported format version " + version + "; the latest supported version is "
+                                + FORMAT_VERSION);
             }
             require("formatVersion", FORMAT_VERSION, version);
             long crcOffset = file.byteSize() - CRC_LENGTH;

@@ -38,8 +38,7 @@ public final class VectorFileWriter implements AutoCloseable {
     private double squaredErrors;
 
     /** Size of a finished file, and the maximum and root-mean-square encoding error per vector element. */
-    public record Summary(
-            int count, int dimension, long fileLengthBytes, double maxError, double rmsError) {}
+    public record Summary(int count, int dimension, long fileLengthBytes, double maxError, double rmsError) {}
 
     private VectorFileWriter(
             Path target, FileChannel channel, VectorEncoding encoding, byte[] labels, int count, int dimension) {
@@ -61,7 +60,8 @@ public final class VectorFileWriter implements AutoCloseable {
     public static VectorFileWriter create(Path target, VectorEncoding encoding, List<String> labels, int dimension)
             throws IOException {
         if (labels.isEmpty() || dimension < 1 || dimension > VectorFile.MAX_DIMENSION) {
-            throw new IllegalArgumentException("expected at least one label and a dimension of 1 to " + VectorFile.MAX_DIMENSION + ", got " + labels.size() + " labels and dimension " + dimension);
+            throw new IllegalArgumentException("expected at least one label and a dimension of 1 to "
+                    + VectorFile.MAX_DIMENSION + ", got " + labels.size() + " labels and dimension " + dimension);
         }
         byte[] labelBytes = encode(labels);
         FileChannel channel = FileChannel.open(
@@ -77,7 +77,8 @@ public final class VectorFileWriter implements AutoCloseable {
     /** Appends the next row, in the order of the labels. */
     public void add(float[] row) throws IOException {
         if (rowsWritten == count || row.length != decodedRow.length) {
-            throw new IllegalArgumentException("cannot add row " + rowsWritten + " with " + row.length + " dimensions; expected " + count + " rows of dimension " + decodedRow.length);
+            throw new IllegalArgumentException("cannot add row " + rowsWritten + " with " + row.length
+                    + " dimensions; expected " + count + " rows of dimension " + decodedRow.length);
         }
         int rowLength = encoding.rowLengthBytes(row.length);
         if (buffer.remaining() < rowLength) {

@@ -161,7 +161,8 @@ public final class WordSetConverter {
             expect(JsonToken.START_ARRAY);
             for (int i = 0; i < dimension + 2; i++) {
                 if (tokens.nextToken() == JsonToken.END_ARRAY) {
-                    throw malformed("entry for '" + word + "' is too short: expected " + dimension + " values, a norm and an index");
+                    throw malformed("entry for '" + word + "' is too short: expected " + dimension
+                            + " values, a norm and an index");
                 }
                 requireNumber();
                 if (i < dimension) {
@@ -206,7 +207,9 @@ public final class WordSetConverter {
         }
 
         private GrapeException unexpected(String expected) {
-            return malformed("expected " + expected + " but found " + tokens.currentToken() + " at line " + tokens.currentLocation().getLineNr() + ", column " + tokens.currentLocation().getColumnNr());
+            return malformed("expected " + expected + " but found " + tokens.currentToken() + " at line "
+                    + tokens.currentLocation().getLineNr() + ", column "
+                    + tokens.currentLocation().getColumnNr());
         }
 
         private static GrapeException malformed(String text) {

@@ -84,7 +84,8 @@ final class CsvSource implements RowSource {
     }
 
     /** Returns the zero-based index of a column, or -1 if none was requested and the default is absent. */
-    private int resolveColumn(@Nullable CsvRecord first, boolean isHeader, @Nullable String requestedName, @Nullable String defaultName) {
+    private int resolveColumn(
+            @Nullable CsvRecord first, boolean isHeader, @Nullable String requestedName, @Nullable String defaultName) {
         String name = requestedName == null ? defaultName : requestedName;
         if (name == null || first == null) {
             return -1;
@@ -104,7 +105,10 @@ final class CsvSource implements RowSource {
         }
         throw new GrapeException(
                 ErrorCode.INVALID_CONFIGURATION,
-                path + ": no column '" + requestedName + "'" + (isHeader ? "; available columns: " + first.getFields() : "; the file has no header, so use a 1-based column number"));
+                path + ": no column '" + requestedName + "'"
+                        + (isHeader
+                                ? "; available columns: " + first.getFields()
+                                : "; the file has no header, so use a 1-based column number"));
     }
 
     private @Nullable CsvRecord read() throws IOException {
@@ -173,7 +177,8 @@ final class CsvSource implements RowSource {
         } catch (NumberFormatException ex) {
             target.reject(
                     ErrorCode.MALFORMED_MESSAGE,
-                    "'" + PointIds.abbreviate(text) + "' in column " + (column + 1) + " is not a number" + (text.startsWith("[") ? "; use --vector-column if this column contains the vector" : ""));
+                    "'" + PointIds.abbreviate(text) + "' in column " + (column + 1) + " is not a number"
+                            + (text.startsWith("[") ? "; use --vector-column if this column contains the vector" : ""));
         }
     }
 

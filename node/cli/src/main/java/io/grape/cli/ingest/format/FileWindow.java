@@ -44,7 +44,8 @@ final class FileWindow implements Closeable {
      */
     ByteBuffer read(long position, int length) throws IOException {
         if (length > CAPACITY) {
-            throw new IllegalArgumentException("read of " + length + " bytes exceeds the buffer capacity of " + CAPACITY);
+            throw new IllegalArgumentException(
+                    "read of " + length + " bytes exceeds the buffer capacity of " + CAPACITY);
         }
         if (position < start || position + length > start + filled) {
             fill(position, length);
@@ -68,7 +69,8 @@ final class FileWindow implements Closeable {
         if (filled < minBytes) {
             throw new GrapeException(
                     ErrorCode.DATA_CORRUPT,
-                    path + ": unexpected end of file at byte " + (position + filled) + "; expected at least " + (position + minBytes) + " bytes");
+                    path + ": unexpected end of file at byte " + (position + filled) + "; expected at least "
+                            + (position + minBytes) + " bytes");
         }
     }
 

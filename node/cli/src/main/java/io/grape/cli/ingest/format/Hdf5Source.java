@@ -45,7 +45,8 @@ final class Hdf5Source implements RowSource {
             dataset = findDataset(options.dataset());
             int[] shape = dataset.getDimensions();
             if (shape.length != 2 || shape[0] < 0 || shape[1] < 1 || shape[1] > InputRow.MAX_DIMENSION) {
-                throw unsupported("unsupported dataset shape " + java.util.Arrays.toString(shape) + "; expected a matrix with 1 to 4096 columns");
+                throw unsupported("unsupported dataset shape " + java.util.Arrays.toString(shape)
+                        + "; expected a matrix with 1 to 4096 columns");
             }
             rows = shape[0];
             dimension = shape[1];
@@ -53,7 +54,8 @@ final class Hdf5Source implements RowSource {
             Class<?> type = dataset.getJavaType();
             if (!List.of(float.class, double.class, int.class, short.class, byte.class)
                     .contains(type)) {
-                throw unsupported("unsupported element type " + type.getSimpleName() + "; expected float, double, int, short or byte");
+                throw unsupported("unsupported element type " + type.getSimpleName()
+                        + "; expected float, double, int, short or byte");
             }
         } catch (GrapeException ex) {
             file.close();
@@ -81,7 +83,8 @@ final class Hdf5Source implements RowSource {
         }
         throw new GrapeException(
                 ErrorCode.INVALID_CONFIGURATION,
-                path + ": select a dataset with --dataset; available datasets: " + datasets.stream().map(Node::getName).toList());
+                path + ": select a dataset with --dataset; available datasets: "
+                        + datasets.stream().map(Node::getName).toList());
     }
 
     @Override
@@ -116,7 +119,8 @@ final class Hdf5Source implements RowSource {
                     target.add(component);
                 }
             }
-            default -> throw unsupported("unsupported block type " + block.getClass().getSimpleName());
+            default ->
+                throw unsupported("unsupported block type " + block.getClass().getSimpleName());
         }
         row++;
         return true;

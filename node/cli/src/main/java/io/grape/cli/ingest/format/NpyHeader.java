@@ -85,12 +85,16 @@ record NpyHeader(Type type, long rows, int dimension, long dataOffset) {
         prefix.get();
         if (major < 1 || major > 3) {
             throw new GrapeException(
-                    ErrorCode.DATA_FORMAT_UNSUPPORTED, path + ": unsupported .npy version " + major + "; supported versions are 1 to 3");
+                    ErrorCode.DATA_FORMAT_UNSUPPORTED,
+                    path + ": unsupported .npy version " + major + "; supported versions are 1 to 3");
         }
         long headerLength = major == 1 ? prefix.getShort() & 0xFFFF : prefix.getInt() & 0xFFFF_FFFFL;
         int headerOffset = PREFIX_LENGTH + (major == 1 ? Short.BYTES : Integer.BYTES);
         if (headerLength > MAX_HEADER_LENGTH || headerOffset + headerLength > file.fileLength()) {
-            throw corrupt(path, "header length " + headerLength + " exceeds the file size or the limit of " + MAX_HEADER_LENGTH + " bytes");
+            throw corrupt(
+                    path,
+                    "header length " + headerLength + " exceeds the file size or the limit of " + MAX_HEADER_LENGTH
+                            + " bytes");
         }
         byte[] header = new byte[(int) headerLength];
         file.read(headerOffset, header.length).get(header);
@@ -119,14 +123,14 @@ record NpyHeader(Type type, long rows, int dimension, long dataOffset) {
         long rows = Long.parseLong(shape.group(1));
         int dimension = Integer.parseInt(shape.group(2));
         if (dimension < 1 || dimension > InputRow.MAX_DIMENSION) {
-            throw corrupt(
-                    path, "invalid vector dimension " + dimension + "; expected 1 to " + InputRow.MAX_DIMENSION);
+            throw corrupt(path, "invalid vector dimension " + dimension + "; expected 1 to " + InputRow.MAX_DIMENSION);
         }
         long rowLength = (long) dimension * type.bytes;
         if ((fileLength - dataOffset) % rowLength != 0 || (fileLength - dataOffset) / rowLength != rows) {
             throw corrupt(
                     path,
-                    "header declares " + rows + " rows of " + rowLength + " bytes at offset " + dataOffset + ", but the file size is " + fileLength + " bytes");
+                    "header declares " + rows + " rows of " + rowLength + " bytes at offset " + dataOffset
+                            + ", but the file size is " + fileLength + " bytes");
         }
         return new NpyHeader(type, rows, dimension, dataOffset);
     }

@@ -95,10 +95,13 @@ final class ParquetSource implements RowSource {
         if (listColumn == null && elementColumns.isEmpty()) {
             throw error(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                    "no list column '" + vectorColumn + "' and no numeric columns; use --vector-column to select one of " + root.children().stream().map(SchemaNode::name).toList());
+                    "no list column '" + vectorColumn
+                            + "' and no numeric columns; use --vector-column to select one of "
+                            + root.children().stream().map(SchemaNode::name).toList());
         }
         if (listColumn != null
-                && !(listColumn.getListElement() instanceof PrimitiveNode element && NUMERIC_TYPES.contains(element.type()))) {
+                && !(listColumn.getListElement() instanceof PrimitiveNode element
+                        && NUMERIC_TYPES.contains(element.type()))) {
             throw error(
                     ErrorCode.DATA_FORMAT_UNSUPPORTED, "column '" + listColumn.name() + "' is not a list of numbers");
         }
@@ -106,7 +109,9 @@ final class ParquetSource implements RowSource {
 
     private void requireColumn(@Nullable String requestedName, @Nullable SchemaNode column) {
         if (requestedName != null && column == null) {
-            throw error(ErrorCode.INVALID_CONFIGURATION, "column '" + requestedName + "' is missing or has an unsupported type");
+            throw error(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "column '" + requestedName + "' is missing or has an unsupported type");
         }
     }
 
@@ -115,7 +120,8 @@ final class ParquetSource implements RowSource {
         try {
             if (!reader.hasNext()) {
                 if (row != rows) {
-                    throw error(ErrorCode.DATA_CORRUPT, "unexpected end of file after " + row + " of " + rows + " rows");
+                    throw error(
+                            ErrorCode.DATA_CORRUPT, "unexpected end of file after " + row + " of " + rows + " rows");
                 }
                 return false;
             }

@@ -26,7 +26,8 @@ final class PointIds {
             // The row is rejected below.
         }
         row.reject(
-                ErrorCode.MALFORMED_MESSAGE, "invalid id '" + abbreviate(id) + "': expected an unsigned 64-bit integer or a UUID");
+                ErrorCode.MALFORMED_MESSAGE,
+                "invalid id '" + abbreviate(id) + "': expected an unsigned 64-bit integer or a UUID");
     }
 
     /** Truncates text for use in an error message. */

@@ -40,7 +40,8 @@ final class VecsSource implements RowSource {
             rowCount = file.fileLength() / rowLength;
             long trailingBytes = file.fileLength() % rowLength;
             if (trailingBytes != 0) {
-                throw corrupt("file ends " + trailingBytes + " bytes into row " + rowCount + " (row size " + rowLength + " bytes); it is truncated or in a different format");
+                throw corrupt("file ends " + trailingBytes + " bytes into row " + rowCount + " (row size " + rowLength
+                        + " bytes); it is truncated or in a different format");
             }
         } catch (IOException | RuntimeException failure) {
             file.close();
@@ -54,7 +55,8 @@ final class VecsSource implements RowSource {
         }
         int rowDimension = file.read(0, Integer.BYTES).getInt();
         if (rowDimension < 1 || rowDimension > InputRow.MAX_DIMENSION) {
-            throw corrupt("invalid dimension " + rowDimension + " in the first row; expected 1 to " + InputRow.MAX_DIMENSION);
+            throw corrupt(
+                    "invalid dimension " + rowDimension + " in the first row; expected 1 to " + InputRow.MAX_DIMENSION);
         }
         return rowDimension;
     }
@@ -68,7 +70,8 @@ final class VecsSource implements RowSource {
         ByteBuffer bytes = file.read(offset, rowLength);
         int rowDimension = bytes.getInt();
         if (rowDimension != dimension) {
-            throw corrupt("row " + row + " at byte " + offset + " has dimension " + rowDimension + ", but the first row has " + dimension);
+            throw corrupt("row " + row + " at byte " + offset + " has dimension " + rowDimension
+                    + ", but the first row has " + dimension);
         }
         target.reset(row, 0, firstId);
         switch (format) {

@@ -52,7 +52,8 @@ class LocalClusterTest {
             long originalPid = cluster.pid(1);
             cluster.kill(1);
             assertThat(cluster.isRunning(1)).isFalse();
-            assertThat(ProcessHandle.of(originalPid).filter(ProcessHandle::isAlive)).isEmpty();
+            assertThat(ProcessHandle.of(originalPid).filter(ProcessHandle::isAlive))
+                    .isEmpty();
             assertThat(cluster.log(1)).content().doesNotContain("ended");
 
             cluster.start(1);
@@ -112,8 +113,7 @@ class LocalClusterTest {
                         GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.TIMED_OUT))
                 .hasMessageContaining("a miracle");
         Thread.currentThread().interrupt();
-        assertThatThrownBy(() -> Await.until("a miracle", TIMEOUT, () -> false))
-                .hasMessageContaining("interrupted");
+        assertThatThrownBy(() -> Await.until("a miracle", TIMEOUT, () -> false)).hasMessageContaining("interrupted");
         assertThat(Thread.interrupted()).isTrue();
     }
 

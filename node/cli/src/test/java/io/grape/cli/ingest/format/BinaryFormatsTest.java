@@ -57,7 +57,8 @@ class BinaryFormatsTest {
     void rejectsTruncatedOrInconsistentVecsWithPosition() throws IOException {
         byte[] valid = InputFiles.fvecs(new float[][] {{1, 2}, {3, 4}});
         Path truncated = file("cut.fvecs", java.util.Arrays.copyOf(valid, valid.length - 1));
-        assertRejected(() -> Rows.read(truncated, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "ends 11 bytes into row 1");
+        assertRejected(
+                () -> Rows.read(truncated, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "ends 11 bytes into row 1");
         Path mixed = file("mixed.ivecs", InputFiles.ivecs(1, 2, 3), InputFiles.ivecs(9, 8), new byte[4]);
         assertRejected(
                 () -> Rows.read(mixed, ReadOptions.DEFAULTS),
@@ -84,7 +85,10 @@ class BinaryFormatsTest {
                     .extracting(Rows.Row::vector)
                     .containsExactly(floats(1, 2), floats(3, 4));
         }
-        byte[] doubles = InputFiles.littleEndianBuffer(16).putDouble(0.1).putDouble(-1e300).array();
+        byte[] doubles = InputFiles.littleEndianBuffer(16)
+                .putDouble(0.1)
+                .putDouble(-1e300)
+                .array();
         assertThat(Rows.read(file("d.npy", InputFiles.npy(1, "<f8", "1, 2", doubles)), ReadOptions.DEFAULTS)
                         .getFirst()
                         .vector())
@@ -121,7 +125,8 @@ class BinaryFormatsTest {
         Path shorter = file("short.npy", InputFiles.npy(1, "<f4", "3, 2", data));
         assertRejected(() -> Rows.read(shorter, ReadOptions.DEFAULTS), ErrorCode.DATA_CORRUPT, "3 rows of 8 bytes");
         Path newerVersion = file("later.npy", InputFiles.npy(4, "<f4", "2, 2", data));
-        assertRejected(() -> Rows.read(newerVersion, ReadOptions.DEFAULTS), ErrorCode.DATA_FORMAT_UNSUPPORTED, "version 4");
+        assertRejected(
+                () -> Rows.read(newerVersion, ReadOptions.DEFAULTS), ErrorCode.DATA_FORMAT_UNSUPPORTED, "version 4");
         byte[] fortran = new String(
                         InputFiles.npy(1, "<f4", "2, 2", data), java.nio.charset.StandardCharsets.ISO_8859_1)
                 .replace("False", "True ")
