@@ -278,7 +278,7 @@ public final class SearchUnderIngestBenchmark {
                 .metadata(
                         "searches",
                         settings.searchesPerSecond() + " per second from one thread; latency from the scheduled time")
-                .metadata("beam", Integer.toString(settings.ef()))
+                .metadata("ef", Integer.toString(settings.ef()))
                 .metadata("rounds", Integer.toString(settings.rounds()))
                 .metadata("threads", "one busy-spinning searcher, one writer, one indexer");
     }

@@ -49,7 +49,7 @@ public record VectorsResult(
         List<Column> columns = new ArrayList<>();
         for (double recall : TARGET_RECALLS) {
             String prefix = recall + ": ";
-            columns.add(new Column(prefix + "beam", 0));
+            columns.add(new Column(prefix + "ef", 0));
             columns.add(Column.higherIsBetter(prefix + "queries/s", 0));
             columns.add(Column.higherIsBetter(prefix + "per CPU s", 0));
             columns.add(new Column(prefix + "vs. best baseline", 2));

@@ -31,7 +31,7 @@ class JournalCommandTest {
         assertThat(run("journal", "inspect", data.toString())).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains("segment", "group 0");
         assertThat(run("journal", "verify", data.resolve("journal").toString())).isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains("sound");
+        assertThat(out.toString()).contains("healthy");
     }
 
     @Test
@@ -43,7 +43,7 @@ class JournalCommandTest {
         }
         byte[] before = Files.readAllBytes(segment);
         assertThat(run("journal", "verify", data.toString())).isEqualTo(ExitCode.CHECK_FAILED);
-        assertThat(out.toString()).contains("DAMAGED");
+        assertThat(out.toString()).contains("CORRUPT");
         assertThat(Files.readAllBytes(segment)).isEqualTo(before);
         assertThat(run("journal", "inspect", data.toString())).isEqualTo(ExitCode.OK);
     }

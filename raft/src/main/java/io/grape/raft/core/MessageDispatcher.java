@@ -453,8 +453,8 @@ final class MessageDispatcher {
      */
     @HotPath
     private boolean isQuorumLost(long nowNs) {
-        long heardNs = state.peers.quorumValue(ProgressField.CONTACT, nowNs);
-        return nowNs - heardNs > state.config.timing().electionTimeoutNs();
+        long quorumContactNs = state.peers.quorumValue(ProgressField.CONTACT, nowNs);
+        return nowNs - quorumContactNs > state.config.timing().electionTimeoutNs();
     }
 
     /**
@@ -477,12 +477,12 @@ final class MessageDispatcher {
 
     @HotPath
     private long quorumLostNs() {
-        long heardNs = state.peers.count() == 0
+        long quorumContactNs = state.peers.count() == 0
                 ? Long.MAX_VALUE
                 : state.peers.quorumValue(ProgressField.CONTACT, Long.MAX_VALUE);
         // A leader that is the only voter never loses its quorum.
-        return heardNs == Long.MAX_VALUE
+        return quorumContactNs == Long.MAX_VALUE
                 ? Long.MAX_VALUE
-                : heardNs + state.config.timing().electionTimeoutNs() + 1;
+                : quorumContactNs + state.config.timing().electionTimeoutNs() + 1;
     }
 }

@@ -86,7 +86,7 @@ public final class JournalInspector {
         } catch (IOException unreadable) {
             file.unmap(mapping);
             file.close();
-            reports.add(report(path, FileState.DAMAGED, null, length));
+            reports.add(report(path, FileState.CORRUPT, null, length));
             reportCorruption("journal segment " + path + ": " + unreadable.getMessage());
             return;
         }
@@ -95,18 +95,18 @@ public final class JournalInspector {
         Header header = SegmentDescriptor.decode(segment.mapping());
         if (header == null) {
             boolean blank = segment.buffer().getLong(SegmentDescriptor.MAGIC_OFFSET) == 0;
-            reports.add(report(path, blank ? FileState.UNFINISHED : FileState.DAMAGED, null, length));
+            reports.add(report(path, blank ? FileState.UNFINISHED : FileState.CORRUPT, null, length));
             if (!blank) {
                 reportCorruption("journal segment " + path + " has a corrupt header at offset 0");
             }
         } else if (header.formatVersion() > SegmentDescriptor.FORMAT_VERSION) {
-            reports.add(report(path, FileState.DAMAGED, header, length));
+            reports.add(report(path, FileState.CORRUPT, header, length));
             reportCorruption("journal segment " + path + " has format version " + header.formatVersion()
                     + ", which this version of Grape does not support");
         } else if (header.sequence() == SegmentDescriptor.FREE) {
             reports.add(report(path, FileState.FREE, header, length));
         } else if (header.segmentLength() != length) {
-            reports.add(report(path, FileState.DAMAGED, header, length));
+            reports.add(report(path, FileState.CORRUPT, header, length));
             reportCorruption(
                     "journal segment " + path + " is " + length + " bytes long instead of " + header.segmentLength());
         } else {
@@ -193,7 +193,7 @@ public final class JournalInspector {
     }
 
     private void reportCorruption(String text) {
-        problems.add(new Problem(JournalReport.Severity.DAMAGE, text));
+        problems.add(new Problem(JournalReport.Severity.CORRUPTION, text));
     }
 
     private static SegmentFile report(Path path, FileState state, @Nullable Header header, long length) {

@@ -23,7 +23,7 @@ public record JournalReport(Path directory, List<SegmentFile> segments, List<Gro
         /** Unused, because its preallocation did not complete. */
         UNFINISHED,
         /** Unreadable, or its header is invalid. */
-        DAMAGED
+        CORRUPT
     }
 
     /**
@@ -79,7 +79,7 @@ public record JournalReport(Path directory, List<SegmentFile> segments, List<Gro
         /** A torn tail. It contains no acknowledged data and is truncated when the journal is opened. */
         TORN,
         /** Corruption that prevents the journal from opening. */
-        DAMAGE
+        CORRUPTION
     }
 
     /** Copies the lists. */
@@ -91,7 +91,7 @@ public record JournalReport(Path directory, List<SegmentFile> segments, List<Gro
 
     /** Returns whether the journal opens without losing anything that may have been acknowledged. */
     public boolean isHealthy() {
-        return problems.stream().noneMatch(problem -> problem.severity() == Severity.DAMAGE);
+        return problems.stream().noneMatch(problem -> problem.severity() == Severity.CORRUPTION);
     }
 
     /** Returns the report as lines for a terminal. */
@@ -127,7 +127,7 @@ public record JournalReport(Path directory, List<SegmentFile> segments, List<Gro
             text.append(String.format(
                     Locale.ROOT, "  %s: %s%n", problem.severity().name().toLowerCase(Locale.ROOT), problem.text()));
         }
-        text.append(isHealthy() ? "sound" : "DAMAGED").append(System.lineSeparator());
+        text.append(isHealthy() ? "healthy" : "CORRUPT").append(System.lineSeparator());
         return text.toString();
     }
 }

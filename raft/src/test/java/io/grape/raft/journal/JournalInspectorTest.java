@@ -77,7 +77,7 @@ class JournalInspectorTest {
         assertThat(report.toText())
                 .contains("sequence 0")
                 .contains("group 2  entries 1 to 20 (term 3)  term 3  vote 1  commit 20")
-                .contains("sound");
+                .contains("healthy");
     }
 
     @Test
@@ -88,13 +88,13 @@ class JournalInspectorTest {
         JournalReport report = inspect();
         assertThat(report.isHealthy()).isFalse();
         assertThat(report.problems()).singleElement().satisfies(problem -> {
-            assertThat(problem.severity()).isEqualTo(JournalReport.Severity.DAMAGE);
+            assertThat(problem.severity()).isEqualTo(JournalReport.Severity.CORRUPTION);
             assertThat(problem.text())
                     .contains(second.toString())
                     .contains("offset")
                     .contains("group");
         });
-        assertThat(report.toText()).contains("DAMAGED").contains("damage: journal segment");
+        assertThat(report.toText()).contains("CORRUPT").contains("corruption: journal segment");
         assertThat(report.groups()).isNotEmpty();
     }
 
@@ -123,7 +123,7 @@ class JournalInspectorTest {
         assertThat(report.isHealthy()).isFalse();
         assertThat(report.segments())
                 .extracting(JournalReport.SegmentFile::state)
-                .contains(FileState.DAMAGED, FileState.UNFINISHED, FileState.LIVE);
+                .contains(FileState.CORRUPT, FileState.UNFINISHED, FileState.LIVE);
         assertThat(report.problems())
                 .anySatisfy(problem -> assertThat(problem.text()).contains("corrupt header"));
     }

@@ -1,10 +1,10 @@
 package io.grape.raft.pipeline;
 
-/** Lets tests of other modules say who leads. */
+/** Sets the leadership in a {@link GroupStatus} from tests outside this package. */
 public final class Statuses {
     private Statuses() {}
 
-    /** Makes a node the leader of a term, ready from the first entry on; another node's number makes it a follower. */
+    /** Marks node 0 as a leader that is ready to serve, or as a follower of node 1. */
     public static void lead(GroupStatus status, boolean leads, long term) {
         status.updateLeadership(leads ? 0 : 1, term, leads, leads ? 0 : Long.MAX_VALUE);
     }

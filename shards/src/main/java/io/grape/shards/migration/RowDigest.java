@@ -25,7 +25,7 @@ public final class RowDigest {
     private long rowHigh;
     private long rowLow;
 
-    /** Begins a row. {@link #update} and {@link #add} follow. */
+    /** Starts a row. Call {@link #update} and {@link #add} next. */
     @HotPath
     public RowDigest beginRow(int collectionId, long idHigh, long idLow, long version) {
         rowHigh = HIGH_SEED;

@@ -11,7 +11,7 @@
  * it is durable before it is acknowledged, and any coordinator can resume from the state of the three groups. This
  * package does not access the network, the clock or stored rows.
  *
- * <p>{@link io.grape.shards.handoff.MigrationGuards} defines the safety conditions.
+ * <p>{@link io.grape.shards.migration.MigrationGuards} defines the safety conditions.
  */
 @NullMarked
 package io.grape.shards.migration;

@@ -120,7 +120,7 @@ public final class MappedFile implements AutoCloseable {
         return memory;
     }
 
-    /** Where the file begins in {@code AddressSpace.ALL}. */
+    /** Returns the address of the mapping within {@code AddressSpace.ALL}. */
     public long address() {
         return memory.address();
     }

@@ -162,7 +162,7 @@ final class FileIngest {
                 rows++;
                 continue;
             }
-            int lane = batch.laneOf(row.idMost(), row.idLeast());
+            int lane = batch.laneOf(row.idHigh(), row.idLow());
             byte[] payload = row.payload();
             if (!batch.fits(lane, payload == null ? 0 : payload.length)) {
                 send(rows, source, rejects);

@@ -76,7 +76,7 @@ final class IngestLanes {
     }
 
     /** Returns the lane of a point. */
-    int laneOf(int collectionId, long idMost, long idLeast) {
-        return laneByGroup[table.groupOf(table.shardOf(collectionId, idMost, idLeast))];
+    int laneOf(int collectionId, long idHigh, long idLow) {
+        return laneByGroup[table.groupOf(table.shardOf(collectionId, idHigh, idLow))];
     }
 }

@@ -35,8 +35,8 @@ final class LaneBatches {
     }
 
     /** Returns the lane of a point. */
-    int laneOf(long idMost, long idLeast) {
-        return lanes.laneOf(collection.id(), idMost, idLeast);
+    int laneOf(long idHigh, long idLow) {
+        return lanes.laneOf(collection.id(), idHigh, idLow);
     }
 
     /** Returns whether a lane has capacity for another point with the given payload size. */
@@ -61,7 +61,7 @@ final class LaneBatches {
         payloadBytes[lane] += payload == null ? 0 : payload.length;
         size++;
         if (!alreadyCommitted) {
-            points[lane].add(point.idMost(), point.idLeast(), point.vector(), payload);
+            points[lane].add(point.idHigh(), point.idLow(), point.vector(), payload);
             rows[lane].set(row);
         }
     }

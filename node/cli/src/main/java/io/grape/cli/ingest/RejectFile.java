@@ -53,9 +53,9 @@ final class RejectFile implements Closeable {
             if (row.hasId()) {
                 object.writeStringProperty(
                         "id",
-                        row.idMost() == 0
-                                ? Long.toUnsignedString(row.idLeast())
-                                : new UUID(row.idMost(), row.idLeast()).toString());
+                        row.idHigh() == 0
+                                ? Long.toUnsignedString(row.idLow())
+                                : new UUID(row.idHigh(), row.idLow()).toString());
             }
             object.writeStringProperty("code", code.name());
             object.writeStringProperty("reason", reason);

@@ -1,15 +1,13 @@
 /**
- * What clients did to points and what they were told.
+ * Records client operations and their outcomes for the linearizability checker.
  *
- * <p>An operation concerns one point. A batch is recorded as one operation for each of its points, with the same times and
- * the same version; a search as one read for each point about which it says something: the points among its hits, and,
- * when it compared every point and k is at least their number, the points that are not among them.
+ * <p>Each operation concerns one point. A batch is recorded as one operation per point, with the same timestamps and
+ * version. A search is recorded as a read of each hit. An exact search whose {@code k} covers all points is also
+ * recorded as a read of each point that it did not return.
  *
- * <p>Times are numbers of one clock that all recording threads share and that never goes back: nanoseconds, or the
- * simulator's step. Operations with equal times count as concurrent. Every kind of call has one of three ends: the
- * outcome is known; the call certainly did nothing ({@link io.grape.simulation.linearizability.history.Outcome.Failed});
- * or nobody knows, so that it may take effect at any later time, once, or never
- * ({@link io.grape.simulation.linearizability.history.Outcome.Unknown}, which is also where every call starts).
+ * <p>Timestamps come from one monotonic clock that all recording threads share, in nanoseconds or simulator steps.
+ * Operations with equal timestamps are concurrent. A call starts as {@link Outcome.Unknown}, which may take effect at
+ * most once at any later time. It may then complete with a result, or with {@link Outcome.Failed} if it had no effect.
  */
 @NullMarked
 package io.grape.simulation.linearizability.history;

@@ -15,8 +15,8 @@ public final class InputRow {
 
     private long number;
     private long line;
-    private long idMost;
-    private long idLeast;
+    private long idHigh;
+    private long idLow;
     private boolean hasId;
     private float[] values = new float[256];
     private float[] trimmed = new float[0];
@@ -29,8 +29,8 @@ public final class InputRow {
     void reset(long rowNumber, long rowLine, long firstId) {
         number = rowNumber;
         line = rowLine;
-        idMost = 0;
-        idLeast = firstId + rowNumber;
+        idHigh = 0;
+        idLow = firstId + rowNumber;
         hasId = true;
         dimension = 0;
         payload = null;
@@ -39,8 +39,8 @@ public final class InputRow {
     }
 
     void setId(long highBits, long lowBits) {
-        idMost = highBits;
-        idLeast = lowBits;
+        idHigh = highBits;
+        idLow = lowBits;
         hasId = true;
     }
 
@@ -103,13 +103,13 @@ public final class InputRow {
     }
 
     /** Returns the upper 64 bits of the id, which are zero for numeric ids. */
-    public long idMost() {
-        return idMost;
+    public long idHigh() {
+        return idHigh;
     }
 
     /** Returns the lower 64 bits of the id, or the numeric id. */
-    public long idLeast() {
-        return idLeast;
+    public long idLow() {
+        return idLow;
     }
 
     /** Returns the vector dimension. */

@@ -67,7 +67,7 @@ class ParquetFormatTest {
         List<Rows.Row> rows = Rows.read(file("columns.parquet"), ReadOptions.DEFAULTS);
 
         assertThat(rows.getFirst()).isEqualTo(new Rows.Row(0, 0, 7, Rows.floats(1, 0.5f, -1), "", ""));
-        assertThat(rows.get(1).idMost()).isEqualTo(0x123e4567e89b12d3L);
+        assertThat(rows.get(1).idHigh()).isEqualTo(0x123e4567e89b12d3L);
         assertThat(rows.get(2).reason()).contains("invalid id 'x'");
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 /** Reads whole files for tests. */
 final class Rows {
     /** Copy of a parsed row. */
-    record Row(long number, long idMost, long id, List<Float> vector, String payload, String reason) {}
+    record Row(long number, long idHigh, long id, List<Float> vector, String payload, String reason) {}
 
     private Rows() {}
 
@@ -32,8 +32,8 @@ final class Rows {
                 byte[] payload = row.payload();
                 rows.add(new Row(
                         row.number(),
-                        row.idMost(),
-                        row.idLeast(),
+                        row.idHigh(),
+                        row.idLow(),
                         row.isValid() ? vector : List.of(),
                         payload == null ? "" : new String(payload, StandardCharsets.UTF_8),
                         row.reason()));

@@ -95,7 +95,7 @@ class TextFormatsTest {
                         + "[5, 6]\n"
                         + "{\"vector\":[7,8],\"payload\": 12.50 }");
         assertThat(Rows.read(file, ReadOptions.DEFAULTS))
-                .extracting(Rows.Row::number, Rows.Row::idMost, Rows.Row::id, Rows.Row::vector, Rows.Row::payload)
+                .extracting(Rows.Row::number, Rows.Row::idHigh, Rows.Row::id, Rows.Row::vector, Rows.Row::payload)
                 .containsExactly(
                         tuple(0L, 0L, 5L, floats(1, 2.5f), "text ä"),
                         tuple(1L, 0x1234L, 0x5678L, floats(3, 4), "{\"a\": [1, {\"b\": 2}]}"),
