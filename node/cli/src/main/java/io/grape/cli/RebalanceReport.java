@@ -100,6 +100,16 @@ final class RebalanceReport {
                         : seconds + " s";
     }
 
+    /** Returns the state's JSON value. Scripts depend on these values, so they do not follow the enum's names. */
+    static String jsonName(MoveState state) {
+        return switch (state) {
+            case PENDING -> "waits";
+            case RUNNING -> "moves";
+            case DONE -> "done";
+            case ABORTED -> "given_up";
+        };
+    }
+
     /** Writes the plan and its progress as a JSON object. */
     static void write(JsonGenerator json, Rebalance run) {
         json.writeStartObject();
@@ -120,7 +130,7 @@ final class RebalanceReport {
             json.writeNumberProperty("from", move.from());
             json.writeNumberProperty("to", move.to());
             json.writeStringProperty("reason", move.reason().name().toLowerCase(Locale.ROOT));
-            json.writeStringProperty("state", move.state().name().toLowerCase(Locale.ROOT));
+            json.writeStringProperty("state", jsonName(move.state()));
             json.writeNumberProperty("bytes", move.bytes());
             json.writeNumberProperty("bytesDone", move.bytesDone());
             json.writeEndObject();
