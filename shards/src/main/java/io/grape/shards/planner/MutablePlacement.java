@@ -60,7 +60,7 @@ final class MutablePlacement {
         return replicaCounts[node];
     }
 
-    int[] replicaCount() {
+    int[] replicaCounts() {
         return replicaCounts.clone();
     }
 

@@ -21,7 +21,7 @@ final class ReplicaCountBalancer {
     ReplicaCountBalancer(Topology topology, MutablePlacement placement) {
         this.topology = topology;
         this.placement = placement;
-        this.quotas = topology.quotas(placement.unitCount(), placement.replicationFactor(), placement.replicaCount());
+        this.quotas = topology.quotas(placement.unitCount(), placement.replicationFactor(), placement.replicaCounts());
         this.preferences = new int[placement.unitCount()][];
     }
 
