@@ -11,7 +11,9 @@ import java.util.stream.Stream;
  */
 final class NodeLogChecker {
     private static final List<String> DISK_FULL_CODES = List.of("code=STORAGE_FULL", "code=DISK_SPACE");
-    private static final List<String> FORBIDDEN_MESSAGES = List.of(
+    static final String CHECKPOINT_LOADED = "Checkpoint loaded";
+    static final String SNAPSHOT_INSTALLED = "Snapshot installed";
+    static final List<String> FORBIDDEN_MESSAGES = List.of(
             "Fatal error, stopping node",
             "Node exited",
             "Exception in thread",
@@ -20,7 +22,7 @@ final class NodeLogChecker {
             "Journal corruption detected",
             "Checkpoint corrupt",
             "Checkpoint discarded",
-            "this replica does not hold",
+            "Replica diverged from the leader",
             "Migration halted");
 
     private final List<String> violations = new ArrayList<>();
@@ -31,9 +33,9 @@ final class NodeLogChecker {
     /** Scans a node's log, which covers all of its restarts. */
     void scan(int node, Stream<String> lines) {
         lines.forEach(line -> {
-            if (line.contains("Checkpoint loaded")) {
+            if (line.contains(CHECKPOINT_LOADED)) {
                 checkpointsLoaded++;
-            } else if (line.contains("Snapshot installed")) {
+            } else if (line.contains(SNAPSHOT_INSTALLED)) {
                 snapshotsInstalled++;
             } else if (DISK_FULL_CODES.stream().anyMatch(line::contains)) {
                 diskFullExits += line.contains("Node exited") ? 1 : 0;

@@ -29,7 +29,7 @@ class InjectedStorageBugsScenario {
     /** An injected bug and the number of the pitfall test that must detect it. */
     private enum Bug {
         FAILED_SYNC_IS_RETRIED(27, "io.grape.raft.journal.IoFailureLatch", "check", CodeBuilder::return_),
-        SEGMENTS_ARE_SPARSE(29, "io.grape.raft.journal.segment.SegmentAllocator", "clear", CodeBuilder::return_),
+        SEGMENTS_ARE_SPARSE(29, "io.grape.raft.journal.segment.SegmentAllocator", "zeroFill", CodeBuilder::return_),
         GENERATIONS_SHARE_A_SALT(
                 30,
                 "io.grape.raft.journal.segment.SegmentDescriptor",
@@ -38,10 +38,10 @@ class InjectedStorageBugsScenario {
         REPEATED_COMMAND_IS_APPLIED_AGAIN(
                 32,
                 "io.grape.store.state.DeduplicationWindow",
-                "holds",
+                "contains",
                 code -> code.iconst_0().ireturn()),
-        REPLICA_USES_LOCAL_CLOCK(35, "io.grape.store.state.DeduplicationTable", "advance", Bug::useLocalClock),
-        UNKNOWN_COMMAND_IS_SKIPPED(37, "io.grape.store.state.StateMachine", "onOther", CodeBuilder::return_);
+        REPLICA_USES_LOCAL_CLOCK(35, "io.grape.store.state.DeduplicationTable", "advanceTime", Bug::useLocalClock),
+        UNKNOWN_COMMAND_IS_SKIPPED(37, "io.grape.store.state.StateMachine", "applyGroupCommand", CodeBuilder::return_);
 
         private final int pitfall;
 

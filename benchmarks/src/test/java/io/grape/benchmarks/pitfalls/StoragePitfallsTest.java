@@ -143,7 +143,7 @@ class StoragePitfallsTest {
         new MessageHeaderEncoder().wrap(payload, 0).templateId(9999).blockLength(0);
         assertThatThrownBy(() -> machine.apply(1, COMMAND, payload, 0, MessageHeaderEncoder.ENCODED_LENGTH))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("entry 1 holds command 9999");
+                .hasMessageContaining("entry 1 contains unknown command 9999");
     }
 
     private StateMachine newStateMachine() {

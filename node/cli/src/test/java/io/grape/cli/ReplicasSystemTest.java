@@ -225,9 +225,9 @@ class ReplicasSystemTest {
                 assertThat(finalPlacement.groups())
                         .allMatch(group -> group.replicas().size() == 3);
                 assertThat(finalPlacement.groupsOf(2)).isEmpty();
-                assertThat(run(ExitCode.CONFIGURATION, "node", "drain", "9")).contains("no node of the cluster");
+                assertThat(run(ExitCode.CONFIGURATION, "node", "drain", "9")).contains("node 9 is not a cluster member");
                 assertThat(run(ExitCode.CONFIGURATION, "node", "move-replica", "7", "0", "1"))
-                        .contains("no group 7");
+                        .contains("data group 7 does not exist");
                 run("node", "drain", "4", "--no-wait");
                 run("node", "drain", "4", "--cancel");
             } finally {

@@ -51,25 +51,25 @@ public enum Mutant {
     MIGRATION_WITHOUT_SEAL(new Mutation(
             "io.grape.store.group.package-info",
             "io.grape.store.group.OwnedShards",
-            "judge",
+            "checkOwnership",
             Mutant::checkOwnershipOnly)),
     /** A retried write is applied twice. */
     DEDUPE_OFF(new Mutation(
             "io.grape.store.state.Replies",
             "io.grape.store.state.DeduplicationWindow",
-            "holds",
+            "contains",
             code -> code.iconst_0().ireturn())),
     /** A checkpoint refers to unsynced rows. Detected by power cuts on a dedicated file system. */
     CHECKPOINT_NOT_SYNCED(
             new Mutation(
                     "io.grape.vectors.segment.package-info",
                     "io.grape.vectors.segment.StoreImage",
-                    "writeAhead",
+                    "syncIncrementally",
                     CodeBuilder::return_),
             new Mutation(
                     "io.grape.store.checkpoint.CheckpointStep",
                     "io.grape.store.checkpoint.PlatformCheckpointFiles",
-                    "forceStore",
+                    "syncStore",
                     CodeBuilder::return_));
 
     @SuppressWarnings("ImmutableEnumChecker") // immutable list of records
