@@ -16,9 +16,11 @@ public final class ClusterAdmin {
     private static final int NO_NODE = -1;
     private static final int NO_GROUP = 0;
 
+    private final GrapeClient client;
     private final RequestRouter router;
 
-    ClusterAdmin(RequestRouter router) {
+    ClusterAdmin(GrapeClient client, RequestRouter router) {
+        this.client = client;
         this.router = router;
     }
 
@@ -64,6 +66,7 @@ public final class ClusterAdmin {
 
     /** Returns the current and desired replica placement, as reported by the metadata group's leader. */
     public ReplicaPlacement placement() {
+        client.checkNotPollingThread();
         return GrapeClient.await(router.call(router.request().placementQuery(), ReplyDecoder::placement));
     }
 
@@ -112,6 +115,7 @@ public final class ClusterAdmin {
     }
 
     private void execute(ClientRequest request) {
+        client.checkNotPollingThread();
         GrapeClient.await(router.call(request, ReplyDecoder::write));
     }
 }

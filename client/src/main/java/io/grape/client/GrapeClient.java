@@ -463,7 +463,7 @@ public final class GrapeClient implements AutoCloseable {
 
     /** Returns the API for managing cluster membership and replica placement. */
     public ClusterAdmin admin() {
-        return new ClusterAdmin(router);
+        return new ClusterAdmin(this, router);
     }
 
     /** Returns the group that owns a point according to the latest known shard table. */

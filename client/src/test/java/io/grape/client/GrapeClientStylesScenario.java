@@ -277,6 +277,26 @@ class GrapeClientStylesScenario extends ClientFixture {
     }
 
     @Test
+    void adminCallOnPollingThreadIsRejected() {
+        startNodes(1);
+        AtomicBoolean isChained = new AtomicBoolean();
+        cluster.script = (node, request) -> {
+            if (isChained.get()) {
+                node.acknowledge(request);
+            }
+        };
+        try (GrapeClient client = GrapeClient.connect(config().build())) {
+            ClusterAdmin admin = client.admin();
+            CompletableFuture<Void> checked = client.upsertAsync(WORDS, batch(1)).thenRun(() -> {
+                assertThatThrownBy(admin::placement).isInstanceOf(IllegalStateException.class);
+                assertThatThrownBy(() -> admin.drain(1)).isInstanceOf(IllegalStateException.class);
+            });
+            isChained.set(true);
+            assertThat(checked).succeedsWithin(Duration.ofSeconds(10));
+        }
+    }
+
+    @Test
     void connectReportsAuthenticationFailureAndTimeout() {
         startNodes(1);
         nodes.get(0).reject(ErrorCode.AUTHENTICATION_FAILED);
