@@ -3,11 +3,13 @@ package io.grape.server.security;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.file.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -86,7 +88,7 @@ public final class KeyFile {
         return new GrapeException(ErrorCode.INVALID_CONFIGURATION, file + ": " + reason);
     }
 
-    /** Atomically creates or replaces a key file. */
+    /** Atomically and durably creates or replaces a key file. */
     public static void write(Path file, List<ApiKey> keys) throws IOException {
         List<Map<String, Object>> entries = new ArrayList<>();
         for (ApiKey key : keys) {
@@ -100,11 +102,13 @@ public final class KeyFile {
         String text = new Dump(DumpSettings.builder().build()).dumpToString(Map.of("keys", entries));
         Path temporary = file.resolveSibling(file.getFileName() + ".next");
         Files.deleteIfExists(temporary);
-        if (Files.getFileStore(file.toAbsolutePath().resolveSibling("")).supportsFileAttributeView("posix")) {
+        Path directory = file.toAbsolutePath().resolveSibling("");
+        if (Files.getFileStore(directory).supportsFileAttributeView("posix")) {
             Files.createFile(
                     temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
-        Files.writeString(temporary, text);
+        Files.writeString(temporary, text, StandardOpenOption.CREATE, StandardOpenOption.SYNC);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DurableFile.syncDirectory(directory);
     }
 }
