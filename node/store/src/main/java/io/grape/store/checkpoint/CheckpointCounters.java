@@ -1,9 +1,13 @@
 package io.grape.store.checkpoint;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 /** Checkpoint and snapshot statistics of one group. Any thread may read them; values may be slightly stale. */
 public final class CheckpointCounters {
+    /** Incremented by both the checkpoint writer and the snapshot receiver. */
+    private final AtomicLong failed = new AtomicLong();
+
     private volatile long completed;
-    private volatile long failed;
     private volatile long lastIndex;
     private volatile long lastDurationNs;
     private volatile long maxStallNs;
@@ -29,7 +33,7 @@ public final class CheckpointCounters {
 
     /** Returns the number of checkpoints and incoming snapshots that could not be written. */
     public long failed() {
-        return failed;
+        return failed.get();
     }
 
     /** Returns the index of the newest durable checkpoint. */
@@ -149,9 +153,8 @@ public final class CheckpointCounters {
         completed++;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     void countFailed() {
-        failed++;
+        failed.incrementAndGet();
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
