@@ -320,8 +320,13 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
                     ErrorCode.MALFORMED_MESSAGE, "response stream id must be positive, but was " + streamId);
         }
         clientMemoryLimiter.acquire();
-        return new EgressPublisher(
-                aeron, aeron.asyncAddPublication(responseUri, streamId), egressCounters, clientMemoryLimiter::release);
+        try {
+            long registrationId = aeron.asyncAddPublication(responseUri, streamId);
+            return new EgressPublisher(aeron, registrationId, egressCounters, clientMemoryLimiter::release);
+        } catch (RuntimeException e) {
+            clientMemoryLimiter.release();
+            throw e;
+        }
     }
 
     /** Returns the number of ICMP port unreachable errors for a peer's Raft endpoint, or -1 if the peer is unknown. */
