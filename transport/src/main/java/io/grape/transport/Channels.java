@@ -114,13 +114,13 @@ public final class Channels {
             return host.regionMatches(true, 1, "ff", 0, 2);
         }
         int dot = host.indexOf('.');
-        if (dot < 1 || !Character.isDigit(host.charAt(0))) {
+        if (dot < 1 || !host.matches("[0-9.]+")) {
             return false;
         }
         int firstOctet = 0;
         for (int i = 0; i < dot; i++) {
             int digit = Character.digit(host.charAt(i), 10);
-            if (digit < 0 || firstOctet > 255) {
+            if (firstOctet > 255) {
                 return false;
             }
             firstOctet = firstOctet * 10 + digit;

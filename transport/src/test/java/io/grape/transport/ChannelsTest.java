@@ -18,6 +18,8 @@ class ChannelsTest {
                 "aeron:udp?endpoint=localhost:4000",
                 "aeron:udp?endpoint=10.1.2.3:1",
                 "aeron:udp?endpoint=node-1.example.org:65535",
+                "aeron:udp?endpoint=300.example.org:4000",
+                "aeron:udp?endpoint=224.0.1.1.example.org:4000",
                 "aeron:udp?endpoint=[::1]:4000",
                 "aeron:udp?endpoint=223.255.255.255:9"
             })
