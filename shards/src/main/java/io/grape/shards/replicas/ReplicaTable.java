@@ -2,6 +2,7 @@ package io.grape.shards.replicas;
 
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -246,6 +247,14 @@ public final class ReplicaTable {
      * @throws IllegalArgumentException if the input is malformed or has an unsupported version
      */
     public void decode(ByteBuffer in) {
+        try {
+            readFrom(in);
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("replica table is truncated at offset " + in.position(), e);
+        }
+    }
+
+    private void readFrom(ByteBuffer in) {
         int version = in.getInt();
         if (version != VERSION && version != VERSION_WITHOUT_FORMER_TARGETS) {
             throw new IllegalArgumentException(

@@ -200,6 +200,17 @@ class ReplicaTableTest {
     }
 
     @Test
+    void rejectsTruncatedInputWithoutChangingState() {
+        table.drain(new Drain(2, 4, false));
+        byte[] encoded = table.encode();
+        for (int length = 0; length < encoded.length; length++) {
+            ByteBuffer truncated = ByteBuffer.wrap(encoded, 0, length).order(ByteOrder.LITTLE_ENDIAN);
+            assertThatThrownBy(() -> table.decode(truncated)).isInstanceOf(IllegalArgumentException.class);
+            assertThat(table.encode()).isEqualTo(encoded);
+        }
+    }
+
+    @Test
     void rejectsMalformedInput() {
         assertThatThrownBy(() -> table.decode(bytes(3, 0, 0))).hasMessageContaining("version 3");
         assertThatThrownBy(() -> table.decode(bytes(1, 1 << 30, 0))).hasMessageContaining("entries");
