@@ -321,7 +321,7 @@ public final class SessionManager implements AutoCloseable {
     private boolean sendEvent(Session session, HostedGroup group, SessionStatus sessionStatus, long correlationId) {
         boolean isRejected = sessionStatus == SessionStatus.REJECTED;
         ErrorCode code = isRejected ? ErrorCode.AUTHENTICATION_FAILED : ErrorCode.OK;
-        // Do not reveal the member list to unauthenticated clients.
+        // Do not reveal the member list or Raft state to unauthenticated clients.
         List<MemberConfig> visibleMembers = isRejected ? List.of() : members.get();
         GroupStatus status = group.status();
         event.wrapAndApplyHeader(buffer, 0, header)
@@ -330,11 +330,11 @@ public final class SessionManager implements AutoCloseable {
                 .status(sessionStatus)
                 .code(code)
                 .nodeId(nodeId)
-                .leaderNodeId(status.leaderNodeId())
-                .leaderTerm(status.term())
+                .leaderNodeId(isRejected ? NO_LEADER : status.leaderNodeId())
+                .leaderTerm(isRejected ? 0 : status.term())
                 .maxMessageLength(limits.maxMessageLength())
                 .maxBatchPoints(limits.maxBatchPoints())
-                .commitIndex(status.commitIndex())
+                .commitIndex(isRejected ? 0 : status.commitIndex())
                 .groupId(group.groupId());
         SessionEventEncoder.MembersEncoder membersEncoder = event.membersCount(visibleMembers.size());
         for (MemberConfig member : visibleMembers) {

@@ -28,6 +28,7 @@ import io.grape.transport.ClientEgress;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.NodeStreams;
 import io.grape.transport.SendOutcome;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,6 +49,7 @@ class SessionManagerTest {
         private final List<ErrorCode> codes = new ArrayList<>();
         private int members = -1;
         private long sessionId;
+        private List<Number> leaderTermAndCommit = List.of();
         private boolean closed;
 
         @Override
@@ -57,6 +59,7 @@ class SessionManagerTest {
             statuses.add(event.status());
             codes.add(event.code());
             sessionId = event.sessionId();
+            leaderTermAndCommit = List.of(event.leaderNodeId(), event.leaderTerm(), event.commitIndex());
             members = event.members().count();
             return SendOutcome.SENT;
         }
@@ -104,6 +107,7 @@ class SessionManagerTest {
     private List<MemberConfig> members = List.of(new MemberConfig(0, "a:1"), new MemberConfig(1, "b:1"));
     private final List<RecordingEgress> egresses = new ArrayList<>();
     private final FakeAuthenticator authenticator = new FakeAuthenticator();
+    private final GroupStatus status = new GroupStatus();
     private final SessionRegistry registry = new SessionRegistry();
     private final SessionManager sessions = new SessionManager(
             new NodeStreams() {
@@ -136,7 +140,7 @@ class SessionManagerTest {
             0,
             new SessionPolicy(new java.util.SplittableRandom(1)::nextLong, authenticator, FAILURES_PER_SECOND));
 
-    private static HostedGroups groups() {
+    private HostedGroups groups() {
         ShardRouter router = new ShardRouter(InitialShardTable.of(16, 1, List.of(0, 1)));
         StateMachine state = new StateMachine(
                 PlaceholderStore::create,
@@ -145,7 +149,7 @@ class SessionManagerTest {
                 4,
                 new ClusterState(router));
         return new HostedGroups(
-                List.of(new HostedGroup(HostedGroups.METADATA, state, () -> 0, new GroupStatus())), router);
+                List.of(new HostedGroup(HostedGroups.METADATA, state, () -> 0, status)), router);
     }
 
     @Test
@@ -175,6 +179,20 @@ class SessionManagerTest {
         assertThat(sessions.allows(rejected.sessionId, SearchDecoder.TEMPLATE_ID))
                 .isFalse();
         assertThat(sessions.failedAuthentications()).isEqualTo(1);
+    }
+
+    @Test
+    void revealsRaftStateOnlyToAuthenticatedClients() throws ReflectiveOperationException {
+        // The mutators are private to the Raft pipeline.
+        for (var entry : Map.of("leaderNodeId", 1, "term", 7, "commitIndex", 42).entrySet()) {
+            Field field = GroupStatus.class.getDeclaredField(entry.getKey());
+            field.setAccessible(true);
+            field.setInt(status, entry.getValue());
+        }
+        connect(1, 10, "reader", 0);
+        connect(2, 20, "invalid", 0);
+        assertThat(egresses.get(0).leaderTermAndCommit).containsExactly(1, 7L, 42L);
+        assertThat(egresses.get(1).leaderTermAndCommit).containsExactly(-1, 0L, 0L);
     }
 
     @Test
