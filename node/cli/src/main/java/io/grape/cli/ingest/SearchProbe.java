@@ -8,12 +8,11 @@ import io.grape.client.HitCursor;
 import io.grape.client.SearchCallback;
 import io.grape.codecs.sbe.ErrorCode;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
-import org.HdrHistogram.Histogram;
-import org.HdrHistogram.SingleWriterRecorder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,17 +25,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class SearchProbe implements AutoCloseable, SearchCallback {
     private static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int NEIGHBOURS = 10;
-    private static final int MIN_SAMPLES = 20;
 
     private final CallbackClient client;
     private final CollectionInfo collection;
     private final LatencyBudget budget;
     private final RateLimiter rateLimiter;
     private final LongSupplier committedPoints;
-    private final SingleWriterRecorder recorder = new SingleWriterRecorder(TIMEOUT.toNanos() * 4, 3);
+    private final LatencyWindow window = new LatencyWindow();
     private final AtomicBoolean isInFlight = new AtomicBoolean();
     private final Thread thread = new Thread(this::run, "grape-search-probe");
     private volatile float @Nullable [] query;
@@ -74,7 +71,6 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
     }
 
     private void run() {
-        Histogram window = null;
         long windowStartNs = System.nanoTime();
         long pointsBefore = committedPoints.getAsLong();
         while (!isClosed) {
@@ -87,34 +83,26 @@ final class SearchProbe implements AutoCloseable, SearchCallback {
             }
             LockSupport.parkNanos(PROBE_INTERVAL_NS);
             long elapsedNs = System.nanoTime() - windowStartNs;
-            if (elapsedNs >= WINDOW_NS) {
-                window = recorder.getIntervalHistogram(window);
-                if (window.getTotalCount() >= MIN_SAMPLES) {
-                    long pointsNow = committedPoints.getAsLong();
-                    lastP99Ns = window.getValueAtPercentile(99);
-                    rateLimiter.setRate(budget.adjustRate(lastP99Ns, (pointsNow - pointsBefore) * 1e9 / elapsedNs));
-                    pointsBefore = pointsNow;
-                    windowStartNs = System.nanoTime();
-                } else if (elapsedNs >= 4 * WINDOW_NS) {
-                    // Too few responses for several windows: treat latency as over budget.
-                    lastP99Ns = elapsedNs;
-                    rateLimiter.setRate(budget.adjustRate(elapsedNs, 0));
-                    windowStartNs = System.nanoTime();
-                    pointsBefore = committedPoints.getAsLong();
-                }
+            OptionalLong p99Ns = window.tryComplete(elapsedNs);
+            if (p99Ns.isPresent()) {
+                long pointsNow = committedPoints.getAsLong();
+                lastP99Ns = p99Ns.getAsLong();
+                rateLimiter.setRate(budget.adjustRate(lastP99Ns, (pointsNow - pointsBefore) * 1e9 / elapsedNs));
+                pointsBefore = pointsNow;
+                windowStartNs = System.nanoTime();
             }
         }
     }
 
     @Override
     public void onHits(HitCursor hits) {
-        recorder.recordValue(Math.min(System.nanoTime() - sentNs, TIMEOUT.toNanos() * 4));
+        window.record(System.nanoTime() - sentNs);
         isInFlight.set(false);
     }
 
     @Override
     public void onError(ErrorCode code, String text) {
-        recorder.recordValue(TIMEOUT.toNanos());
+        window.record(TIMEOUT.toNanos());
         isInFlight.set(false);
     }
 
