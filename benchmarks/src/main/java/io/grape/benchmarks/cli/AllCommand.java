@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -75,6 +76,7 @@ final class AllCommand implements Callable<Integer> {
             }
             List<String> arguments = new ArrayList<>(benchmark.getValue());
             arguments.addAll(commonArguments);
+            arguments.addAll(directoryArguments(commands, benchmark.getKey(), directory));
             bench.writer().println("# bench " + String.join(" ", arguments));
             bench.writer().flush();
             bench.resetStealTime(StealTime.now());
@@ -86,6 +88,14 @@ final class AllCommand implements Callable<Integer> {
         bench.resetStealTime(initialStealTime);
         bench.publishReport(report, "all");
         return failures == 0 ? 0 : EXIT_FAILURE;
+    }
+
+    /** Returns a {@code --dir} option with the benchmark's own subdirectory, or nothing if it has no such option. */
+    static List<String> directoryArguments(CommandLine commands, String benchmark, Path directory) {
+        CommandLine command = Objects.requireNonNull(commands.getSubcommands().get(benchmark));
+        return command.getCommandSpec().optionsMap().containsKey("--dir")
+                ? List.of("--dir", directory.resolve(benchmark).toString())
+                : List.of();
     }
 
     /** Returns the options to pass on to each benchmark. */

@@ -2,6 +2,7 @@ package io.grape.benchmarks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -9,6 +10,14 @@ import picocli.CommandLine;
 
 class AllCommandTest {
     private static final Set<String> NON_BENCHMARK_COMMANDS = Set.of("all", "compare", "embed");
+
+    @Test
+    void forwardsDirectoryToBenchmarksThatAcceptIt() {
+        CommandLine commands = new CommandLine(new BenchCommand());
+        assertThat(AllCommand.directoryArguments(commands, "failover", Path.of("disk")))
+                .containsExactly("--dir", Path.of("disk", "failover").toString());
+        assertThat(AllCommand.directoryArguments(commands, "micro", Path.of("disk"))).isEmpty();
+    }
 
     @Test
     void includesEveryBenchmark() {
