@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A committed change, as reported by a {@link ChangeFeed}.
  *
+ * <p>The version of an upserted point is reported as the change's log index. Once the point's shard has migrated, this
+ * differs from the stored version, so read the point to obtain a version for a conditional write.
+ *
  * @param position position of the change's log entry
  * @param kind the type of change
  * @param collectionId id of the affected collection; -1 for shard migrations and for {@link Kind#CREATED}, whose log
