@@ -70,8 +70,8 @@ final class Drivers {
     }
 
     private List<String> hnswlibCommand() throws IOException {
-        Path source = home.resolve(SOURCES).resolve("hnswlib_contender.cpp");
-        Path binary = workDir.resolve("hnswlib_contender");
+        Path source = home.resolve(SOURCES).resolve("hnswlib_driver.cpp");
+        Path binary = workDir.resolve("hnswlib_driver");
         if (!Files.exists(HNSWLIB_HEADER)) {
             return skip("hnswlib", HNSWLIB_HEADER + " is missing (Debian: libhnswlib-dev)");
         }
@@ -102,7 +102,7 @@ final class Drivers {
         if (!isOnPath("node")) {
             return skip("usearch", "Node.js (node) is not on the PATH");
         }
-        Path script = home.resolve(SOURCES).resolve("usearch_contender.js");
+        Path script = home.resolve(SOURCES).resolve("usearch_driver.js");
         return List.of("node", script.toString(), installed.toAbsolutePath().toString());
     }
 

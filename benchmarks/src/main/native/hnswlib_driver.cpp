@@ -1,5 +1,6 @@
-// The driver of hnswlib: M 16 (32 edges at the bottom), build beam 200. Arguments and lines as the package description of
-// io.grape.benchmarks.vectors.contender says. Compiled by `grape bench vectors` with g++ -O3 -march=native.
+// Benchmark driver for hnswlib: M = 16 (32 neighbours in the base layer), efConstruction = 200.
+// `grape bench vectors` compiles it with g++ -O3 -march=native.
+// It uses the same arguments and line protocol as the Java drivers; see DriverProcess.
 #include <hnswlib/hnswlib.h>
 
 #include <chrono>
@@ -14,7 +15,7 @@
 #include <vector>
 
 static const size_t kM = 16;
-static const size_t kBuildBeam = 200;
+static const size_t kEfConstruction = 200;
 static const size_t kNeighbours = 10;
 
 static int64_t wall_ns() {
@@ -56,7 +57,7 @@ int main(int argc, char** argv) {
     if (mode == "build") {
         const int64_t wall = wall_ns(), cpu = cpu_ns();
         std::vector<float> base = read_floats(argv[2], rows * dimension);
-        hnswlib::HierarchicalNSW<float> index(space.get(), rows, kM, kBuildBeam);
+        hnswlib::HierarchicalNSW<float> index(space.get(), rows, kM, kEfConstruction);
         for (size_t row = 0; row < rows; row++) {
             index.addPoint(base.data() + row * dimension, row);
         }
@@ -76,21 +77,21 @@ int main(int argc, char** argv) {
         const int64_t cpu = cpu_ns(), start = wall_ns();
         int64_t before = start;
         for (size_t i = 0; i < queries; i++) {
-            auto near = index.searchKnn(query.data() + i * dimension, kNeighbours);
-            while (!near.empty()) {
-                found[i * kNeighbours + near.size() - 1] = static_cast<int32_t>(near.top().second);
-                near.pop();
+            auto nearest = index.searchKnn(query.data() + i * dimension, kNeighbours);
+            while (!nearest.empty()) {
+                found[i * kNeighbours + nearest.size() - 1] = static_cast<int32_t>(nearest.top().second);
+                nearest.pop();
             }
             const int64_t after = wall_ns();
             latencies[i] = after - before;
             before = after;
         }
-        const int64_t spent = cpu_ns() - cpu;
+        const int64_t cpu_elapsed = cpu_ns() - cpu;
         std::ofstream out(std::string(argv[8]) + "/results.bin", std::ios::binary);
         out.write(reinterpret_cast<const char*>(found.data()), found.size() * sizeof(int32_t));
         out.write(reinterpret_cast<const char*>(latencies.data()), latencies.size() * sizeof(int64_t));
         out.close();
-        std::cout << "@done " << before - start << ' ' << spent << std::endl;
+        std::cout << "@done " << before - start << ' ' << cpu_elapsed << std::endl;
     }
     return 0;
 }

@@ -1,19 +1,20 @@
-// The driver of usearch, from its npm package: connectivity 16 (32 edges at the bottom), build beam 200, float32. Arguments and
-// lines as the package description of io.grape.benchmarks.vectors.contender says, after the directory of the package. The
-// beam of a usearch index from npm is fixed when it is made, so each line loads it anew, outside of what is timed.
+// Benchmark driver for usearch: connectivity 16 (32 neighbours in the base layer), efConstruction = 200, float32.
+// The first argument is the directory of the npm package. Its binding fixes ef at construction, so the index is
+// reloaded before each timed run.
+// It uses the same arguments and line protocol as the Java drivers; see DriverProcess.
 'use strict';
 const fs = require('fs');
 const path = require('path');
 const readline = require('readline');
 
 const NEIGHBOURS = 10;
-const [home, mode, baseFile, queryFile, rows, queries, dimension, metric, directory] = process.argv.slice(2);
-const compiled = require(path.join(home, 'prebuilds', `${process.platform}-${process.arch}`, 'usearch.node'));
+const [packageDir, mode, baseFile, queryFile, rows, queries, dimension, metric, directory] = process.argv.slice(2);
+const compiled = require(path.join(packageDir, 'prebuilds', `${process.platform}-${process.arch}`, 'usearch.node'));
 const d = Number(dimension);
 const file = path.join(directory, 'index');
 
-function open(beam) {
-    return new compiled.CompiledIndex(d, metric === 'euclidean' ? 'l2sq' : 'ip', 'f32', 16, 200, beam, false);
+function open(ef) {
+    return new compiled.CompiledIndex(d, metric === 'euclidean' ? 'l2sq' : 'ip', 'f32', 16, 200, ef, false);
 }
 
 function read(name, count) {
@@ -57,8 +58,8 @@ if (mode === 'build') {
             latencies[i] = after - before;
             before = after;
         }
-        const spent = cpuNs() - cpu;
+        const cpuElapsed = cpuNs() - cpu;
         fs.writeFileSync(path.join(directory, 'results.bin'), Buffer.concat([Buffer.from(found.buffer), Buffer.from(latencies.buffer)]));
-        console.log(`@done ${before - start} ${spent}`);
+        console.log(`@done ${before - start} ${cpuElapsed}`);
     });
 }
