@@ -3,7 +3,7 @@
 #   ./mvnw package -DskipTests -pl node/cli -am
 #   docker compose -f deploy/compose.yaml up --build
 #
-# Not for production: all nodes share one machine, and their traffic is not encrypted (docs/security.md).
+# Not for production: all nodes share one machine, and their traffic is not encrypted (docs/how-to/security.md).
 x-node: &node
   build: { context: .., dockerfile: deploy/Dockerfile }
   image: grape

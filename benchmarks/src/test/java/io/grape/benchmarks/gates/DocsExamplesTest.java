@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class DocsExamplesTest {
     private static final String SKIP_MARKER = "<!-- not run in the tests: ";
+    private static final String SAMPLE_DATA = "data/glove-20k.gvec";
     private static final int DIMENSION = 8;
     private static final int ROWS = 200;
 
@@ -101,12 +102,16 @@ class DocsExamplesTest {
         }
     }
 
+    /** Redirects file arguments to the temporary directory, so that examples do not write to the checkout. */
+    private String resolveFile(String argument) {
+        return argument.matches(".*\\.(npy|gvec|ingest)") ? directory.resolve(argument).toString() : argument;
+    }
+
     private List<String> arguments(String line, String endpoint) {
-        List<String> arguments = new ArrayList<>(Arrays.asList(
-                line.replace("words.npy", directory.resolve("words.npy").toString())
-                        .split("\\s+")));
-        assertThat(arguments.removeFirst()).as(line).isEqualTo("./grape");
-        int optionIndex = arguments.indexOf("--endpoints");
+        List<String> arguments = new ArrayList<>(Arrays.asList(line.split("\\s+")));
+        assertThat(arguments.removeFirst()).as(line).isIn("grape", "./grape");
+        arguments.replaceAll(this::resolveFile);
+        int optionIndex = Math.max(arguments.indexOf("--endpoints"), arguments.indexOf("-e"));
         if (optionIndex >= 0) {
             arguments.set(optionIndex + 1, endpoint);
         } else {
@@ -118,6 +123,8 @@ class DocsExamplesTest {
     @Test
     void documentedCommandsSucceed() throws IOException {
         Files.write(directory.resolve("words.npy"), npy());
+        Files.createDirectory(directory.resolve("data"));
+        Files.copy(Repository.find().root().resolve(SAMPLE_DATA), directory.resolve(SAMPLE_DATA));
         List<Example> examples = examples();
         assertThat(examples).hasSizeGreaterThan(10);
         ClusterSpec spec = new ClusterSpec(

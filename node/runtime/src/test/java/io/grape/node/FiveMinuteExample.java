@@ -31,7 +31,7 @@ final class FiveMinuteExample {
             for (SearchHit hit :
                     client.search(films, query, 2, Consistency.LINEARIZABLE).hits()) {
                 GetResult point =
-                        client.get(films, new long[] {hit.id()}, true, Consistency.atLeast(written.position()));
+                        client.get(films, new long[] {hit.id()}, true, Consistency.atLeast(written.positions()));
                 System.out.println(
                         hit.score() + " " + new String(point.points().getFirst().payload(), UTF_8));
             }

@@ -104,7 +104,7 @@ public final class GroupSlot implements ReadGate {
         if (status.commitConflicts() == 0) {
             LOG.error(
                     "Rejecting appends that conflict with committed entries: node={} group={} leader={};"
-                            + " see grape_raft_commit_conflicts in docs/how-to/operations.md",
+                            + " see grape_raft_commit_conflicts in docs/how-to/troubleshooting.md",
                     group.config().nodeId(),
                     groupId(),
                     group.leaderNodeId());

@@ -379,6 +379,13 @@ public final class ConfigKeys {
                     "File whose first line is the keystore password",
                     config -> text(config.operation().http().passwordFile())),
             new ConfigKey(
+                    "http",
+                    "require-auth",
+                    "true or false",
+                    "Require an API key from security.keys-file (Authorization: Bearer KEY) "
+                            + "for all HTTP endpoints except health probes",
+                    config -> config.operation().security().httpRequiresAuth()),
+            new ConfigKey(
                     "security",
                     "keys-file",
                     FILE,
@@ -396,14 +403,7 @@ public final class ConfigKeys {
                     FILE,
                     "File whose first line is the shared cluster secret, at least 32 characters; "
                             + "if unset, peers are not authenticated",
-                    config -> text(config.operation().security().clusterSecretFile())),
-            new ConfigKey(
-                    "http",
-                    "require-auth",
-                    "true or false",
-                    "Require an API key from security.keys-file (Authorization: Bearer KEY) "
-                            + "for all HTTP endpoints except health probes",
-                    config -> config.operation().security().httpRequiresAuth()));
+                    config -> text(config.operation().security().clusterSecretFile())));
 
     private ConfigKeys() {}
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  * Checks the key table in docs/reference/configuration.md. Run with {@code -Dgrape.docs.write=true} to regenerate it.
  */
 class ConfigurationPageTest {
-    private static final Path PAGE = Path.of("../../docs/configuration.md");
+    private static final Path PAGE = Path.of("../../docs/reference/configuration.md");
     private static final String BEGIN = "<!-- begin: written by ConfigurationPageTest -->\n";
     private static final String END = "<!-- end -->\n";
 

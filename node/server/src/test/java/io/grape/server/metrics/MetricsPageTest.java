@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the metrics reference lists every metric. Run with {@code -Dgrape.docs.write=true} to regenerate it. */
 public class MetricsPageTest {
-    private static final Path PAGE = Path.of("../../docs/metrics.md");
+    private static final Path PAGE = Path.of("../../docs/reference/metrics.md");
     private static final String BEGIN = "<!-- begin: written by MetricsPageTest -->\n";
     private static final String END = "<!-- end -->\n";
 
