@@ -17,7 +17,7 @@ import picocli.CommandLine.ParentCommand;
             "Exits with code 1 if resource growth exceeds the printed threshold or an unexpected error occurs."
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  grape bench soak --minutes 2", "  grape bench soak --minutes 20 --svg docs/images"})
+        footer = {"  grape bench soak --minutes 2", "  grape bench soak --minutes 20 --svg charts"})
 final class SoakCommand implements Callable<Integer> {
     private static final int QUICK_SAMPLES = 8;
     private static final int MAX_SAMPLES = 40;
