@@ -79,7 +79,7 @@ class RebalanceCommandTest {
                     .contains("18.75 %", "count", "group   2 ->   1")
                     .doesNotContain("No shards");
             assertThat(rebalance("run", "--dry-run", "--json"))
-                    .contains("\"running\":false", "\"reason\":\"count\"", "\"state\":\"pending\"");
+                    .contains("\"running\":false", "\"reason\":\"count\"", "\"state\":\"waits\"");
 
             assertThat(rebalance("pause")).contains("paused");
             assertThat(rebalance("run")).contains("Started rebalance run 1");
