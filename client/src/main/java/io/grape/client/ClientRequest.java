@@ -41,12 +41,12 @@ import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An encoded request and its routing arguments. Every API builds its requests here, so each operation is validated and encoded in
- * one method.
+ * An encoded request and its routing arguments. Every API builds its requests here, so each operation is validated
+ * and encoded in one method.
  *
- * <p>Obtain an instance from {@link RequestRouter#request}, call one operation method and pass the result to the router, which
- * recycles it. The request is encoded as if there were only one group; {@link #writeTo} derives each group's part. The polling thread
- * fills in the session and deduplication fields. Not thread-safe.
+ * <p>Obtain an instance from {@link RequestRouter#request}, call one operation method and pass the result to the
+ * router, which recycles it. The request is encoded as if there were only one group; {@link #writeTo} derives each
+ * group's part. The polling thread fills in the session and deduplication fields. Not thread-safe.
  */
 final class ClientRequest {
     /** The {@link #groupId} of a request that is routed by its descriptor. */
@@ -159,7 +159,10 @@ final class ClientRequest {
                 .inCollection(collection);
     }
 
-    /** Encodes a request for the page after the given id, or for the first page of a new snapshot if {@code snapshot} is -1. */
+    /**
+     * Encodes a request for the page after the given id, or for the first page of a new snapshot if {@code snapshot}
+     * is -1.
+     */
     @HotPath
     ClientRequest scroll(
             CollectionInfo collection,
@@ -264,7 +267,10 @@ final class ClientRequest {
         return withConsistency(AT_LEAST);
     }
 
-    /** Sets the recipient: a node id, {@link RequestSlot#LEADER} or {@link RequestSlot#ANY_NODE}. Call it after {@link #withConsistency}. */
+    /**
+     * Sets the recipient: a node id, {@link RequestSlot#LEADER} or {@link RequestSlot#ANY_NODE}. Call it after
+     * {@link #withConsistency}.
+     */
     ClientRequest toNode(int node) {
         target = node;
         return this;
@@ -342,7 +348,10 @@ final class ClientRequest {
         return end + view.length() - from;
     }
 
-    /** Returns, for each variable-length field that concatenates a value per point, a function from point to length in bytes. */
+    /**
+     * Returns, for each variable-length field that concatenates a value per point, a function from point to length in
+     * bytes.
+     */
     private List<IntUnaryOperator> perPointData(int entries, int entryLength) {
         if (operation() != Operation.UPSERT) {
             return List.of();
@@ -352,7 +361,10 @@ final class ClientRequest {
         return List.of(point -> vectorLength, point -> buffer.getInt(payloadLengths + point * entryLength, ORDER));
     }
 
-    /** Copies the values of the group's points out of consecutive per-point values, and returns the end offset in {@code out}. */
+    /**
+     * Copies the values of the group's points out of consecutive per-point values, and returns the end offset in
+     * {@code out}.
+     */
     private int copyOwned(
             int from, MutableDirectBuffer out, int to, int group, int[] owners, IntUnaryOperator lengthOfPoint) {
         for (int point = 0; point < owners.length; point++) {

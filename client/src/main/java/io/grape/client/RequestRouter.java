@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Routes every request of the blocking, future and callback APIs according to its {@link Operation} descriptor.
  *
- * <p>A request for one group is submitted directly, without allocating. All others go through {@link ScatterGather}. Thread-safe.
+ * <p>A request for one group is submitted directly, without allocating. All others go through {@link ScatterGather}.
+ * Thread-safe.
  */
 final class RequestRouter {
     static final int METADATA_GROUP = 0;
@@ -129,7 +130,10 @@ final class RequestRouter {
         return slot != null;
     }
 
-    /** Returns the group that the request can be sent to directly, or {@link SlotRouter#MULTIPLE_GROUPS} if it needs scatter-gather. */
+    /**
+     * Returns the group that the request can be sent to directly, or {@link SlotRouter#MULTIPLE_GROUPS} if it needs
+     * scatter-gather.
+     */
     private static int singleGroup(ClientRequest request, ShardTable table) {
         // A rerouted at-least read needs the new group's position, which only ScatterGather retains.
         boolean canReroute = request.consistency().kind() != Consistency.Kind.AT_LEAST_POSITION;
@@ -151,7 +155,8 @@ final class RequestRouter {
     /**
      * Splits a single-group request again after a migration. Called on the polling thread.
      *
-     * <p>A write arrives here only after its group has rejected it without effect, so its parts can safely use new sequence numbers.
+     * <p>A write arrives here only after its group has rejected it without effect, so its parts can safely use new
+     * sequence numbers.
      */
     void resplit(DirectBuffer frame, int target, Object collection, ReplyHandler handler, long remainingNs) {
         ClientRequest request = request().restore(frame, (CollectionInfo) collection);

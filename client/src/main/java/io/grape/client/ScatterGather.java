@@ -29,14 +29,16 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one request to several groups and delivers one merged reply. The operation's routing rule selects the groups, and its merge
- * rule selects the {@link Gather}.
+ * Sends one request to several groups and delivers one merged reply. The operation's routing rule selects the groups,
+ * and its merge rule selects the {@link Gather}.
  *
- * <p>A read that overlaps a shard migration is retried as a whole with a newer shard table, until the replies cover every shard exactly
- * once or the deadline passes. A write is never retried as a whole, because some parts may have committed: each part has its own
- * sequence number, and the session retries or {@linkplain RequestRouter#resplit splits} it independently.
+ * <p>A read that overlaps a shard migration is retried as a whole with a newer shard table, until the replies cover
+ * every shard exactly once or the deadline passes. A write is never retried as a whole, because some parts may have
+ * committed: each part has its own sequence number, and the session retries or {@linkplain RequestRouter#resplit
+ * splits} it independently.
  *
- * <p>The caller's thread makes the first attempt. Once a part is submitted, only the polling thread accesses the mutable state.
+ * <p>The caller's thread makes the first attempt. Once a part is submitted, only the polling thread accesses the
+ * mutable state.
  */
 final class ScatterGather implements ReplyHandler {
     /** A migration needs a few milliseconds from its commit to the end of its last step. */
@@ -161,7 +163,10 @@ final class ScatterGather implements ReplyHandler {
         return request.collection().metric() == Metric.EUCLIDEAN;
     }
 
-    /** Submits the parts from {@code first} on. A read with more parts than the client has slots is sent in several rounds. */
+    /**
+     * Submits the parts from {@code first} on. A read with more parts than the client has slots is sent in several
+     * rounds.
+     */
     private boolean send(Attempt attempt, int first) {
         int[] groups = attempt.groups();
         int count = isWrite ? groups.length : Math.min(groups.length - first, core.maxInFlight());

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads one page of a scroll. A scroll returns every point once, even if shards migrate between its pages.
  *
- * <p>The scroll proceeds in passes, each over one snapshot of one group. A pass returns the points of the shards in that snapshot that
- * no earlier pass has read. The next pass goes to a group that owns an unread shard, until none is left.
+ * <p>The scroll proceeds in passes, each over one snapshot of one group. A pass returns the points of the shards in
+ * that snapshot that no earlier pass has read. The next pass goes to a group that owns an unread shard, until none is
+ * left.
  */
 final class ScrollCall implements ScatterGather.GroupSelector {
     private final RequestRouter router;

@@ -62,7 +62,8 @@ public final class SearchOptions {
     /**
      * Excludes hits that score worse than a threshold.
      *
-     * @param threshold the minimum dot product or cosine similarity, or the maximum Euclidean distance; NaN for no limit
+     * @param threshold the minimum dot product or cosine similarity, or the maximum Euclidean distance; NaN for no
+     *     limit
      * @return a modified copy of these options
      */
     public SearchOptions withScoreLimit(float threshold) {

@@ -287,10 +287,11 @@ class GrapeClientStylesScenario extends ClientFixture {
         };
         try (GrapeClient client = GrapeClient.connect(config().build())) {
             ClusterAdmin admin = client.admin();
-            CompletableFuture<Void> checked = client.upsertAsync(WORDS, batch(1)).thenRun(() -> {
-                assertThatThrownBy(admin::placement).isInstanceOf(IllegalStateException.class);
-                assertThatThrownBy(() -> admin.drain(1)).isInstanceOf(IllegalStateException.class);
-            });
+            CompletableFuture<Void> checked = client.upsertAsync(WORDS, batch(1))
+                    .thenRun(() -> {
+                        assertThatThrownBy(admin::placement).isInstanceOf(IllegalStateException.class);
+                        assertThatThrownBy(() -> admin.drain(1)).isInstanceOf(IllegalStateException.class);
+                    });
             isChained.set(true);
             assertThat(checked).succeedsWithin(Duration.ofSeconds(10));
         }

@@ -8,8 +8,8 @@ import java.util.Objects;
 /**
  * Maps every operation of one {@linkplain Operation.Kind kind} to its handler.
  *
- * <p>Handlers hold flyweights and buffers, so each thread builds its own registry. An incomplete registry cannot be built: a
- * missing handler fails at startup rather than on the first request.
+ * <p>Handlers hold flyweights and buffers, so each thread builds its own registry. An incomplete registry cannot be
+ * built: a missing handler fails at startup rather than on the first request.
  *
  * @param <H> the handler interface for that kind
  */

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The layout of every message, indexed by template id.
  *
- * <p>The layouts are derived once from the SBE schema in this module's jar, so a new message needs no entry here. Thread-safe.
+ * <p>The layouts are derived once from the SBE schema in this module's jar, so a new message needs no entry here.
+ * Thread-safe.
  */
 final class MessageLayouts {
     private static final @Nullable BlockLayout[] BY_TEMPLATE = index(SchemaParser.parseBundledSchema());

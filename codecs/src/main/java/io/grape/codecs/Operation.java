@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The descriptor of each request type.
  *
- * <p>Authorization, routing, dispatch and metrics consult the descriptor instead of switching on template ids. The behaviour of
- * an operation is in its handler on the server. See "Adding an operation" in {@code CONTRIBUTING.md}.
+ * <p>Authorization, routing, dispatch and metrics consult the descriptor instead of switching on template ids. The
+ * behaviour of an operation is in its handler on the server. See "Adding an operation" in {@code CONTRIBUTING.md}.
  */
 @SuppressWarnings({"ImmutableEnumChecker", "EnumOrdinal"}) // The arrays are private, read-only lookup tables.
 public enum Operation {
@@ -218,7 +218,9 @@ public enum Operation {
     public enum Kind {
         /** Validated by the leader, appended to the Raft log and applied exactly once by every replica. */
         WRITE,
-        /** Executed on the query thread at the requested consistency level, or on local state if the message has none. */
+        /**
+         * Executed on the query thread at the requested consistency level, or on local state if the message has none.
+         */
         READ,
         /** Handled on the ingress thread, which owns the Raft log and the cluster controllers. */
         INLINE
@@ -226,7 +228,10 @@ public enum Operation {
 
     /** Which groups receive a request. */
     public enum Routing {
-        /** The owners of the listed points. The message's first repeating group has fixed-length entries that start with the id. */
+        /**
+         * The owners of the listed points. The message's first repeating group has fixed-length entries that start
+         * with the id.
+         */
         BY_POINT,
         /** Every group that owns shards. Together, the replies must cover each shard exactly once. */
         ALL_SHARDS,
@@ -325,7 +330,10 @@ public enum Operation {
         return replyTemplateId;
     }
 
-    /** Returns whether the reply reports a log position, in {@code groupId} and {@code index} fields laid out as in {@code WriteReply}. */
+    /**
+     * Returns whether the reply reports a log position, in {@code groupId} and {@code index} fields laid out as in
+     * {@code WriteReply}.
+     */
     public boolean replyHasPosition() {
         return replyHasPosition;
     }

@@ -14,8 +14,8 @@ import org.agrona.sbe.MessageDecoderFlyweight;
 /**
  * A flyweight that reads the {@linkplain RequestField common fields} of any request.
  *
- * <p>The frame must have passed {@link FrameValidator}. As in the generated decoders, an absent field reads as its SBE null value.
- * Does not allocate. Not thread-safe.
+ * <p>The frame must have passed {@link FrameValidator}. As in the generated decoders, an absent field reads as its
+ * SBE null value. Does not allocate. Not thread-safe.
  */
 public final class RequestView {
     /** The {@link #groupId} of a request that leaves the choice of group to the server. */

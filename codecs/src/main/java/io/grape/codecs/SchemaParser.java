@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Derives message layouts from an SBE schema in a single pass.
  *
- * <p>Supports the subset of SBE that {@link FrameValidator} can validate. Anything else that affects a layout, such as an explicit
- * offset or a group added in a later version, is rejected rather than ignored. Types must be declared before they are used.
+ * <p>Supports the subset of SBE that {@link FrameValidator} can validate. Anything else that affects a layout, such
+ * as an explicit offset or a group added in a later version, is rejected rather than ignored. Types must be declared
+ * before they are used.
  */
 final class SchemaParser {
     private static final String SCHEMA_RESOURCE = "grape-codecs.xml";

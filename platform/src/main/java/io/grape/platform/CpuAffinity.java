@@ -37,7 +37,10 @@ public final class CpuAffinity {
         return processMask().stream().boxed().toList();
     }
 
-    /** Binds the calling thread to one of the {@linkplain #allowedCpus allowed} CPUs and returns whether that succeeded. */
+    /**
+     * Binds the calling thread to one of the {@linkplain #allowedCpus allowed} CPUs and returns whether that
+     * succeeded.
+     */
     public static boolean bind(int processor) {
         if (processor < 0 || !processMask().get(processor)) {
             // The kernel would accept a processor outside the mask that taskset gave the process.

@@ -8,8 +8,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Drops, duplicates or delays outgoing messages as directed by {@link LinkFaults}.
  *
- * <p>At most {@link #MAX_DELAYED_MESSAGES} messages are delayed at once; further ones are dropped, as by a full network queue.
- * Confined to the sending thread. This class allocates, but is used only when fault injection is enabled.
+ * <p>At most {@link #MAX_DELAYED_MESSAGES} messages are delayed at once; further ones are dropped, as by a full
+ * network queue. Confined to the sending thread. This class allocates, but is used only when fault injection is
+ * enabled.
  */
 final class FaultInjectingSender {
     static final int MAX_DELAYED_MESSAGES = 10_000;

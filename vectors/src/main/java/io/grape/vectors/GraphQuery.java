@@ -12,9 +12,9 @@ import java.util.Arrays;
  * best of them at full precision.
  *
  * <p>Candidates are rescored in order of their estimates. Rescoring stops when the next estimate exceeds the current
- * k-th best distance by more than {@value #CUTOFF_STANDARD_ERRORS} times the root-mean-square estimation error observed so far. If
- * the error is as large as the differences between candidates, as in a tight cluster far from the quantization
- * centroid, all {@code ef} candidates are rescored.
+ * k-th best distance by more than {@value #CUTOFF_STANDARD_ERRORS} times the root-mean-square estimation error
+ * observed so far. If the error is as large as the differences between candidates, as in a tight cluster far from the
+ * quantization centroid, all {@code ef} candidates are rescored.
  *
  * <p>Not thread-safe. The caller must hold a reader pin during a search.
  */

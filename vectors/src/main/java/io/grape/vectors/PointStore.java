@@ -110,8 +110,8 @@ public final class PointStore implements AutoCloseable {
     }
 
     /**
-     * Opens the store at a state that was captured by {@link #captureManifest} and then synced, discarding all later changes.
-     * The manifest file written by {@link #checkpoint} is ignored.
+     * Opens the store at a state that was captured by {@link #captureManifest} and then synced, discarding all later
+     * changes. The manifest file written by {@link #checkpoint} is ignored.
      *
      * <p>Searches work immediately, while the executor opens or rebuilds the id map. Until the map is ready, lookups
      * scan the ids, and the first upsert or delete loads the map or waits for it.

@@ -21,8 +21,8 @@ import java.util.concurrent.Executor;
  * @param budgetBytes maximum total size of all files, which also bounds mapped memory
  * @param initialIdEntries initial capacity of the id map
  * @param diskSpace reports the free space of the file system
- * @param preallocator preallocates file pages ahead of the writer, which does the work itself if a task runs late or never;
- *     must not reject tasks
+ * @param preallocator preallocates file pages ahead of the writer, which does the work itself if a task runs late or
+ *     never; must not reject tasks
  */
 public record PointStoreConfig(
         Path directory,

@@ -67,11 +67,11 @@ public final class VectorsWarmup implements Runnable {
     }
 
     /**
-     * Indexes and searches a small temporary store, so that the JIT starts compiling the SIMD kernels before requests need
-     * them. Runs once per process, for at most two seconds.
+     * Indexes and searches a small temporary store, so that the JIT starts compiling the SIMD kernels before requests
+     * need them. Runs once per process, for at most two seconds.
      *
      * @param withGraphs false to run exact searches only
-     * @param isStopped  ends the warm-up early
+     * @param isStopped ends the warm-up early
      */
     public void warmUpKernels(boolean withGraphs, BooleanSupplier isStopped) {
         if (Kernels.isSimdEnabled() && KERNELS_WARMED.compareAndSet(false, true)) {

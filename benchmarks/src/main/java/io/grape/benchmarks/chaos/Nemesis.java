@@ -15,7 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /**
- * Injects the fault described by a {@link FaultEvent}. The fault lasts until {@link ChaosCluster#heal}. Not thread-safe.
+ * Injects the fault described by a {@link FaultEvent}. The fault lasts until {@link ChaosCluster#heal}. Not
+ * thread-safe.
  */
 final class Nemesis {
     private static final int SLOW_SYNC_US = 50_000;

@@ -3,7 +3,9 @@ package io.grape.benchmarks.cluster;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Runs work on a background thread until closed. Failures are rethrown by {@link #throwIfFailed} and {@link #close}. */
+/**
+ * Runs work on a background thread until closed. Failures are rethrown by {@link #throwIfFailed} and {@link #close}.
+ */
 public final class BackgroundTask implements AutoCloseable {
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final Thread thread;

@@ -174,7 +174,10 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
-    /** Writes {@code pointCount} placeholder points, to ensure that every group has a leader and has created its store. */
+    /**
+     * Writes {@code pointCount} placeholder points, to ensure that every group has a leader and has created its
+     * store.
+     */
     public void awaitWritable(GrapeClient client, CollectionInfo collection, int pointCount) {
         float[] vector = new float[collection.dimension()];
         Arrays.fill(vector, 1);

@@ -33,7 +33,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 
-/** Measures how fast {@code grape ingest} imports a file into one node and into three. Each round starts a new cluster. */
+/**
+ * Measures how fast {@code grape ingest} imports a file into one node and into three. Each round starts a new
+ * cluster.
+ */
 public final class IngestBenchmark {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int MAX_NODES = 3;

@@ -49,8 +49,8 @@ final class LoadGenerator implements LogClient.CommitListener {
     /**
      * Creates a generator with a custom timeout.
      *
-     * @param drainTimeoutNs maximum wait for outstanding responses at the end of a trial, and maximum delay in sending an
-     *     entry
+     * @param drainTimeoutNs maximum wait for outstanding responses at the end of a trial, and maximum delay in
+     *     sending an entry
      */
     LoadGenerator(IdleStrategy idle, long drainTimeoutNs) {
         this.idle = idle;

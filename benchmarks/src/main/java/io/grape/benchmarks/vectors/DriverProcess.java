@@ -1,7 +1,7 @@
 package io.grape.benchmarks.vectors;
 
-import io.grape.benchmarks.vectors.contender.DriverMain;
 import io.grape.benchmarks.vectors.data.VectorSet;
+import io.grape.benchmarks.vectors.driver.DriverMain;
 import io.grape.cli.demo.cluster.ShutdownHook;
 import java.io.BufferedReader;
 import java.io.IOException;

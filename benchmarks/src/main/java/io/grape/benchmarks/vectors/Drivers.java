@@ -1,7 +1,7 @@
 package io.grape.benchmarks.vectors;
 
-import io.grape.benchmarks.vectors.contender.DriverMain;
 import io.grape.benchmarks.vectors.data.Processes;
+import io.grape.benchmarks.vectors.driver.DriverMain;
 import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.io.PrintWriter;

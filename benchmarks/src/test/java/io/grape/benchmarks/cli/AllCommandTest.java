@@ -16,7 +16,8 @@ class AllCommandTest {
         CommandLine commands = new CommandLine(new BenchCommand());
         assertThat(AllCommand.directoryArguments(commands, "failover", Path.of("disk")))
                 .containsExactly("--dir", Path.of("disk", "failover").toString());
-        assertThat(AllCommand.directoryArguments(commands, "micro", Path.of("disk"))).isEmpty();
+        assertThat(AllCommand.directoryArguments(commands, "micro", Path.of("disk")))
+                .isEmpty();
     }
 
     @Test

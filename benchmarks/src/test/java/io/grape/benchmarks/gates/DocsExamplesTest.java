@@ -104,7 +104,9 @@ class DocsExamplesTest {
 
     /** Redirects file arguments to the temporary directory, so that examples do not write to the checkout. */
     private String resolveFile(String argument) {
-        return argument.matches(".*\\.(npy|gvec|ingest)") ? directory.resolve(argument).toString() : argument;
+        return argument.matches(".*\\.(npy|gvec|ingest)")
+                ? directory.resolve(argument).toString()
+                : argument;
     }
 
     private List<String> arguments(String line, String endpoint) {

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that C2 removes all vector allocations without type profiles. A loop that depends on a profile allocates for the
- * lifetime of any JVM that compiled it too early.
+ * Checks that C2 removes all vector allocations without type profiles. A loop that depends on a profile allocates for
+ * the lifetime of any JVM that compiled it too early.
  */
 class KernelsWithoutProfilesTest {
     @Test

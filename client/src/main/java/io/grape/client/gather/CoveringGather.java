@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A gather that succeeds only if the replies together cover every shard exactly once.
  *
- * <p>Linearizable replies may reflect a newer shard table than the client's. Other replies must match the client's table, because a
- * lagging replica could serve an outdated copy of a shard that has since migrated.
+ * <p>Linearizable replies may reflect a newer shard table than the client's. Other replies must match the client's
+ * table, because a lagging replica could serve an outdated copy of a shard that has since migrated.
  */
 public abstract class CoveringGather extends Gather {
     final ShardTable table;
@@ -24,7 +24,10 @@ public abstract class CoveringGather extends Gather {
         this.isLinearizable = isLinearizable;
     }
 
-    /** Returns an error message if a reply does not cover exactly the shards that the table assigns to its group, or else null. */
+    /**
+     * Returns an error message if a reply does not cover exactly the shards that the table assigns to its group, or
+     * else null.
+     */
     public static @Nullable String mismatch(ShardCoverage coverage, ShardTable table, int groupId) {
         return coverage.equals(ShardCoverage.of(table, groupId))
                 ? null
@@ -42,7 +45,10 @@ public abstract class CoveringGather extends Gather {
         covered = covered.plus(coverage);
     }
 
-    /** Fails the request and returns false unless the {@code deduplicated} shards were covered twice and all others once. */
+    /**
+     * Fails the request and returns false unless the {@code deduplicated} shards were covered twice and all others
+     * once.
+     */
     final boolean requireFullCoverage(BitSet deduplicated) {
         ShardCoverage expected = ShardCoverage.all(table.shardCount());
         for (int shard = deduplicated.nextSetBit(0); shard >= 0; shard = deduplicated.nextSetBit(shard + 1)) {

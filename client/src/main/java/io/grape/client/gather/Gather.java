@@ -139,7 +139,10 @@ public abstract class Gather {
         return "";
     }
 
-    /** Merges one part's reply and sets {@link #groupId} and {@link #index}. The buffer is valid only during this call. */
+    /**
+     * Merges one part's reply and sets {@link #groupId} and {@link #index}. The buffer is valid only during this
+     * call.
+     */
     abstract void merge(int part, DirectBuffer buffer, int offset);
 
     /** Delivers the merged outcome to the target. Called once, after all parts have succeeded. */

@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Keeps the best {@code k} hits of each query in a batch. Equal scores are ordered by group, regardless of arrival order. */
+/**
+ * Keeps the best {@code k} hits of each query in a batch. Equal scores are ordered by group, regardless of arrival
+ * order.
+ */
 public final class SearchBatchGather extends CoveringGather {
     private record Hit(int part, long idHigh, long idLow, float score, long version) {}
 

@@ -52,7 +52,9 @@ final class HelpExamples {
             Map.entry("grape bench micro", List.of("grape bench micro Router Codec --quick")),
             Map.entry(
                     "grape bench search-under-ingest",
-                    List.of("grape bench search-under-ingest --quick", "grape bench search-under-ingest --set minilm-384 --rate 5000")),
+                    List.of(
+                            "grape bench search-under-ingest --quick",
+                            "grape bench search-under-ingest --set minilm-384 --rate 5000")),
             Map.entry("grape bench compare", List.of("grape bench compare old.json new.json --fail-over 1.2")),
             Map.entry("grape bench all", List.of("grape bench all --quick")),
             Map.entry("grape bench failover", List.of("grape bench failover --times 20")),

@@ -225,7 +225,8 @@ class ReplicasSystemTest {
                 assertThat(finalPlacement.groups())
                         .allMatch(group -> group.replicas().size() == 3);
                 assertThat(finalPlacement.groupsOf(2)).isEmpty();
-                assertThat(run(ExitCode.CONFIGURATION, "node", "drain", "9")).contains("node 9 is not a cluster member");
+                assertThat(run(ExitCode.CONFIGURATION, "node", "drain", "9"))
+                        .contains("node 9 is not a cluster member");
                 assertThat(run(ExitCode.CONFIGURATION, "node", "move-replica", "7", "0", "1"))
                         .contains("data group 7 does not exist");
                 run("node", "drain", "4", "--no-wait");

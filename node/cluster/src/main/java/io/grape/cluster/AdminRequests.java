@@ -20,7 +20,10 @@ public interface AdminRequests {
         }
     };
 
-    /** Handles {@link Operation#CHANGE_PLACEMENT}. Returns {@code OK} if a reply was or will be sent, otherwise the error. */
+    /**
+     * Handles {@link Operation#CHANGE_PLACEMENT}. Returns {@code OK} if a reply was or will be sent, otherwise the
+     * error.
+     */
     ErrorCode changePlacement(RequestView request);
 
     /** Handles {@link Operation#PLACEMENT_QUERY}. Returns {@code OK} if a reply was sent, otherwise the error. */

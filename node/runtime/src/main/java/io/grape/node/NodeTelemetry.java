@@ -116,7 +116,10 @@ final class NodeTelemetry implements AutoCloseable {
         return timer;
     }
 
-    /** Creates a pipeline agent that publishes group progress as Aeron counters. Call after {@link #createProgressTimer}. */
+    /**
+     * Creates a pipeline agent that publishes group progress as Aeron counters. Call after
+     * {@link #createProgressTimer}.
+     */
     AeronCounters createCounters(Journal journal, SessionRegistry sessions, NodeTransport transport, NanoClock clock) {
         return AeronCounters.of(
                 nodeId, groups, () -> journal.counters().batches(), sessions::size, transport::newCounter, clock);

@@ -275,7 +275,8 @@ class CollectionOperationsTest {
         String end = "\n        // PAGE ends";
         String snippet = source.substring(source.indexOf(begin) + begin.length(), source.indexOf(end))
                 .stripIndent();
-        assertThat(Files.readString(Path.of("../..", "docs/how-to/collections.md"))).contains("```java\n" + snippet + "\n```");
+        assertThat(Files.readString(Path.of("../..", "docs/how-to/collections.md")))
+                .contains("```java\n" + snippet + "\n```");
     }
 
     @Test

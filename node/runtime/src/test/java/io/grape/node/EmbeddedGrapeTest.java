@@ -44,7 +44,8 @@ class EmbeddedGrapeTest {
         String end = "\n        // PAGE ends";
         String snippet = source.substring(source.indexOf(begin) + begin.length(), source.indexOf(end))
                 .stripIndent();
-        assertThat(Files.readString(Path.of("../..", "docs/how-to/embed.md"))).contains("```java\n" + snippet + "\n```");
+        assertThat(Files.readString(Path.of("../..", "docs/how-to/embed.md")))
+                .contains("```java\n" + snippet + "\n```");
     }
 
     @Test

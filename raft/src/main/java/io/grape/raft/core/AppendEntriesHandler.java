@@ -8,8 +8,8 @@ import io.grape.raft.core.membership.Membership;
 import org.agrona.DirectBuffer;
 
 /**
- * Handles AppendEntries requests on a follower (Raft paper, section 5.3 and figure 2). {@link MessageDispatcher} has already
- * verified that the request is from the current term.
+ * Handles AppendEntries requests on a follower (Raft paper, section 5.3 and figure 2). {@link MessageDispatcher} has
+ * already verified that the request is from the current term.
  *
  * <p>A successful response asserts that the log is durable up to the match index, so it goes through
  * {@code sendOnceDurable}. A rejection asserts nothing about storage and is sent immediately.

@@ -6,8 +6,8 @@ import io.grape.platform.HotPath;
 import io.grape.raft.core.progress.Progress;
 
 /**
- * Handles AppendEntries responses on the leader (Raft paper, section 5.3). {@link MessageDispatcher} has already verified that
- * this replica is the leader of the response's term.
+ * Handles AppendEntries responses on the leader (Raft paper, section 5.3). {@link MessageDispatcher} has already
+ * verified that this replica is the leader of the response's term.
  *
  * <p>A response never lowers the match index. A rejection lowers the next index only if the rejected request is not
  * stale.

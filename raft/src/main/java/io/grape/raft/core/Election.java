@@ -9,7 +9,8 @@ import io.grape.raft.core.quorum.VoteResult;
  * Sends vote requests and counts the responses, for both the pre-vote and the election (Raft paper, section 5.2;
  * thesis, section 9.6).
  *
- * <p>This class only reports the result; {@link MessageDispatcher} changes the role. Confined to the group's pipeline thread.
+ * <p>This class only reports the result; {@link MessageDispatcher} changes the role. Confined to the group's pipeline
+ * thread.
  */
 final class Election {
     private final RaftState state;

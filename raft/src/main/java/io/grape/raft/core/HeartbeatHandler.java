@@ -6,8 +6,8 @@ import io.grape.raft.core.liveness.HeartbeatAdapter;
 import io.grape.raft.core.progress.Progress;
 
 /**
- * Handles one group's part of a coalesced heartbeat or heartbeat response, after {@link MessageDispatcher} has checked the
- * term. See the Raft paper, section 5.2, and for reads section 8 and thesis section 6.4.
+ * Handles one group's part of a coalesced heartbeat or heartbeat response, after {@link MessageDispatcher} has
+ * checked the term. See the Raft paper, section 5.2, and for reads section 8 and thesis section 6.4.
  *
  * <p>A heartbeat response only confirms leadership and asserts nothing about storage. Unlike an AppendEntries
  * response, it does not wait for fsync.

@@ -18,8 +18,8 @@ import org.agrona.collections.Long2LongHashMap;
  *
  * <p>A replica sends its identity at every startup and retries with exponential backoff. With empty storage, it
  * bootstraps once the initial members confirm that they have no other storage id on record for it (see
- * {@link BootstrapPolicy}). Until then it does not vote. A response that identifies its storage as rolled back excludes it
- * permanently.
+ * {@link BootstrapPolicy}). Until then it does not vote. A response that identifies its storage as rolled back
+ * excludes it permanently.
  *
  * <p>Confined to the group's pipeline thread.
  */

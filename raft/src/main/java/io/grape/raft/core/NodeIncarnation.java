@@ -3,8 +3,8 @@ package io.grape.raft.core;
 /**
  * Identifies one run of a node's process on a data directory.
  *
- * @param storageId random id generated when the data directory was created; 0 disables identity tracking (for tests), so
- *     that the replica trusts its own storage and records peers in memory only
+ * @param storageId random id generated when the data directory was created; 0 disables identity tracking (for tests),
+ *     so that the replica trusts its own storage and records peers in memory only
  * @param incarnation id of this run; see {@link io.grape.raft.core.identity.Incarnation}
  * @param bootstrapPolicy when the replica may vote if its storage is empty
  * @param mayLoseWrites whether the sync policy allows a power failure to lose acknowledged entries

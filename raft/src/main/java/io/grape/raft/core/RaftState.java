@@ -18,8 +18,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The mutable state of one replica, shared by {@link RaftGroup} and the message handlers (Raft paper, figure 2,
  * "State").
  *
- * <p>Only {@link MessageDispatcher} performs role transitions. Handlers may grant a vote or advance the commit index. Confined
- * to the group's pipeline thread.
+ * <p>Only {@link MessageDispatcher} performs role transitions. Handlers may grant a vote or advance the commit index.
+ * Confined to the group's pipeline thread.
  */
 final class RaftState {
     private static final DirectBuffer EMPTY_PAYLOAD = new UnsafeBuffer(new byte[0]);

@@ -15,8 +15,8 @@ public interface SnapshotStore {
     SnapshotStore NONE = new NoOpSnapshotStore();
 
     /**
-     * Returned by {@link #startReceive} if the snapshot cannot be received yet. No response is sent, and the leader retries
-     * after a timeout.
+     * Returned by {@link #startReceive} if the snapshot cannot be received yet. No response is sent, and the leader
+     * retries after a timeout.
      */
     long RETRY_LATER = -2;
 
@@ -60,7 +60,8 @@ public interface SnapshotStore {
      * Stores the next chunk of the incoming snapshot. {@code offset} equals the number of bytes stored so far.
      *
      * @return false if the chunk is not stored yet, for example while the completed snapshot is synced in the
-     *     background; no response is sent, and the leader's retry resumes at the offset returned by {@link #startReceive}
+     *     background; no response is sent, and the leader's retry resumes at the offset returned by
+     *     {@link #startReceive}
      */
     boolean write(long offset, DirectBuffer chunk, int chunkOffset, int length);
 

@@ -26,8 +26,8 @@ final class VoteRequestHandler {
      * Grants or rejects a pre-vote. The term and vote do not change, so a pre-vote cannot disrupt a leader and needs
      * no fsync.
      *
-     * @return whether this replica yields to the candidate in a fast election (see {@link FastElectionTimer}) and must abandon
-     *     its own pre-vote
+     * @return whether this replica yields to the candidate in a fast election (see {@link FastElectionTimer}) and
+     *     must abandon its own pre-vote
      */
     boolean onPreVote(VoteRequestDecoder request, long nowNs, RaftOutput out) {
         int candidate = request.sourceNodeId();

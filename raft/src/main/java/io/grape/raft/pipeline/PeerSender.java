@@ -10,7 +10,9 @@ import org.agrona.DirectBuffer;
  */
 @FunctionalInterface
 public interface PeerSender {
-    /** Returned by {@link #portUnreachableCount} if the node is unknown or the transport does not report closed ports. */
+    /**
+     * Returned by {@link #portUnreachableCount} if the node is unknown or the transport does not report closed ports.
+     */
     long UNKNOWN = -1;
 
     /**

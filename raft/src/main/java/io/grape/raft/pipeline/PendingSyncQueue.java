@@ -6,9 +6,9 @@ import io.grape.platform.HotPath;
  * FIFO queue of journal writes that await a sync. Each element, called a mark, holds a write's end position and the
  * (term, index) that the write makes durable for one group.
  *
- * <p>Marks are numbered consecutively: {@link #addedCount()} identifies the newest and {@link #removedCount()} the last durable
- * one. A message can therefore wait for a write whose position is not yet known, by referring to the number of its
- * first mark. All marks of one write share its position and become durable together.
+ * <p>Marks are numbered consecutively: {@link #addedCount()} identifies the newest and {@link #removedCount()} the
+ * last durable one. A message can therefore wait for a write whose position is not yet known, by referring to the
+ * number of its first mark. All marks of one write share its position and become durable together.
  *
  * <p>Confined to the pipeline thread.
  */

@@ -9,7 +9,8 @@ import org.agrona.collections.Int2ObjectHashMap;
  * <p>Suspicion is a hint for routing and planning. Safety must not depend on it, since a suspected node may be alive
  * and still be a leader. Pauses of the local process are excluded from elapsed time.
  *
- * <p>Not thread-safe. The owning thread must call {@link #tick} at least once per {@link FailureDetectorConfig#maxStepNs()}.
+ * <p>Not thread-safe. The owning thread must call {@link #tick} at least once per
+ * {@link FailureDetectorConfig#maxStepNs()}.
  */
 public final class FailureDetector {
     private final FailureDetectorConfig config;

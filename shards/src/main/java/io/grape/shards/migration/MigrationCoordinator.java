@@ -22,8 +22,8 @@ public final class MigrationCoordinator {
      * @param source applied state of the source group
      * @param destination applied state of the destination group
      * @param limits thresholds for sealing and aborting
-     * @param abortRequested whether an operator, a timeout or the planner requested an abort; ignored once the migration has
-     *     committed
+     * @param abortRequested whether an operator, a timeout or the planner requested an abort; ignored once the
+     *     migration has committed
      */
     public static MigrationStep next(
             MigrationTable.Entry entry,

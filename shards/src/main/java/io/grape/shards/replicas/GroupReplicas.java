@@ -17,8 +17,8 @@ import java.util.TreeSet;
  * @param configurationIndex index of the last reported configuration, or {@link #NEVER_REPORTED}
  * @param voters last reported voters
  * @param learners last reported learners
- * @param formerTargets nodes from superseded assignments, retained until membership converges. The leader may already be
- *     adding them, so they must not be removed from the cluster.
+ * @param formerTargets nodes from superseded assignments, retained until membership converges. The leader may already
+ *     be adding them, so they must not be removed from the cluster.
  */
 public record GroupReplicas(
         int groupId,

@@ -46,7 +46,10 @@ public record ReplicaPlanner(
     /** Replication factor that places every group on every node, up to {@link ReplicaTable#MAX_VOTERS}. */
     public static final int ALL_NODES = 0;
 
-    /** Concurrency limit for small clusters. Larger clusters allow one move per {@link #GROUPS_PER_CONCURRENT_MOVE} groups. */
+    /**
+     * Concurrency limit for small clusters. Larger clusters allow one move per {@link #GROUPS_PER_CONCURRENT_MOVE}
+     * groups.
+     */
     private static final int BASE_CONCURRENT_MOVES = 4;
 
     private static final int GROUPS_PER_CONCURRENT_MOVE = 20;

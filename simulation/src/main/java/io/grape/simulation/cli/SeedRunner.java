@@ -65,7 +65,8 @@ final class SeedRunner {
     /**
      * Runs each per-step crash script with its own seed.
      *
-     * @param firstSeed 1-based number of the first script, which is also its seed; allows resuming an interrupted sequence
+     * @param firstSeed 1-based number of the first script, which is also its seed; allows resuming an interrupted
+     *     sequence
      * @return whether all runs passed
      */
     boolean runEachStep(long firstSeed) {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The sequential specification of one point: the outcomes that are legal in each state, and the resulting states.
  *
  * <p>A write's index is known if its response reported it. Otherwise the caller chooses a version that appears
- * elsewhere in the history, or {@link PointState#UNKNOWN_VERSION}. An unknown index is treated as the lowest available one,
- * which is the least restrictive choice.
+ * elsewhere in the history, or {@link PointState#UNKNOWN_VERSION}. An unknown index is treated as the lowest
+ * available one, which is the least restrictive choice.
  */
 final class PointModel {
     private final boolean exactPositions;

@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * Links C library functions whose parameters and result are primitives.
  *
- * <p>This module targets Java 21, and {@code java.lang.foreign} became final in Java 22, so linking uses reflection. Calls through the
- * returned handles do not.
+ * <p>This module targets Java 21, and {@code java.lang.foreign} became final in Java 22, so linking uses reflection.
+ * Calls through the returned handles do not.
  */
 final class Libc {
     private static final int FIRST_RELEASE_WITH_FOREIGN_API = 22;

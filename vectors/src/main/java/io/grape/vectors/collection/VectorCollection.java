@@ -233,8 +233,8 @@ public final class VectorCollection implements AutoCloseable {
 
     /**
      * Requests an asynchronous graph checkpoint, for callers that checkpoint the points through
-     * {@link PointStore#captureManifest}. The two checkpoints need not match: recovery indexes missing rows and drops surplus
-     * nodes.
+     * {@link PointStore#captureManifest}. The two checkpoints need not match: recovery indexes missing rows and drops
+     * surplus nodes.
      */
     public void requestIndexCheckpoint() {
         checkpointRequested = true;
@@ -290,8 +290,8 @@ public final class VectorCollection implements AutoCloseable {
     }
 
     /**
-     * Indexes one row and returns the work count. While the {@link IndexingThrottle} pauses indexing, only quantizes new rows.
-     * Builder thread only.
+     * Indexes one row and returns the work count. While the {@link IndexingThrottle} pauses indexing, only quantizes
+     * new rows. Builder thread only.
      */
     int indexWithThrottling(NanoClock clock) {
         GraphIndexer graphIndexer = Objects.requireNonNull(indexer, "a collection with a backlog must have an indexer");

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * is derived state: {@link #checkpoint} makes it durable, and it is rebuilt if it is corrupt or its parameters have
  * changed.
  *
- * <p>Each {@link GraphInserter} and the single {@link GraphMaintenance} are confined to a thread. Readers search concurrently,
- * each holding a pin and using its own {@link GraphSearcher}.
+ * <p>Each {@link GraphInserter} and the single {@link GraphMaintenance} are confined to a thread. Readers search
+ * concurrently, each holding a pin and using its own {@link GraphSearcher}.
  */
 public final class VectorGraph implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(VectorGraph.class);

@@ -9,8 +9,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Selects the SIMD or the scalar kernels, once per process. Thread-safe.
  *
- * <p>SIMD requires {@code --add-modules=jdk.incubator.vector} and the C2 compiler. Without C2, the Vector API is much slower
- * than scalar code.
+ * <p>SIMD requires {@code --add-modules=jdk.incubator.vector} and the C2 compiler. Without C2, the Vector API is much
+ * slower than scalar code.
  */
 public final class Kernels {
     private static final Logger LOGGER = LoggerFactory.getLogger(Kernels.class);
@@ -40,7 +40,9 @@ public final class Kernels {
         return simdEnabled;
     }
 
-    /** Switches the graph and quantization loops to their scalar versions and back, so that tests can compare the two. */
+    /**
+     * Switches the graph and quantization loops to their scalar versions and back, so that tests can compare the two.
+     */
     public static void useScalarLoops(boolean scalar) {
         simdEnabled = !scalar && !(DISTANCE_KERNEL instanceof ScalarKernel);
     }

@@ -9,9 +9,9 @@ import org.slf4j.LoggerFactory;
  * Zero-fills the next page of a file in the background. Allocating and clearing 2 MiB takes milliseconds, which would
  * otherwise stall the writer.
  *
- * <p>Preallocation is best effort. When the writer needs more space it calls {@link #awaitOrCancel}, which waits for a running
- * task or cancels one that has not started, so zeros never overwrite data. {@link #run} executes on the executor; all
- * other methods are called by the writer thread.
+ * <p>Preallocation is best effort. When the writer needs more space it calls {@link #awaitOrCancel}, which waits for
+ * a running task or cancels one that has not started, so zeros never overwrite data. {@link #run} executes on the
+ * executor; all other methods are called by the writer thread.
  */
 final class PagePreallocator implements Runnable {
     private static final Logger LOGGER = LoggerFactory.getLogger(PagePreallocator.class);

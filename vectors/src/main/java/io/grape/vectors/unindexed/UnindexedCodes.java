@@ -115,7 +115,9 @@ public final class UnindexedCodes {
         final Chunk[][] clusters;
 
         final @Nullable Centroids centroids;
-        /** Whether {@link EagerCodeWriter} also wrote 4-bit codes for these rows. False if the graph ran out of space. */
+        /**
+         * Whether {@link EagerCodeWriter} also wrote 4-bit codes for these rows. False if the graph ran out of space.
+         */
         final boolean hasInt4Codes;
 
         final int from;

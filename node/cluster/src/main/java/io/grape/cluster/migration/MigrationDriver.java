@@ -47,8 +47,8 @@ import org.slf4j.LoggerFactory;
 public final class MigrationDriver implements PeriodicTask {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationDriver.class);
     /**
-     * Base poll interval, added once more for every {@value #SHARDS_PER_INTERVAL} shards polled. Sealed shards block writes
-     * for seven more steps, so they are also polled on their own, shorter interval.
+     * Base poll interval, added once more for every {@value #SHARDS_PER_INTERVAL} shards polled. Sealed shards block
+     * writes for seven more steps, so they are also polled on their own, shorter interval.
      */
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 

@@ -26,7 +26,8 @@ public final class SealStats {
     /**
      * Records the current state of a migrating shard.
      *
-     * @param blocksWrites whether the source is sealed, or the destination owns the shard but does not accept writes yet
+     * @param blocksWrites whether the source is sealed, or the destination owns the shard but does not accept writes
+     *     yet
      * @param isLeader whether this node leads the source or the destination
      */
     void observe(int shard, long migrationId, boolean blocksWrites, boolean isLeader, long nowNs) {

@@ -1,7 +1,9 @@
 /**
- * Drives shard migrations by proposing each step to the source, destination or metadata group. Runs on the pipeline thread.
+ * Drives shard migrations by proposing each step to the source, destination or metadata group. Runs on the pipeline
+ * thread.
  *
- * <p>{@code io.grape.shards.migration} defines the protocol; {@code io.grape.store.migration} reads and stages the rows.
+ * <p>{@code io.grape.shards.migration} defines the protocol; {@code io.grape.store.migration} reads and stages the
+ * rows.
  */
 @NullMarked
 package io.grape.cluster.migration;

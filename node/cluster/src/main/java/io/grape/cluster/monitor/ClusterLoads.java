@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Aggregates per-shard load across the cluster. Each node reports changes in its load to the metadata leader, which
  * combines the reports.
  *
- * <p>A report covers at most {@value #MAX_SHARDS_PER_REPORT} shards and is sent at most every 100 ms, which limits traffic to
- * 45 KiB per second per node. A shard is reported again when a rate changes by 10%, after 30 seconds, or when the
- * leader changes. Reported values expire after 90 seconds.
+ * <p>A report covers at most {@value #MAX_SHARDS_PER_REPORT} shards and is sent at most every 100 ms, which limits
+ * traffic to 45 KiB per second per node. A shard is reported again when a rate changes by 10%, after 30 seconds, or
+ * when the leader changes. Reported values expire after 90 seconds.
  *
  * <p>Reports are sent and received on the inbound agent's thread. The totals may be read from any thread.
  */

@@ -33,10 +33,10 @@ import org.slf4j.LoggerFactory;
  * time, and reports each new membership to the metadata group. Also bootstraps new groups whose home is this node,
  * and sets the preferred leader of each group.
  *
- * <p>The reconciler has no persistent state. {@link ReplicaMoveSelector} and {@link ReplicaMover} derive the next step from
- * the current membership, and Raft rejects a change based on a stale configuration index, so a new leader can always
- * resume. A node with stale metadata may pursue an outdated target. That is safe, because every step is a regular
- * Raft membership change, and the group converges on the latest target after the next report.
+ * <p>The reconciler has no persistent state. {@link ReplicaMoveSelector} and {@link ReplicaMover} derive the next
+ * step from the current membership, and Raft rejects a change based on a stale configuration index, so a new leader
+ * can always resume. A node with stale metadata may pursue an outdated target. That is safe, because every step is a
+ * regular Raft membership change, and the group converges on the latest target after the next report.
  *
  * <p>Confined to the pipeline thread.
  */

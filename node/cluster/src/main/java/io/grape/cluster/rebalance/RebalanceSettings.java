@@ -7,8 +7,8 @@ import io.grape.shards.planner.PlannerLimits;
  *
  * @param limits thresholds for starting and stopping, and the concurrency limit
  * @param isAutomatic whether rebalancing starts automatically
- * @param maxInFlightBytes maximum total size of concurrently migrating shards; destinations stage them on the heap, and a
- *     checkpoint creates several more copies
+ * @param maxInFlightBytes maximum total size of concurrently migrating shards; destinations stage them on the heap,
+ *     and a checkpoint creates several more copies
  */
 public record RebalanceSettings(PlannerLimits limits, boolean isAutomatic, long maxInFlightBytes) {
     /** By default, migrating shards may total one sixteenth of the heap. */

@@ -45,7 +45,10 @@ final class GroupResolver {
         return owner == ShardTable.MULTIPLE_OWNERS ? AMBIGUOUS : owner;
     }
 
-    /** A write goes to the owner of its first point, which checks the others. All points of a read must have the same owner. */
+    /**
+     * A write goes to the owner of its first point, which checks the others. All points of a read must have the same
+     * owner.
+     */
     @HotPath
     private int ownerOfPoints(RequestView request) {
         boolean isWrite = request.operation().kind() == Operation.Kind.WRITE;

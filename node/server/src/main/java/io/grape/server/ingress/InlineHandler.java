@@ -5,7 +5,8 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.store.group.HostedGroup;
 
 /**
- * Implements one {@linkplain Operation.Kind#INLINE inline operation}. Handlers are registered in {@link InlineHandlers}.
+ * Implements one {@linkplain Operation.Kind#INLINE inline operation}. Handlers are registered in
+ * {@link InlineHandlers}.
  *
  * <p>Runs on the ingress thread and must not block.
  */

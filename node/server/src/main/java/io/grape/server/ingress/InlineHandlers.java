@@ -41,7 +41,9 @@ final class InlineHandlers {
         return (request, group) -> controller.handle(request.decode(decoder), replies);
     }
 
-    /** Replies once the metadata group has accepted the request. The shard table shows when the migration is complete. */
+    /**
+     * Replies once the metadata group has accepted the request. The shard table shows when the migration is complete.
+     */
     private static InlineHandler moveShard(MigrationRequester moves, ReplyPublisher replies) {
         MoveShardDecoder move = new MoveShardDecoder();
         return (request, group) -> {

@@ -5,9 +5,9 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Raft metrics of the local groups. Each group has its own series unless there are more than {@link #MAX_LABELLED_GROUPS}.
- * In that case a single {@code group="all"} series reports the sum of the point counts and the maximum of other
- * values.
+ * Raft metrics of the local groups. Each group has its own series unless there are more than
+ * {@link #MAX_LABELLED_GROUPS}. In that case a single {@code group="all"} series reports the sum of the point counts
+ * and the maximum of other values.
  */
 public final class GroupMetrics {
     /** Maximum number of groups for which per-group series are exported. */

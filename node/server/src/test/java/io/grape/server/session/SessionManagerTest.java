@@ -148,8 +148,7 @@ class SessionManagerTest {
                 16,
                 4,
                 new ClusterState(router));
-        return new HostedGroups(
-                List.of(new HostedGroup(HostedGroups.METADATA, state, () -> 0, status)), router);
+        return new HostedGroups(List.of(new HostedGroup(HostedGroups.METADATA, state, () -> 0, status)), router);
     }
 
     @Test

@@ -19,12 +19,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Reclaims space from overwritten and deleted points, one store per group at a time.
  *
- * <p>When two thirds of a store's rows are deleted, {@link StoreCompaction} copies the live rows to a new store between
- * batches of entries, limited by {@link CompactionThrottle}. The new store replaces the old one once its graph has caught up.
- * {@link RetiredStores} closes the old store, and the next checkpoint deletes its files.
+ * <p>When two thirds of a store's rows are deleted, {@link StoreCompaction} copies the live rows to a new store
+ * between batches of entries, limited by {@link CompactionThrottle}. The new store replaces the old one once its
+ * graph has caught up. {@link RetiredStores} closes the old store, and the next checkpoint deletes its files.
  *
- * <p>Replicas compact independently at {@linkplain CompactionWindow staggered times}. Compaction changes neither the state
- * hash nor exact query results. After a crash it starts over, because no checkpoint references the new store.
+ * <p>Replicas compact independently at {@linkplain CompactionWindow staggered times}. Compaction changes neither the
+ * state hash nor exact query results. After a crash it starts over, because no checkpoint references the new store.
  *
  * <p>Confined to the apply thread, except for {@link #directories}.
  */

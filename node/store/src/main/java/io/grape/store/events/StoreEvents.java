@@ -5,7 +5,8 @@ import jdk.jfr.FlightRecorder;
 /**
  * Emits the store's Java Flight Recorder events. Thread-safe.
  *
- * <p>Event classes are loaded only once the recorder is initialized, because loading the first one stalls the calling thread.
+ * <p>Event classes are loaded only once the recorder is initialized, because loading the first one stalls the calling
+ * thread.
  */
 public final class StoreEvents {
     private StoreEvents() {}

@@ -11,8 +11,8 @@ import io.grape.store.group.HostedGroup;
  */
 interface ReadHandler {
     /**
-     * Validates and executes a request. The replica already satisfies the requested consistency level. The caller handles the
-     * exception thrown by a store that is closed during the read.
+     * Validates and executes a request. The replica already satisfies the requested consistency level. The caller
+     * handles the exception thrown by a store that is closed during the read.
      *
      * @return {@code OK} if the handler sent the reply; otherwise the error, which the caller sends
      */

@@ -13,7 +13,9 @@ import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StoreScanner;
 import org.agrona.ExpandableDirectByteBuffer;
 
-/** Reads one page of points. A page is truncated to the maximum message length, and the next page resumes from there. */
+/**
+ * Reads one page of points. A page is truncated to the maximum message length, and the next page resumes from there.
+ */
 final class ScrollHandler implements ReadHandler {
     private static final long LATEST_SNAPSHOT = -1;
     private static final int NO_MORE = 0;

@@ -111,7 +111,10 @@ final class SearchBatchHandler implements ReadHandler {
         return ErrorCode.OK;
     }
 
-    /** Runs the queries and stores the id, score and version of each hit in {@link #hitBuffer}. Returns the number of hits. */
+    /**
+     * Runs the queries and stores the id, score and version of each hit in {@link #hitBuffer}. Returns the number of
+     * hits.
+     */
     private int search(int groupId, Collection collection, DirectBuffer message, int vectors, int queries) {
         StoreSearcher searcher = searchers.get(groupId, collection);
         if (hitCounts.length < queries) {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * with no stored outcome are rejected with {@code SESSION_EXPIRED}.
  *
  * <p>This also covers sequence 1, clients that continue the sequence of an earlier process, and windows reopened by a
- * newer write (see {@link DeduplicationWindow#isNew}). The cost is that a new write is rejected if its client has not seen a
- * recent enough index. Every reply and session event carries one.
+ * newer write (see {@link DeduplicationWindow#isNew}). The cost is that a new write is rejected if its client has not
+ * seen a recent enough index. Every reply and session event carries one.
  *
  * <p>Ongaro's thesis, section 6.3, registers clients in the log instead, at the cost of one entry per client.
  *

@@ -19,8 +19,8 @@ final class ExpectedVersionChecker implements AutoCloseable {
     private long actualVersion;
 
     /**
-     * Returns whether all conditions of an upsert hold. If not, {@link #mismatchPosition} and {@link #actualVersion} describe the
-     * mismatch.
+     * Returns whether all conditions of an upsert hold. If not, {@link #mismatchPosition} and {@link #actualVersion}
+     * describe the mismatch.
      */
     @HotPath
     boolean allMatch(Collection collection, UpsertView upsert) {
@@ -36,8 +36,8 @@ final class ExpectedVersionChecker implements AutoCloseable {
     }
 
     /**
-     * Returns whether all conditions of a delete hold. If not, {@link #mismatchPosition} and {@link #actualVersion} describe the
-     * mismatch.
+     * Returns whether all conditions of a delete hold. If not, {@link #mismatchPosition} and {@link #actualVersion}
+     * describe the mismatch.
      */
     @HotPath
     boolean allMatch(Collection collection, DeleteDecoder.PointsDecoder points) {

@@ -17,7 +17,9 @@ final class Ownership {
         return request.tableEpoch() == CHECK_AT_APPLY_ONLY ? ErrorCode.OK : check(request, group);
     }
 
-    /** Returns {@code OK}, or {@code NOT_OWNER} or {@code MIGRATING} for the first point that the group cannot write. */
+    /**
+     * Returns {@code OK}, or {@code NOT_OWNER} or {@code MIGRATING} for the first point that the group cannot write.
+     */
     @HotPath
     static ErrorCode check(RequestView request, GroupCommands group) {
         int collectionId = request.collectionId();

@@ -76,8 +76,8 @@ final class UpsertHandler implements WriteHandler {
     }
 
     /**
-     * Checks that the store can hold this batch in addition to unapplied entries and incoming shards. A committed entry must be
-     * applied, so a lack of capacity has to be detected before the append.
+     * Checks that the store can hold this batch in addition to unapplied entries and incoming shards. A committed
+     * entry must be applied, so a lack of capacity has to be detected before the append.
      */
     @HotPath
     private ErrorCode checkCapacity(Collection collection, long pendingBytes) {

@@ -6,8 +6,8 @@ import io.grape.codecs.sbe.ErrorCode;
 /**
  * Implements one {@linkplain Operation.Kind#WRITE write operation}. Handlers are registered in {@link WriteHandlers}.
  *
- * <p>Validation and apply run on different threads and on different instances. A handler may keep flyweights in fields, but
- * cannot pass state from one step to the other.
+ * <p>Validation and apply run on different threads and on different instances. A handler may keep flyweights in
+ * fields, but cannot pass state from one step to the other.
  */
 interface WriteHandler {
     /**
@@ -21,8 +21,8 @@ interface WriteHandler {
     /**
      * Applies a committed request on each replica's apply thread. Duplicates have already been filtered out.
      *
-     * <p>The result must depend only on the request and the replicated state. Checks of that state must be repeated here, because
-     * other entries may have been applied since validation.
+     * <p>The result must depend only on the request and the replicated state. Checks of that state must be repeated
+     * here, because other entries may have been applied since validation.
      *
      * @param index the log index of the request
      * @param outcome records the result and replies; call exactly one of its {@code finish} methods

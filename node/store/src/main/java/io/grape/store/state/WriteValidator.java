@@ -22,7 +22,10 @@ public final class WriteValidator {
         this.limits = new WriteLimits(limits, maxInFlightBytes);
     }
 
-    /** Runs the checks common to all writes, then the handler's. Returns {@code OK} or the error to send to the client. */
+    /**
+     * Runs the checks common to all writes, then the handler's. Returns {@code OK} or the error to send to the
+     * client.
+     */
     @HotPath
     public ErrorCode validate(RequestView request, StateMachine state) {
         if (request.operation().routing() == Operation.Routing.BY_POINT) {

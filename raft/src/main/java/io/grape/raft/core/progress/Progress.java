@@ -230,7 +230,10 @@ public final class Progress {
         return requestId >= firstRequestId && requestId <= roundTrip.lastRequestId() && state != ProgressState.SNAPSHOT;
     }
 
-    /** Records any response in the current term. Returns the request's send time, or {@link RoundTripEstimator#UNKNOWN}. */
+    /**
+     * Records any response in the current term. Returns the request's send time, or
+     * {@link RoundTripEstimator#UNKNOWN}.
+     */
     @HotPath
     public long onResponse(long requestId, long readId, long nowNs) {
         lastContactNs = nowNs;
@@ -379,8 +382,8 @@ public final class Progress {
     }
 
     /**
-     * Returns the send time of the latest acknowledged request, or {@link RoundTripEstimator#UNKNOWN} if there is none or the
-     * peer does not support the lease.
+     * Returns the send time of the latest acknowledged request, or {@link RoundTripEstimator#UNKNOWN} if there is
+     * none or the peer does not support the lease.
      */
     public long leaseStartNs() {
         return supportsLease ? ackedRequestSentNs : RoundTripEstimator.UNKNOWN;

@@ -7,9 +7,9 @@ import io.grape.platform.HotPath;
  * seconds, similar to TCP slow start (RFC 5681, section 3.1).
  *
  * <p>Commits do not wait for a learner, but it shares its node's stream, journal and apply thread with other groups.
- * New writes add {@value #WRITE_CREDIT_FACTOR} times their size to the budget, so the learner catches up under any write
- * load. Throttling ends for the term once all entries have been sent, the group has been idle for a second, or the
- * maximum rate is reached.
+ * New writes add {@value #WRITE_CREDIT_FACTOR} times their size to the budget, so the learner catches up under any
+ * write load. Throttling ends for the term once all entries have been sent, the group has been idle for a second, or
+ * the maximum rate is reached.
  *
  * <p>Confined to the group's pipeline thread. Does not allocate.
  */

@@ -10,7 +10,9 @@ public sealed interface Call {
 
     /** A call that may modify the point. */
     sealed interface Write extends Call {
-        /** Returns the version that the point must have: {@link #ANY_VERSION}, {@link #ABSENT_VERSION} or a log index. */
+        /**
+         * Returns the version that the point must have: {@link #ANY_VERSION}, {@link #ABSENT_VERSION} or a log index.
+         */
         long expectedVersion();
 
         /** Returns whether the write is a compare-and-set on the point's version. */

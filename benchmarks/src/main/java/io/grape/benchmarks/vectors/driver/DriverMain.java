@@ -1,4 +1,4 @@
-package io.grape.benchmarks.vectors.contender;
+package io.grape.benchmarks.vectors.driver;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.grape.benchmarks.vectors.data.FloatRows;

@@ -1,4 +1,4 @@
-package io.grape.benchmarks.vectors.contender;
+package io.grape.benchmarks.vectors.driver;
 
 import io.github.jbellis.jvector.disk.ReaderSupplier;
 import io.github.jbellis.jvector.disk.ReaderSupplierFactory;

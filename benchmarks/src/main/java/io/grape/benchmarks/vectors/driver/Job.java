@@ -1,4 +1,4 @@
-package io.grape.benchmarks.vectors.contender;
+package io.grape.benchmarks.vectors.driver;
 
 import io.grape.vectors.model.Metric;
 import java.nio.file.Path;

@@ -11,6 +11,6 @@
  * file contains ten row numbers per query, followed by each query's latency in nanoseconds.
  */
 @NullMarked
-package io.grape.benchmarks.vectors.contender;
+package io.grape.benchmarks.vectors.driver;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.grape.benchmarks.vectors.contender;
+package io.grape.benchmarks.vectors.driver;
 
 import io.grape.benchmarks.vectors.data.FloatRows;
 import java.io.IOException;
