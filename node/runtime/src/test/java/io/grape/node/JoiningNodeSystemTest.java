@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,6 +91,7 @@ class JoiningNodeSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void nodeRespondsToLeaderMissingFromItsConfiguration() {
         for (int nodeId = 0; nodeId < 4; nodeId++) {
             members.add(new MemberConfig(nodeId, "localhost:" + TestPorts.free(), nodeId > 0));
@@ -108,6 +110,7 @@ class JoiningNodeSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void clusterIsNotSettledUntilAddedNodeIsMetadataVoter() {
         members.add(new MemberConfig(0, "localhost:" + TestPorts.free(), false));
         launch(0);

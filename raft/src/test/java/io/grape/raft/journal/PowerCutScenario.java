@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Simulates power loss with batches in flight. Unsynced sectors survive at random. */
+@Tag("slow")
 class PowerCutScenario {
     private static final Path DIRECTORY = Path.of("virtual");
 

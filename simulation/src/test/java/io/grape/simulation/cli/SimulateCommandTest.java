@@ -9,6 +9,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -80,6 +81,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void sweepCoversEveryCrashPoint() {
         assertThat(run((SWEEP_OPTIONS + " --seeds 1").split(" ", -1)))
                 .as(out::toString)
