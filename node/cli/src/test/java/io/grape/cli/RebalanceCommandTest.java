@@ -67,11 +67,6 @@ class RebalanceCommandTest {
                 GrapeClient client = testNode.connect()) {
             assertThat(node.leaderNodeId()).isZero();
             CollectionInfo points = client.createCollection("points", 2, Metric.DOT);
-            PointBatch batch = new PointBatch(2);
-            for (int id = 0; id < 500; id++) {
-                batch.add(id, new float[] {id, 1});
-            }
-            client.upsert(points, batch);
             assertThat(rebalance("status")).contains("64 shards", "no runs yet");
             assertThat(rebalance("plan")).contains("No shards need to move", "no placement is below");
             unbalance(client);
@@ -92,6 +87,13 @@ class RebalanceCommandTest {
             assertThat(paused.count(MoveState.PENDING)).isEqualTo(MOVED_SHARDS);
             assertThat(client.shards().run().runId()).isEqualTo(1);
             assertThat(rebalance("status")).contains("run 1 in progress, paused", "[....", "0 of 6 shards");
+
+            // Write only after planning: the measured load of these writes could otherwise add moves to the plan.
+            PointBatch batch = new PointBatch(2);
+            for (int id = 0; id < 500; id++) {
+                batch.add(id, new float[] {id, 1});
+            }
+            client.upsert(points, batch);
         }
         // The plan and the paused state both survive a restart.
         try (GrapeNode node = testNode.launchAndAwaitLeader();
