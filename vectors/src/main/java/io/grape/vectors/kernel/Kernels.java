@@ -19,9 +19,8 @@ public final class Kernels {
     private static final boolean HAS_MODULE =
             ModuleLayer.boot().findModule(MODULE).isPresent();
 
-    /** Tests set the property to cover widths that the machine lacks. */
     private static final int VECTOR_BITS =
-            Integer.getInteger("grape.vector.bits", HAS_MODULE ? Species.preferredBits() : Long.SIZE);
+            HAS_MODULE ? Species.BITS : Long.SIZE;
 
     private static final DistanceKernel DISTANCE_KERNEL = choose(HAS_MODULE);
 

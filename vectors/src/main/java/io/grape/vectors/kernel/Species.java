@@ -8,6 +8,12 @@ import jdk.incubator.vector.VectorSpecies;
  * module. Thread-safe.
  */
 public final class Species {
+    /**
+     * The SIMD width. Tests set the property to cover widths that the machine lacks. It is defined here because
+     * {@link Kernels} initializes the SIMD kernels, whose own initialization must therefore not depend on it.
+     */
+    static final int BITS = Integer.getInteger("grape.vector.bits", VectorShape.preferredShape().vectorBitSize());
+
     private Species() {}
 
     /**
@@ -15,11 +21,6 @@ public final class Species {
      * constant.
      */
     public static <E> VectorSpecies<E> of(Class<E> elementType) {
-        return VectorSpecies.of(elementType, VectorShape.forBitSize(Kernels.vectorBytes() * Byte.SIZE));
-    }
-
-    /** Returns the width that the Vector API prefers on this machine. */
-    static int preferredBits() {
-        return VectorShape.preferredShape().vectorBitSize();
+        return VectorSpecies.of(elementType, VectorShape.forBitSize(BITS));
     }
 }
