@@ -25,13 +25,12 @@ public record CheckpointSettings(
 
     /** Validates the settings. */
     public CheckpointSettings {
-        if (entries < 1 || journalMib < 1 || intervalSeconds < 1 || trailingEntries < 0 || sendMibPerSecond < 1) {
-            throw NodeConfig.invalid("checkpoint.entries, checkpoint.journal-mib, checkpoint.interval-s and "
-                    + "checkpoint.send-mib-per-s must be at least 1, checkpoint.trailing-entries at least 0");
-        }
-        if (trailingMib < 0) {
-            throw NodeConfig.invalid("checkpoint.trailing-mib must be at least 0, not " + trailingMib);
-        }
+        NodeConfig.requireAtLeast("checkpoint.entries", entries, 1);
+        NodeConfig.requireAtLeast("checkpoint.journal-mib", journalMib, 1);
+        NodeConfig.requireAtLeast("checkpoint.interval-s", intervalSeconds, 1);
+        NodeConfig.requireAtLeast("checkpoint.trailing-entries", trailingEntries, 0);
+        NodeConfig.requireAtLeast("checkpoint.trailing-mib", trailingMib, 0);
+        NodeConfig.requireAtLeast("checkpoint.send-mib-per-s", sendMibPerSecond, 1);
         if (sendStreams < 1 || sendStreams > MAX_SEND_STREAMS) {
             throw NodeConfig.invalid(
                     "checkpoint.send-streams must be between 1 and " + MAX_SEND_STREAMS + ", but is " + sendStreams);

@@ -10,11 +10,11 @@ package io.grape.node.config;
 public record JournalSettings(int segmentMib, int minFreeMib, CheckpointSettings checkpoint) {
     /** Validates the settings. */
     public JournalSettings {
-        if (segmentMib < 4 || segmentMib > 1024 || minFreeMib < 0) {
+        if (segmentMib < 4 || segmentMib > 1024 || Integer.bitCount(segmentMib) != 1) {
             throw NodeConfig.invalid(
-                    "journal.segment-mib must be between 4 and 1024 and journal.min-free-mib at least 0, "
-                            + "but they are " + segmentMib + " and " + minFreeMib);
+                    "journal.segment-mib must be a power of two between 4 and 1024, but is " + segmentMib);
         }
+        NodeConfig.requireAtLeast("journal.min-free-mib", minFreeMib, 0);
     }
 
     /** Uses the default checkpoint settings. */

@@ -58,10 +58,14 @@ public record NodeConfig(
         Set<Integer> ids = members.stream().map(MemberConfig::nodeId).collect(Collectors.toSet());
         Set<String> endpoints = members.stream().map(MemberConfig::endpoint).collect(Collectors.toSet());
         if (ids.size() != members.size() || endpoints.size() != members.size()) {
-            throw invalid("cluster.members: two members have the same id or the same endpoint");
+            List<String> listed = members.stream()
+                    .map(member -> member.nodeId() + " at " + member.endpoint())
+                    .toList();
+            throw invalid("cluster.members: two of " + listed
+                    + " have the same id or the same endpoint; make both unique");
         }
         if (!ids.contains(nodeId)) {
-            throw invalid("node.id: " + nodeId + " is not among cluster.members " + ids);
+            throw invalid("node.id: " + nodeId + " is not among cluster.members " + ids + "; add this node to the list");
         }
         for (int id : ids) {
             if (id < 0 || id > MemberConfig.MAX_NODE_ID) {
@@ -91,7 +95,7 @@ public record NodeConfig(
 
     private static void checkEndpoint(String endpoint) {
         if (MemberConfig.portOf(endpoint) < 0) {
-            throw invalid("cluster.members: endpoint '" + endpoint + "' is not host:port");
+            throw invalid("cluster.members: endpoint '" + endpoint + "' is not host:port with a port of 1 to 65535");
         }
     }
 
@@ -207,5 +211,11 @@ public record NodeConfig(
                 TimeUnit.SECONDS.toNanos(1),
                 new CheckpointPolicy.Trailing(settings.trailingEntries(), (long) settings.trailingMib() << 20));
         return policy.staggered(groupId);
+    }
+
+    static void requireAtLeast(String key, int value, int min) {
+        if (value < min) {
+            throw invalid(key + " must be at least " + min + ", but is " + value);
+        }
     }
 }

@@ -107,7 +107,7 @@ public final class NodeConfigFile {
         for (Map.Entry<?, ?> section : map.entrySet()) {
             String name = String.valueOf(section.getKey());
             if (!(section.getValue() instanceof Map<?, ?> values)) {
-                throw NodeConfig.invalid(name + ": must be a map");
+                throw NodeConfig.invalid(name + ": must be a map, but is " + section.getValue());
             }
             checkNames(name + ".", values, ConfigKeys.names(name));
             Map<String, @Nullable Object> copied = new HashMap<>();
@@ -331,13 +331,13 @@ public final class NodeConfigFile {
         try {
             return new NodeLimits(
                     defaults.maxMessageLength(),
-                    integer("limits", "max-batch-points", defaults.maxBatchPoints()),
-                    integer("limits", "max-k", defaults.maxK()),
+                    limit("max-batch-points", defaults.maxBatchPoints()),
+                    limit("max-k", defaults.maxK()),
                     defaults.maxPayloadLength(),
-                    integer("limits", "max-sessions", defaults.maxSessions()),
-                    integer("limits", "max-clients", defaults.maxClients()),
-                    integer("limits", "max-collections", defaults.maxCollections()),
-                    integer("limits", "max-dimension", defaults.maxDimension()),
+                    limit("max-sessions", defaults.maxSessions()),
+                    limit("max-clients", defaults.maxClients()),
+                    limit("max-collections", defaults.maxCollections()),
+                    limit("max-dimension", defaults.maxDimension()),
                     mebibytes("in-flight-mib", defaults.inFlightBytes()),
                     mebibytes("budget-mib", defaults.budgetBytes()),
                     mebibytes("node-budget-mib", defaults.nodeBudgetBytes()));
@@ -346,8 +346,14 @@ public final class NodeConfigFile {
         }
     }
 
+    private int limit(String key, int defaultValue) {
+        int value = integer("limits", key, defaultValue);
+        NodeConfig.requireAtLeast("limits." + key, value, 1);
+        return value;
+    }
+
     private long mebibytes(String key, long defaultBytes) {
-        return (long) integer("limits", key, (int) (defaultBytes >> 20)) << 20;
+        return (long) limit(key, (int) (defaultBytes >> 20)) << 20;
     }
 
     private SyncPolicy syncPolicy() {
@@ -366,17 +372,17 @@ public final class NodeConfigFile {
             return List.of(new MemberConfig(nodeId, "localhost:" + NodeConfig.DEFAULT_PORT));
         }
         if (!(configured instanceof List<?> list)) {
-            throw NodeConfig.invalid("cluster.members: must be a list of {id, endpoint}");
+            throw NodeConfig.invalid("cluster.members: must be a list of {id, endpoint}, but is " + configured);
         }
         List<MemberConfig> members = new ArrayList<>();
         for (Object item : list) {
             if (!(item instanceof Map<?, ?> map)
                     || !(map.get("id") instanceof Integer id)
                     || !(map.get("endpoint") instanceof String endpoint)
-                    || map.size() != (map.containsKey("joining") ? 3 : 2)) {
+                    || map.size() != (map.get("joining") instanceof Boolean ? 3 : 2)) {
                 throw NodeConfig.invalid(
                         "cluster.members: each member must be {id: NUMBER, endpoint: \"host:port\"}, with "
-                                + "joining: true if it was added after bootstrap");
+                                + "joining: true if it was added after bootstrap, but found " + item);
             }
             members.add(new MemberConfig(id, endpoint, Boolean.TRUE.equals(map.get("joining"))));
         }
@@ -391,7 +397,7 @@ public final class NodeConfigFile {
         if (value instanceof Integer number) {
             return number;
         }
-        throw NodeConfig.invalid(section + "." + key + ": '" + value + "' is not an integer");
+        throw NodeConfig.invalid(section + "." + key + ": '" + value + "' is not an integer of at most " + Integer.MAX_VALUE);
     }
 
     private @Nullable Object value(String section, String key) {

@@ -30,9 +30,8 @@ public record NodeTiming(
 
     /** Validates the settings. */
     public NodeTiming {
-        if (heartbeatMs < 1 || syncIntervalMs < 1) {
-            throw NodeConfig.invalid("raft.heartbeat-ms and sync.interval-ms must be at least 1");
-        }
+        NodeConfig.requireAtLeast("raft.heartbeat-ms", heartbeatMs, 1);
+        NodeConfig.requireAtLeast("sync.interval-ms", syncIntervalMs, 1);
         if (clientExpiryMs < MIN_CLIENT_EXPIRY_MS) {
             throw NodeConfig.invalid("clients.expiry-ms must be at least " + MIN_CLIENT_EXPIRY_MS
                     + " so that deduplication state outlasts retries, but is " + clientExpiryMs);

@@ -99,6 +99,13 @@ class NodeConfigFileTest {
                     limits: {max-dimension: 5000}                            | limits
                     limits: {max-points: 3}                                  | did you mean limits.max-
                     security: {failures-per-s: 0}                            | security.failures-per-s
+                    limits: {max-sessions: -2}                               | limits.max-sessions must be at least 1, but is -2
+                    limits: {budget-mib: 0}                                  | limits.budget-mib must be at least 1, but is 0
+                    limits: {max-k: 3000000000}                              | max-k: '3000000000' is not an integer of at most 2147483647
+                    checkpoint: {interval-s: 0}                              | checkpoint.interval-s must be at least 1, but is 0
+                    sync: {interval-ms: 0}                                   | sync.interval-ms must be at least 1, but is 0
+                    journal: {segment-mib: 48}                               | a power of two between 4 and 1024, but is 48
+                    cluster: {members: [{id: 0, endpoint: "h:1", joining: yes}]} | joining=yes
                     node: {id: 1, id: 2}                                     | not valid YAML
                     """)
     void rejectsInvalidConfigurationAndNamesKey(String yaml, String expectedMessage) {

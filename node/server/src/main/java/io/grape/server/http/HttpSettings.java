@@ -30,7 +30,7 @@ public record HttpSettings(
     public HttpSettings {
         if (port < USE_NODE_PORT || port > 65_535) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "http.port must be between 0 and 65535, but was " + port);
+                    ErrorCode.INVALID_CONFIGURATION, "http.port must be between -1 and 65535, but was " + port);
         }
         if (host.isBlank()) {
             throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "http.host must not be empty");

@@ -38,19 +38,16 @@ public record NodeLimits(
 
     /** Validates the limits. */
     public NodeLimits {
-        if (maxMessageLength < 32 * 1024
-                || maxBatchPoints < 1
-                || maxK < 1
-                || maxPayloadLength < 0
-                || maxSessions < 1
-                || maxClients < 1
-                || maxCollections < 1
-                || inFlightBytes < 32 * 1024
-                || budgetBytes < 1
-                || nodeBudgetBytes < 1) {
-            throw new IllegalArgumentException(
-                    "limits must be positive, and maxMessageLength and inFlightBytes must be at least 32 KiB");
-        }
+        requireAtLeast("maxMessageLength", maxMessageLength, 32 * 1024);
+        requireAtLeast("maxBatchPoints", maxBatchPoints, 1);
+        requireAtLeast("maxK", maxK, 1);
+        requireAtLeast("maxPayloadLength", maxPayloadLength, 0);
+        requireAtLeast("maxSessions", maxSessions, 1);
+        requireAtLeast("maxClients", maxClients, 1);
+        requireAtLeast("maxCollections", maxCollections, 1);
+        requireAtLeast("inFlightBytes", inFlightBytes, 32 * 1024);
+        requireAtLeast("budgetBytes", budgetBytes, 1);
+        requireAtLeast("nodeBudgetBytes", nodeBudgetBytes, 1);
         if (maxDimension < 1 || maxDimension > MAX_DIMENSION) {
             throw new IllegalArgumentException(
                     "maxDimension must be between 1 and " + MAX_DIMENSION + ", but is " + maxDimension);
@@ -61,5 +58,11 @@ public record NodeLimits(
     public static NodeLimits defaults() {
         return new NodeLimits(
                 128 * 1024, 1024, 1024, 64 * 1024, 256, 4096, 64, MAX_DIMENSION, 64L << 20, 8L << 30, 32L << 30);
+    }
+
+    private static void requireAtLeast(String name, long value, long min) {
+        if (value < min) {
+            throw new IllegalArgumentException(name + " must be at least " + min + ", but is " + value);
+        }
     }
 }
