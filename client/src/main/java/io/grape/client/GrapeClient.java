@@ -108,7 +108,7 @@ public final class GrapeClient implements AutoCloseable {
     public CollectionInfo createCollection(String name, int dimension, Metric metric) {
         checkNotPollingThread();
         Objects.requireNonNull(name, "name");
-        Objects.requireNonNull(metric, "metric");
+        RequestValidator.checkMetric(Objects.requireNonNull(metric, "metric"));
         long deadlineNs = System.nanoTime() + requestTimeoutNs;
         ClientRequest request = router.request().createCollection(name, dimension, metric);
         int id = await(router.call(request, ReplyDecoder::write)).changed();

@@ -129,7 +129,8 @@ public final class PointBatch {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
                     "point " + Long.toUnsignedString(idLow) + " has " + vector.length
-                            + " dimensions, but the batch expects " + dimension);
+                            + " dimensions, but the batch expects " + dimension
+                            + "; check that the same embedding model is used for all points");
         }
         if (size == MAX_POINTS) {
             throw new GrapeException(

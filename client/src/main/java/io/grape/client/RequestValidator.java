@@ -2,6 +2,7 @@ package io.grape.client;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.Metric;
 
 /** Client-side validation, which rejects invalid requests before they are sent. */
 final class RequestValidator {
@@ -9,7 +10,7 @@ final class RequestValidator {
 
     static void checkBatch(CollectionInfo collection, PointBatch batch, int maxBatchPoints, int maxMessageLength) {
         if (batch.isEmpty()) {
-            throw new GrapeException(ErrorCode.EMPTY_BATCH, "batch contains no points");
+            throw new GrapeException(ErrorCode.EMPTY_BATCH, "batch contains no points; add at least one");
         }
         checkDimension("batch", batch.dimension(), collection);
         checkPointCount(batch.size(), maxBatchPoints);
@@ -26,7 +27,8 @@ final class RequestValidator {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
                     subject + " has " + dimension + " dimensions, but collection '" + collection.name() + "' expects "
-                            + collection.dimension());
+                            + collection.dimension()
+                            + "; check that the same embedding model is used for the whole collection");
         }
     }
 
@@ -43,7 +45,8 @@ final class RequestValidator {
         if (options.idCount() > SearchOptions.MAX_IDS) {
             throw new GrapeException(
                     ErrorCode.INVALID_FILTER,
-                    "search filter has " + options.idCount() + " ids, but the maximum is " + SearchOptions.MAX_IDS);
+                    "search filter has " + options.idCount() + " ids, but the maximum is " + SearchOptions.MAX_IDS
+                            + "; use fewer ids");
         }
     }
 
@@ -79,7 +82,17 @@ final class RequestValidator {
         if (length > maxMessageLength) {
             throw new GrapeException(
                     ErrorCode.MESSAGE_TOO_LARGE,
-                    "request is " + length + " bytes long, but the maximum is " + maxMessageLength);
+                    "request is " + length + " bytes long, but the maximum is " + maxMessageLength
+                            + "; use smaller batches");
+        }
+    }
+
+    /** Rejects the placeholder constants of the generated enum. */
+    static void checkMetric(Metric metric) {
+        if (metric == Metric.NULL_VAL || metric == Metric.SBE_UNKNOWN) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_COLLECTION,
+                    "the metric is a protocol placeholder; use DOT, COSINE or EUCLIDEAN");
         }
     }
 }

@@ -50,7 +50,7 @@ public final class SearchOptions {
 
     /**
      * Sets {@code ef}, the size of the candidate list in a graph search. Higher values improve recall at the cost of
-     * latency.
+     * latency. An {@linkplain #exact() exact} search that sets it is rejected with {@code INVALID_EF}.
      *
      * @param candidates the list size, or 0 to let the server choose
      * @return a modified copy of these options

@@ -1,5 +1,7 @@
 package io.grape.client;
 
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.shards.ShardTable;
 
@@ -35,6 +37,12 @@ public final class ShardAdmin {
      */
     public void move(int shard, int groupId) {
         client.checkNotPollingThread();
+        // The server would interpret NO_GROUP as a request to abort the migration.
+        if (groupId == NO_GROUP) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "data group " + groupId + " does not exist; use one of " + client.groupIds());
+        }
         GrapeClient.await(router.call(router.request().moveShard(shard, groupId), ReplyDecoder::write));
     }
 

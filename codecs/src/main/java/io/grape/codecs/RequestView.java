@@ -3,6 +3,7 @@ package io.grape.codecs;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.grape.codecs.sbe.Consistency;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupSizeEncodingDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PointIdDecoder;
@@ -28,6 +29,8 @@ public final class RequestView {
     private int length;
     private int version;
     private int blockLength;
+    private ErrorCode rejectionCode = ErrorCode.OK;
+    private String rejectionMessage = "";
 
     /** Points this view at a frame. Returns false, leaving the view unchanged, if the frame is not a request. */
     @HotPath
@@ -42,6 +45,7 @@ public final class RequestView {
         this.length = length;
         this.version = header.version();
         this.blockLength = header.blockLength();
+        this.rejectionCode = ErrorCode.OK;
         return true;
     }
 
@@ -51,6 +55,23 @@ public final class RequestView {
         assert decoder.sbeTemplateId() == operation.templateId() : "wrong decoder for " + operation;
         decoder.wrap(buffer, offset + MessageHeaderDecoder.ENCODED_LENGTH, blockLength, version);
         return decoder;
+    }
+
+    /**
+     * Records why this request is rejected, for the code that sends the error reply. The frame is not modified.
+     *
+     * @param message the offending value, the limit or expectation, and the remedy
+     * @return {@code code}
+     */
+    public ErrorCode reject(ErrorCode code, String message) {
+        rejectionCode = code;
+        rejectionMessage = message;
+        return code;
+    }
+
+    /** Returns the message that {@link #reject} recorded for this request and error, or else {@code fallback}. */
+    public String rejectionMessage(ErrorCode code, String fallback) {
+        return code == rejectionCode ? rejectionMessage : fallback;
     }
 
     /** Returns the request's descriptor. */

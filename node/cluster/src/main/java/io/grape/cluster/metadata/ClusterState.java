@@ -18,6 +18,7 @@ import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.rebalance.RebalanceMove;
 import io.grape.shards.rebalance.RebalanceRun;
 import io.grape.shards.rebalance.RebalanceState;
+import io.grape.shards.replicas.GroupReplicas;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.state.GroupCommands;
 import java.nio.ByteBuffer;
@@ -138,6 +139,24 @@ public final class ClusterState implements GroupCommands {
     @Override
     public ErrorCode validateNode(int nodeId, String endpoint) {
         return MemberConfig.isValid(nodeId, endpoint) ? ErrorCode.OK : ErrorCode.INVALID_CONFIGURATION;
+    }
+
+    @Override
+    public String describeNodeRejection(int nodeId, String endpoint) {
+        if (!MemberConfig.isValid(nodeId, endpoint)) {
+            return ("invalid node id %s or endpoint '%.300s'; use an id between 0 and %s, "
+                            + "and host:port with a port between 1 and 65535")
+                    .formatted(nodeId, endpoint, MemberConfig.MAX_NODE_ID);
+        }
+        if (!endpoint.isEmpty()) {
+            return registry.describeRejection(nodeId, endpoint);
+        }
+        List<Integer> groupIds = replicas.view().groups().stream()
+                .filter(group -> group.references(nodeId))
+                .map(GroupReplicas::groupId)
+                .toList();
+        return "node " + nodeId + " is still used by groups " + groupIds + "; run 'grape node drain " + nodeId
+                + "' first, or force the removal if the node has failed permanently";
     }
 
     /** Every node replicates the metadata group. The members of data groups are chosen by the placement planner. */

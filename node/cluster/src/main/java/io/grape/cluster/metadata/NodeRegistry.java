@@ -54,6 +54,14 @@ public record NodeRegistry(Map<Integer, String> nodes) {
         return isFull || hasEndpointConflict ? ErrorCode.INVALID_CONFIGURATION : ErrorCode.OK;
     }
 
+    /** Returns why {@link #validate} rejects the addition of a node. */
+    String describeRejection(int nodeId, String endpoint) {
+        String reason = isAdded(nodeId)
+                ? "the id is in use at " + nodes.get(nodeId) + "; choose another id"
+                : "the maximum of " + MAX_NODES + " added nodes has been reached; remove a node first";
+        return "cannot add node " + nodeId + " at " + endpoint + ": " + reason;
+    }
+
     private long addedCount() {
         return nodes.values().stream().filter(endpoint -> !endpoint.isEmpty()).count();
     }

@@ -1,7 +1,7 @@
 package io.grape.server.ingress;
 
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.ReadChangesDecoder;
 import io.grape.server.session.ReplyPublisher;
 
 /** Serves {@code ReadChanges} requests from a group's log. Called on the ingress thread, which owns the log. */
@@ -16,5 +16,5 @@ public interface ChangeReader {
      * @param replies publisher for the response
      * @return {@code OK} if a response was sent; otherwise the error, which the caller sends
      */
-    ErrorCode read(ReadChangesDecoder request, ReplyPublisher replies);
+    ErrorCode read(RequestView request, ReplyPublisher replies);
 }

@@ -157,7 +157,7 @@ public final class InboundAgent implements Agent {
             dispatcher.onFrame(message, offset, length, nowNs);
         } else {
             malformedFrames++;
-            dispatcher.onInvalidFrame(message, offset, length, code);
+            dispatcher.onInvalidFrame(message, offset, length, maxMessageLength, code);
         }
         return true;
     }

@@ -6,9 +6,13 @@ import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MoveShardDecoder;
-import io.grape.codecs.sbe.ReadChangesDecoder;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.server.session.ReplyPublisher;
+import io.grape.shards.ShardGroup;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.ShardTable;
+import io.grape.store.group.HostedGroups;
+import java.util.List;
 import java.util.function.IntFunction;
 
 /** Registers the handler of each inline operation. Each delegates to the component that owns the state involved. */
@@ -17,10 +21,11 @@ final class InlineHandlers {
 
     /** Creates the handlers for the ingress thread. */
     static HandlerRegistry<InlineHandler> create(
-            IntFunction<ChangeReader> changes, RequestDispatcher.AdminHandlers controllers, ReplyPublisher replies) {
+            IntFunction<ChangeReader> changes, RequestDispatcher.AdminHandlers controllers,
+            ShardRouter router, ReplyPublisher replies) {
         return HandlerRegistry.<InlineHandler>builder(Operation.Kind.INLINE)
                 .add(Operation.READ_CHANGES, readChanges(changes, replies))
-                .add(Operation.MOVE_SHARD, moveShard(controllers.migrations(), replies))
+                .add(Operation.MOVE_SHARD, moveShard(controllers.migrations(), router, replies))
                 .add(Operation.REBALANCE, rebalance(controllers.rebalance(), replies))
                 .add(
                         Operation.CHANGE_PLACEMENT,
@@ -32,8 +37,7 @@ final class InlineHandlers {
     }
 
     private static InlineHandler readChanges(IntFunction<ChangeReader> changes, ReplyPublisher replies) {
-        ReadChangesDecoder decoder = new ReadChangesDecoder();
-        return (request, group) -> changes.apply(group.groupId()).read(request.decode(decoder), replies);
+        return (request, group) -> changes.apply(group.groupId()).read(request, replies);
     }
 
     private static InlineHandler rebalance(RebalanceRequestHandler controller, ReplyPublisher replies) {
@@ -44,19 +48,33 @@ final class InlineHandlers {
     /**
      * Replies once the metadata group has accepted the request. The shard table shows when the migration is complete.
      */
-    private static InlineHandler moveShard(MigrationRequester moves, ReplyPublisher replies) {
+    private static InlineHandler moveShard(MigrationRequester moves, ShardRouter router, ReplyPublisher replies) {
         MoveShardDecoder move = new MoveShardDecoder();
         return (request, group) -> {
             long sessionId = request.sessionId();
             long correlationId = request.correlationId();
             request.decode(move);
-            return moves.request(move.shard(), move.destination(), code -> {
+            ErrorCode result = moves.request(move.shard(), move.destination(), code -> {
                 if (code == ErrorCode.OK) {
                     replies.written(sessionId, correlationId, 0, 1, false);
                 } else {
                     replies.rejected(sessionId, correlationId, code);
                 }
             });
+            return result == ErrorCode.INVALID_CONFIGURATION
+                    ? request.reject(result, describeInvalidMove(move, router.table()))
+                    : result;
         };
+    }
+
+    private static String describeInvalidMove(MoveShardDecoder move, ShardTable table) {
+        if (move.shard() < 0 || move.shard() >= table.shardCount()) {
+            return "shard " + move.shard() + " does not exist; use a shard between 0 and " + (table.shardCount() - 1);
+        }
+        List<Integer> dataGroups = table.groups().stream()
+                .map(ShardGroup::groupId)
+                .filter(groupId -> groupId != HostedGroups.METADATA)
+                .toList();
+        return "data group " + move.destination() + " does not exist; use one of " + dataGroups;
     }
 }

@@ -1,5 +1,6 @@
 package io.grape.server.ingress;
 
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ChangesReplyEncoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -12,6 +13,7 @@ import io.grape.raft.journal.GroupLog;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.state.AppliedEffects;
+import io.grape.store.state.Rejections;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -36,6 +38,7 @@ public final class LogChangeReader implements ChangeReader {
     private final AppliedEffects effects;
     private final LongSupplier appliedIndex;
     private final Page page;
+    private final ReadChangesDecoder decoder = new ReadChangesDecoder();
 
     /** Scratch buffers for one response. Shared by all groups of a journal, which are read by the same thread. */
     public static final class Page {
@@ -100,19 +103,29 @@ public final class LogChangeReader implements ChangeReader {
     }
 
     @Override
-    public ErrorCode read(ReadChangesDecoder request, ReplyPublisher replies) {
-        long fromIndex = request.fromIndex();
+    public ErrorCode read(RequestView request, ReplyPublisher replies) {
+        long fromIndex = request.decode(decoder).fromIndex();
         long applied = appliedIndex.getAsLong();
-        if (fromIndex < 1 || request.maxBytes() < 0) {
-            return ErrorCode.MALFORMED_MESSAGE;
+        if (fromIndex < 1) {
+            return Rejections.fieldTooSmall(request, "fromIndex", fromIndex, 1);
+        }
+        if (decoder.maxBytes() < 0) {
+            return Rejections.fieldTooSmall(request, "maxBytes", decoder.maxBytes(), 0);
         }
         if (fromIndex > applied + 1) {
-            return ErrorCode.POSITION_NOT_REACHED;
+            return request.reject(
+                    ErrorCode.POSITION_NOT_REACHED,
+                    "index " + fromIndex + " was requested, but this replica of group " + log.groupId()
+                            + " has applied only " + applied + "; retry or start from an earlier index");
         }
-        if (fromIndex <= applied && fromIndex < Math.max(log.firstIndex(), effects.firstAvailableIndex(applied))) {
-            return ErrorCode.COMPACTED;
+        long firstIndex = Math.max(log.firstIndex(), effects.firstAvailableIndex(applied));
+        if (fromIndex <= applied && fromIndex < firstIndex) {
+            return request.reject(
+                    ErrorCode.COMPACTED,
+                    "index " + fromIndex + " of group " + log.groupId() + " has been compacted, and the feed starts at "
+                            + firstIndex + "; read the points again and resume from the position in that response");
         }
-        long next = collect(fromIndex, applied, Math.min(request.maxBytes(), MAX_PAGE_BYTES));
+        long next = collect(fromIndex, applied, Math.min(decoder.maxBytes(), MAX_PAGE_BYTES));
         ChangesReplyEncoder.ChangesEncoder changesEncoder = page.changes
                 .wrapAndApplyHeader(page.reply, 0, page.header)
                 .sessionId(request.sessionId())

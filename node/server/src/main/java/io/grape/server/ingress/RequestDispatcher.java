@@ -81,7 +81,7 @@ final class RequestDispatcher {
         this.writeValidator = new WriteValidator(context.limits(), context.maxInFlightBytes());
         this.groupResolver = new GroupResolver(groups.router());
         this.requestMetrics = sessions.requestMetrics();
-        this.inlineHandlers = InlineHandlers.create(context.changeReaders(), adminHandlers, replies);
+        this.inlineHandlers = InlineHandlers.create(context.changeReaders(), adminHandlers, groups.router(), replies);
     }
 
     /** Handles a frame that has passed structural validation. */
@@ -122,14 +122,15 @@ final class RequestDispatcher {
      *
      * @param code the validation error
      */
-    void onInvalidFrame(DirectBuffer message, int offset, int length, ErrorCode code) {
+    void onInvalidFrame(DirectBuffer message, int offset, int length, int maxLength, ErrorCode code) {
         int bodyOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         if (length < MessageHeaderDecoder.ENCODED_LENGTH + 2 * Long.BYTES) {
             return;
         }
         long sessionId = message.getLong(bodyOffset + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         long correlationId = message.getLong(bodyOffset + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
-        replies.rejected(sessionId, correlationId, code);
+        String text = ErrorMessages.invalidFrame(code, header.wrap(message, offset), length, maxLength);
+        replies.rejected(sessionId, correlationId, code, -1, text);
     }
 
     @HotPath
@@ -138,11 +139,12 @@ final class RequestDispatcher {
                 offset + MessageHeaderDecoder.ENCODED_LENGTH + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         requestMetrics.onRequest(templateId, sessionId, correlationId, length, nowNs);
         if (!sessions.allows(sessionId, templateId)) {
-            replies.rejected(sessionId, correlationId, ErrorCode.FORBIDDEN);
+            replies.rejected(sessionId, correlationId, ErrorCode.FORBIDDEN, -1, ErrorMessages.forbidden(templateId));
             return;
         }
         if (!request.tryWrap(message, offset, length)) {
-            reject(sessionId, correlationId, groups.metadata(), ErrorCode.UNSUPPORTED_VERSION);
+            String text = ErrorMessages.unknownRequest(templateId);
+            reject(sessionId, correlationId, groups.metadata(), ErrorCode.UNSUPPORTED_VERSION, text);
             return;
         }
         int groupId = groupResolver.groupOf(request);
@@ -157,14 +159,14 @@ final class RequestDispatcher {
             routingMetrics.record(code);
         }
         if (code != ErrorCode.OK) {
-            reject(sessionId, correlationId, group, code);
+            reject(sessionId, correlationId, group, code, request.rejectionMessage(code, ErrorMessages.text(code)));
         }
     }
 
     @HotPath
-    private void reject(long sessionId, long correlationId, @Nullable HostedGroup group, ErrorCode code) {
+    private void reject(long sessionId, long correlationId, @Nullable HostedGroup group, ErrorCode code, String text) {
         int leader = group == null ? -1 : group.status().leaderNodeId();
-        replies.rejected(sessionId, correlationId, code, leader, ErrorMessages.text(code));
+        replies.rejected(sessionId, correlationId, code, leader, text);
     }
 
     @HotPath

@@ -1,9 +1,15 @@
 package io.grape.server.session;
 
+import io.grape.codecs.Operation;
 import io.grape.codecs.Sequences;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import java.util.Locale;
 
-/** The default client-facing message and retry delay for each error code. */
+/**
+ * The retry delay and default message of each error code, and the messages for requests that never reach a handler.
+ * Handlers replace the default message through {@link io.grape.codecs.RequestView#reject}.
+ */
 public final class ErrorMessages {
     /** The retry delay of errors that a retry cannot resolve. */
     public static final int NO_RETRY = -1;
@@ -37,7 +43,7 @@ public final class ErrorMessages {
                         + "position in that response";
             case UNSUPPORTED_VERSION ->
                 "unsupported protocol version; use a client from the same release as the server";
-            case MALFORMED_MESSAGE -> "the message is truncated or inconsistent and was not processed";
+            case MALFORMED_MESSAGE -> "the message is truncated or inconsistent and was not processed; correct the client's encoder";
             case MESSAGE_TOO_LARGE -> "the message exceeds the node's maximum message length; send smaller batches";
             case UNKNOWN_COLLECTION -> "no such collection; check the name or create the collection first";
             case COLLECTION_EXISTS ->
@@ -76,6 +82,33 @@ public final class ErrorMessages {
             case INTERNAL -> "internal error; please report it as a bug and include the node's log";
             default -> code.name();
         };
+    }
+
+    /** Returns the message for a request that the session's role does not permit. */
+    public static String forbidden(int templateId) {
+        Operation operation = Operation.of(templateId);
+        if (operation == null) {
+            return unknownRequest(templateId);
+        }
+        return "the API key's role does not permit " + operation + "; use a key with the "
+                + operation.role().name().toLowerCase(Locale.ROOT) + " role";
+    }
+
+    /** Returns the message for a valid frame that is not a request. */
+    public static String unknownRequest(int templateId) {
+        return "template " + templateId
+                + " is not a request that this node supports; use a client from the same release as the server";
+    }
+
+    /** Returns the message for a frame that was rejected before decoding. */
+    public static String invalidFrame(ErrorCode code, MessageHeaderDecoder header, int length, int maxLength) {
+        if (code == ErrorCode.MESSAGE_TOO_LARGE) {
+            return "the request is " + length + " bytes long, but the maximum is " + maxLength
+                    + "; send smaller batches";
+        }
+        return text(code) + " (received " + length + " bytes of template " + header.templateId() + ", schema "
+                + header.schemaId() + " version " + header.version() + "; this node has schema "
+                + MessageHeaderDecoder.SCHEMA_ID + " version " + MessageHeaderDecoder.SCHEMA_VERSION + ")";
     }
 
     /** Returns the suggested retry delay in milliseconds, or {@link #NO_RETRY}. */

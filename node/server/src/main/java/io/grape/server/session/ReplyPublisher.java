@@ -1,5 +1,6 @@
 package io.grape.server.session;
 
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReplyEncoder;
@@ -25,8 +26,6 @@ public final class ReplyPublisher implements ResponseSender {
     private static final int MAX_ATTEMPTS = 16;
     private static final int INITIAL_BUFFER_BYTES = 2048;
     private static final int CORRELATION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH + Long.BYTES;
-    private static final String RESPONSE_TOO_LARGE =
-            "the response exceeds the maximum message length; request fewer results";
     private static final int NO_POINT = -1;
     private static final long NO_VERSION = ErrorReplyEncoder.currentVersionNullValue();
 
@@ -91,6 +90,12 @@ public final class ReplyPublisher implements ResponseSender {
         rejected(sessionId, correlationId, code, -1, ErrorMessages.text(code));
     }
 
+    @Override
+    public void rejected(RequestView request, ErrorCode code) {
+        String text = request.rejectionMessage(code, ErrorMessages.text(code));
+        rejected(request.sessionId(), request.correlationId(), code, -1, text);
+    }
+
     /**
      * Sends an error response.
      *
@@ -106,7 +111,7 @@ public final class ReplyPublisher implements ResponseSender {
     public void versionMismatch(long sessionId, long correlationId, int point, long currentVersion) {
         String actualState = currentVersion < 0 ? "does not exist" : "has version " + currentVersion;
         String text = "version check failed: the point at batch index " + point + " " + actualState
-                + "; the batch was not applied";
+                + "; the batch was not applied; read the point again and use its current version";
         rejected(sessionId, correlationId, ErrorCode.VERSION_MISMATCH, -1, point, currentVersion, text);
     }
 
@@ -150,7 +155,7 @@ public final class ReplyPublisher implements ResponseSender {
             recorder.succeeded(sessionId, correlationId);
             if (offer(session, message, length) == SendOutcome.TOO_LONG) {
                 // A retry would fail in the same way, so report an error instead of dropping the reply.
-                rejected(sessionId, correlationId, ErrorCode.MESSAGE_TOO_LARGE, -1, RESPONSE_TOO_LARGE);
+                rejected(sessionId, correlationId, ErrorCode.MESSAGE_TOO_LARGE, -1, responseTooLarge(length));
             }
         }
     }
@@ -175,5 +180,9 @@ public final class ReplyPublisher implements ResponseSender {
     /** Returns the number of dropped replies. Thread-safe. */
     public long dropped() {
         return recorder.dropped();
+    }
+
+    private static String responseTooLarge(int length) {
+        return "the response of " + length + " bytes exceeds the maximum message length; request fewer results";
     }
 }

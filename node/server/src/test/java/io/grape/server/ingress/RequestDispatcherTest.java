@@ -147,7 +147,7 @@ class RequestDispatcherTest {
         assertThatNoException().isThrownBy(() -> new QueryAgent(queries, context, replies));
         assertThatNoException()
                 .isThrownBy(() -> InlineHandlers.create(
-                        groupId -> ChangeReader.NONE, RequestDispatcher.AdminHandlers.NONE, replies));
+                        groupId -> ChangeReader.NONE, RequestDispatcher.AdminHandlers.NONE, router, replies));
     }
 
     private void dispatch(int bodyLength) {

@@ -2,6 +2,7 @@ package io.grape.server.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -10,7 +11,6 @@ import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.GroupMigrationCommandEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.ReadChangesDecoder;
 import io.grape.codecs.sbe.ReadChangesEncoder;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
@@ -81,10 +81,10 @@ class MigrationChangeFeedTest {
                 .groupId(1)
                 .fromIndex(1)
                 .maxBytes(4096);
+        RequestView view = new RequestView();
+        view.tryWrap(request, 0, MessageHeaderEncoder.ENCODED_LENGTH + ReadChangesEncoder.BLOCK_LENGTH);
         return new LogChangeReader(log, stateMachine.effects(), () -> index, new LogChangeReader.Page())
-                .read(
-                        new ReadChangesDecoder().wrapAndApplyHeader(request, 0, new MessageHeaderDecoder()),
-                        new ReplyPublisher(registry, 1));
+                .read(view, new ReplyPublisher(registry, 1));
     }
 
     @Test

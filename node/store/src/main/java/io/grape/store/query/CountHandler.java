@@ -32,7 +32,7 @@ final class CountHandler implements ReadHandler {
         ownership.begin(group);
         Collection collection = group.state().catalog().byId(request.collectionId());
         if (collection == null) {
-            return context.missingCollectionError(group, request.collectionId());
+            return context.missingCollectionError(request, group);
         }
         long index = group.appliedIndex().getAsLong();
         long points = collection.store().size();

@@ -12,6 +12,7 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
+import io.grape.store.state.Rejections;
 import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StoreReader;
 import org.agrona.ExpandableDirectByteBuffer;
@@ -51,13 +52,13 @@ final class GetHandler implements ReadHandler {
         long correlationId = get.correlationId();
         Collection collection = group.state().catalog().byId(get.collectionId());
         if (collection == null) {
-            return context.missingCollectionError(group, get.collectionId());
+            return context.missingCollectionError(request, group);
         }
         boolean withVectors = get.withVectors() == BooleanType.TRUE;
         GetDecoder.PointsDecoder points = get.points();
         int count = points.count();
         if (count == 0 || count > context.limits().maxBatchPoints()) {
-            return count == 0 ? ErrorCode.EMPTY_BATCH : ErrorCode.BATCH_TOO_LARGE;
+            return Rejections.invalidBatchSize(request, count, "points", context.limits().maxBatchPoints());
         }
         long index = group.appliedIndex().getAsLong();
         GetReplyEncoder.PointsEncoder entries = getReply.wrapAndApplyHeader(reply, 0, replyHeader)
@@ -87,13 +88,14 @@ final class GetHandler implements ReadHandler {
                 return code;
             }
             if (vectorsLength + payloadsLength > context.maxReplyLength()) {
-                return ErrorCode.BATCH_TOO_LARGE;
+                return Rejections.replyTooLarge(
+                        request, count, vectorsLength + payloadsLength, context.maxReplyLength());
             }
         }
         getReply.putVectors(vectors, 0, vectorsLength).putPayloads(payloads, 0, payloadsLength);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + getReply.encodedLength();
         if (length > context.maxReplyLength()) {
-            return ErrorCode.BATCH_TOO_LARGE;
+            return Rejections.replyTooLarge(request, count, length, context.maxReplyLength());
         }
         replies.send(sessionId, reply, length);
         return ErrorCode.OK;

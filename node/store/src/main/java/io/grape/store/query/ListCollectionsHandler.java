@@ -46,7 +46,10 @@ final class ListCollectionsHandler implements ReadHandler {
         }
         int length = MessageHeaderEncoder.ENCODED_LENGTH + collections.encodedLength();
         if (length > context.maxReplyLength()) {
-            return ErrorCode.MESSAGE_TOO_LARGE;
+            return request.reject(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "the list of " + all.size() + " collections needs " + length + " bytes, but the maximum is "
+                            + context.maxReplyLength() + "; use fewer collections or shorter names");
         }
         replies.send(request.sessionId(), reply, length);
         return ErrorCode.OK;

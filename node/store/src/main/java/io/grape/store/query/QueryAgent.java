@@ -5,6 +5,7 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.store.group.HostedGroup;
+import io.grape.store.state.Rejections;
 import io.grape.store.state.ResponseSender;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
@@ -75,7 +76,7 @@ public final class QueryAgent implements Agent {
         }
         ErrorCode code = execute(handler, group);
         if (code != ErrorCode.OK) {
-            replies.rejected(request.sessionId(), request.correlationId(), code);
+            replies.rejected(request, code);
         }
     }
 
@@ -89,7 +90,7 @@ public final class QueryAgent implements Agent {
             }
             // The collection was dropped, or its store was replaced, after the handler looked it up.
             boolean exists = group.state().catalog().byId(request.collectionId()) != null;
-            return exists ? ErrorCode.BACK_PRESSURE : ErrorCode.UNKNOWN_COLLECTION;
+            return exists ? ErrorCode.BACK_PRESSURE : Rejections.unknownCollection(request);
         }
     }
 

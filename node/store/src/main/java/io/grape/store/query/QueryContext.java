@@ -1,10 +1,12 @@
 package io.grape.store.query;
 
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
+import io.grape.store.state.Rejections;
 
 /**
  * The state shared by read handlers.
@@ -20,9 +22,9 @@ public record QueryContext(NodeIdentity identity, HostedGroups groups, NodeLimit
      * still propagating from the metadata group.
      */
     @HotPath
-    ErrorCode missingCollectionError(HostedGroup group, int collectionId) {
-        return groups.isCollectionPropagating(group, collectionId)
+    ErrorCode missingCollectionError(RequestView request, HostedGroup group) {
+        return groups.isCollectionPropagating(group, request.collectionId())
                 ? ErrorCode.BACK_PRESSURE
-                : ErrorCode.UNKNOWN_COLLECTION;
+                : Rejections.unknownCollection(request);
     }
 }

@@ -9,6 +9,7 @@ import io.grape.codecs.sbe.ScrollDecoder;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
+import io.grape.store.state.Rejections;
 import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StoreScanner;
 import org.agrona.ExpandableDirectByteBuffer;
@@ -47,14 +48,14 @@ final class ScrollHandler implements ReadHandler {
         request.decode(scroll);
         Collection collection = group.state().catalog().byId(scroll.collectionId());
         if (collection == null) {
-            return context.missingCollectionError(group, scroll.collectionId());
+            return context.missingCollectionError(request, group);
         }
         int limit = scroll.pageSize();
         if (limit < 1 || limit > context.limits().maxBatchPoints()) {
-            return limit < 1 ? ErrorCode.EMPTY_BATCH : ErrorCode.BATCH_TOO_LARGE;
+            return Rejections.invalidBatchSize(request, limit, "points", context.limits().maxBatchPoints());
         }
         if (scroll.readSnapshot() < LATEST_SNAPSHOT) {
-            return ErrorCode.MALFORMED_MESSAGE;
+            return Rejections.fieldTooSmall(request, "readSnapshot", scroll.readSnapshot(), LATEST_SNAPSHOT);
         }
         long index = group.appliedIndex().getAsLong();
         boolean fromStart = scroll.fromStart() == BooleanType.TRUE;
@@ -64,24 +65,32 @@ final class ScrollHandler implements ReadHandler {
         try {
             ownership.begin(group);
             int scannedCount = scanner.scan(fromStart, afterHigh, afterLow, limit, scroll.readSnapshot());
+            if (scannedCount == StoreScanner.COMPACTED) {
+                return request.reject(
+                        ErrorCode.COMPACTED,
+                        "read snapshot " + scroll.readSnapshot() + " of group " + group.groupId()
+                                + " has been compacted; restart the scroll");
+            }
             if (scannedCount < 0) {
-                return scannedCount == StoreScanner.COMPACTED ? ErrorCode.COMPACTED : ErrorCode.POSITION_NOT_REACHED;
+                return ErrorCode.POSITION_NOT_REACHED;
             }
             // Later pages read the first page's snapshot, so migrations since then do not affect them.
             ErrorCode ownershipCode = scroll.readSnapshot() == LATEST_SNAPSHOT ? ownership.end() : ErrorCode.OK;
             return ownershipCode != ErrorCode.OK
                     ? ownershipCode
-                    : send(group.groupId(), index, collection.dimension(), scanner, scannedCount);
+                    : send(request, group.groupId(), index, collection.dimension(), scanner, scannedCount);
         } finally {
             scanner.finish();
         }
     }
 
-    private ErrorCode send(int groupId, long index, int dimension, StoreScanner scanner, int scannedCount) {
+    private ErrorCode send(
+            RequestView request, int groupId, long index, int dimension, StoreScanner scanner, int scannedCount) {
         boolean withVectors = scroll.withVectors() == BooleanType.TRUE;
         int replyCount = countFitting(scanner, scannedCount, withVectors ? dimension * Float.BYTES : 0, withVectors);
         if (replyCount == 0 && scannedCount > 0) {
-            return ErrorCode.BATCH_TOO_LARGE;
+            int length = FIXED_BYTES + POINT_BYTES + dimension * Float.BYTES + scanner.payloadLength(0);
+            return Rejections.replyTooLarge(request, 1, length, context.maxReplyLength());
         }
         GetReplyEncoder.PointsEncoder points = page.wrapAndApplyHeader(reply, 0, replyHeader)
                 .sessionId(scroll.sessionId())

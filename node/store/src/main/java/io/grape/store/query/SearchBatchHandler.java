@@ -8,6 +8,7 @@ import io.grape.codecs.sbe.SearchBatchReplyEncoder;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
+import io.grape.store.state.Rejections;
 import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StoreSearcher;
 import io.grape.store.state.WireConversions;
@@ -49,15 +50,15 @@ final class SearchBatchHandler implements ReadHandler {
     public ErrorCode execute(RequestView request, HostedGroup group) {
         Collection collection = group.state().catalog().byId(request.collectionId());
         if (collection == null) {
-            return context.missingCollectionError(group, request.collectionId());
+            return context.missingCollectionError(request, group);
         }
         DirectBuffer message = request.buffer();
         int length = request.decode(batch).vectorsLength();
         int vectors = batch.limit() + SearchBatchDecoder.vectorsHeaderLength();
-        ErrorCode code = validate(collection, message, vectors, length);
+        ErrorCode code = validate(request, collection, vectors, length);
         if (code == ErrorCode.OK) {
             batch.limit(vectors + length);
-            code = options.read(batch, message);
+            code = options.read(request, batch);
         }
         if (code != ErrorCode.OK) {
             return code;
@@ -79,33 +80,38 @@ final class SearchBatchHandler implements ReadHandler {
         return true;
     }
 
-    private ErrorCode validate(Collection collection, DirectBuffer message, int vectors, int length) {
+    private ErrorCode validate(RequestView request, Collection collection, int vectors, int length) {
         int k = batch.k();
         if (k < 1 || k > context.limits().maxK()) {
-            return ErrorCode.INVALID_K;
+            return Rejections.invalidK(request, k, context.limits().maxK());
         }
         int rowBytes = collection.dimension() * Float.BYTES;
-        if (batch.dimension() != collection.dimension() || length % rowBytes != 0) {
-            return ErrorCode.DIMENSION_MISMATCH;
+        if (batch.dimension() != collection.dimension()) {
+            return Rejections.dimensionMismatch(request, batch.dimension(), collection);
+        }
+        if (length % rowBytes != 0) {
+            return Rejections.dimensionMismatch(request, length % rowBytes / Float.BYTES, collection);
         }
         int queries = length / rowBytes;
-        long hits = (long) queries * k;
-        if (queries == 0) {
-            return ErrorCode.EMPTY_BATCH;
+        if (queries == 0 || queries > context.limits().maxBatchPoints()) {
+            return Rejections.invalidBatchSize(request, queries, "queries", context.limits().maxBatchPoints());
         }
-        if (queries > context.limits().maxBatchPoints()
-                || hits > SearchHandler.MAX_HITS
-                || FIXED_BYTES + (long) queries * QUERY_BYTES + hits * HIT_BYTES > context.maxReplyLength()) {
-            return ErrorCode.BATCH_TOO_LARGE;
+        long bytesPerQuery = QUERY_BYTES + (long) k * HIT_BYTES;
+        long maxQueries = Math.min(SearchHandler.MAX_HITS / k, (context.maxReplyLength() - FIXED_BYTES) / bytesPerQuery);
+        if (queries > maxQueries) {
+            return request.reject(
+                    ErrorCode.BATCH_TOO_LARGE,
+                    "the batch has " + queries + " queries with k=" + k + ", but the results of at most " + maxQueries
+                            + " fit in one response; use smaller batches or lower k");
         }
         for (int i = 0; i < queries; i++) {
             VectorValidator.Result verdict = vectorValidator.validate(
-                    message,
+                    request.buffer(),
                     vectors + i * rowBytes,
                     collection.dimension(),
                     WireConversions.metric(collection.metric()));
             if (verdict != VectorValidator.Result.OK) {
-                return WireConversions.errorCode(verdict);
+                return Rejections.invalidVector(request, "query " + i, vectors + i * rowBytes, collection);
             }
         }
         return ErrorCode.OK;

@@ -11,6 +11,7 @@ import io.grape.shards.ShardCoverage;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
+import io.grape.store.state.Rejections;
 import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StoreSearcher;
 import io.grape.store.state.WireConversions;
@@ -50,11 +51,11 @@ final class SearchHandler implements ReadHandler {
         int vectorLength = search.vectorLength();
         int vectorOffset = search.limit() + SearchDecoder.vectorHeaderLength();
         ErrorCode code = collection == null
-                ? context.missingCollectionError(group, search.collectionId())
-                : validate(collection, message, vectorOffset, vectorLength);
+                ? context.missingCollectionError(request, group)
+                : validate(request, collection, vectorOffset, vectorLength);
         if (code == ErrorCode.OK) {
             search.limit(vectorOffset + vectorLength);
-            code = options.read(search, message);
+            code = options.read(request, search);
         }
         if (code != ErrorCode.OK || collection == null) {
             return code;
@@ -78,16 +79,19 @@ final class SearchHandler implements ReadHandler {
     }
 
     @HotPath
-    private ErrorCode validate(Collection collection, DirectBuffer message, int vectorOffset, int vectorLength) {
-        if (search.k() < 1 || search.k() > Math.min(context.limits().maxK(), MAX_HITS)) {
-            return ErrorCode.INVALID_K;
+    private ErrorCode validate(RequestView request, Collection collection, int vectorOffset, int vectorLength) {
+        int maxK = Math.min(context.limits().maxK(), MAX_HITS);
+        if (search.k() < 1 || search.k() > maxK) {
+            return Rejections.invalidK(request, search.k(), maxK);
         }
         if (vectorLength != collection.dimension() * Float.BYTES) {
-            return ErrorCode.DIMENSION_MISMATCH;
+            return Rejections.dimensionMismatch(request, vectorLength / Float.BYTES, collection);
         }
         VectorValidator.Result verdict = vectorValidator.validate(
-                message, vectorOffset, collection.dimension(), WireConversions.metric(collection.metric()));
-        return WireConversions.errorCode(verdict);
+                request.buffer(), vectorOffset, collection.dimension(), WireConversions.metric(collection.metric()));
+        return verdict == VectorValidator.Result.OK
+                ? ErrorCode.OK
+                : Rejections.invalidVector(request, "the query", vectorOffset, collection);
     }
 
     @HotPath

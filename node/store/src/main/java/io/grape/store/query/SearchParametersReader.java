@@ -1,5 +1,6 @@
 package io.grape.store.query;
 
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.IdFilter;
@@ -31,41 +32,43 @@ final class SearchParametersReader {
     /**
      * Decodes the options of a search.
      *
-     * @param request decoder positioned after the vector
-     * @param message buffer that contains the request
+     * @param search decoder positioned after the vector
      * @return {@code OK}, {@code INVALID_EF} or {@code INVALID_FILTER}
      */
     @HotPath
-    ErrorCode read(SearchDecoder request, DirectBuffer message) {
-        ErrorCode code = read(request.ef(), request.exact(), request.scoreLimit());
+    ErrorCode read(RequestView request, SearchDecoder search) {
+        ErrorCode code = read(request, search.ef(), search.exact(), search.scoreLimit());
         return code != ErrorCode.OK
                 ? code
                 : readFilter(
-                        request.filter(),
-                        request.filterIdsLength(),
-                        message,
-                        request.limit() + SearchDecoder.filterIdsHeaderLength());
+                        request,
+                        search.filter(),
+                        search.filterIdsLength(),
+                        search.limit() + SearchDecoder.filterIdsHeaderLength());
     }
 
     /** Decodes the options shared by all queries in a batch. */
     @HotPath
-    ErrorCode read(SearchBatchDecoder request, DirectBuffer message) {
-        ErrorCode code = read(request.ef(), request.exact(), request.scoreLimit());
+    ErrorCode read(RequestView request, SearchBatchDecoder search) {
+        ErrorCode code = read(request, search.ef(), search.exact(), search.scoreLimit());
         return code != ErrorCode.OK
                 ? code
                 : readFilter(
-                        request.filter(),
-                        request.filterIdsLength(),
-                        message,
-                        request.limit() + SearchBatchDecoder.filterIdsHeaderLength());
+                        request,
+                        search.filter(),
+                        search.filterIdsLength(),
+                        search.limit() + SearchBatchDecoder.filterIdsHeaderLength());
     }
 
     @HotPath
-    private ErrorCode read(int ef, BooleanType exact, float scoreLimit) {
+    private ErrorCode read(RequestView request, int ef, BooleanType exact, float scoreLimit) {
         parameters.reset();
         if (ef != SearchDecoder.efNullValue()) {
             if (ef < 0 || ef > NodeLimits.MAX_EF) {
-                return ErrorCode.INVALID_EF;
+                return invalidEf(request, ef);
+            }
+            if (ef != 0 && exact == BooleanType.TRUE) {
+                return efWithExactSearch(request, ef);
             }
             parameters.ef(ef);
         }
@@ -74,18 +77,18 @@ final class SearchParametersReader {
     }
 
     @HotPath
-    private ErrorCode readFilter(IdFilter filter, int bytes, DirectBuffer message, int offset) {
+    private ErrorCode readFilter(RequestView request, IdFilter filter, int bytes, int offset) {
         if (filter != IdFilter.ALLOW && filter != IdFilter.DENY) {
-            return bytes == 0 ? ErrorCode.OK : ErrorCode.INVALID_FILTER;
+            return bytes == 0 && filter != IdFilter.SBE_UNKNOWN ? ErrorCode.OK : invalidFilter(request, bytes);
         }
         if (bytes == 0 || bytes % ID_BYTES != 0 || bytes > NodeLimits.MAX_FILTER_IDS * ID_BYTES) {
-            return ErrorCode.INVALID_FILTER;
+            return invalidFilter(request, bytes);
         }
         parameters.idFilterMode(
                 filter == IdFilter.ALLOW
                         ? SearchParameters.IdFilterMode.ALLOWED
                         : SearchParameters.IdFilterMode.DENIED);
-        readIds(message, offset, bytes);
+        readIds(request.buffer(), offset, bytes);
         return ErrorCode.OK;
     }
 
@@ -95,5 +98,25 @@ final class SearchParametersReader {
         for (int position = offset; position < offset + bytes; position += ID_BYTES) {
             ids.add(message.getLong(position, ORDER), message.getLong(position + Long.BYTES, ORDER));
         }
+    }
+
+    private static ErrorCode invalidEf(RequestView request, int ef) {
+        return request.reject(
+                ErrorCode.INVALID_EF,
+                "ef is " + ef + ", but must be between 1 and " + NodeLimits.MAX_EF + "; use 0 for the default");
+    }
+
+    private static ErrorCode efWithExactSearch(RequestView request, int ef) {
+        return request.reject(
+                ErrorCode.INVALID_EF,
+                "ef is " + ef + ", but has no effect on an exact search; omit one of the two options");
+    }
+
+    private static ErrorCode invalidFilter(RequestView request, int bytes) {
+        return request.reject(
+                ErrorCode.INVALID_FILTER,
+                "the filter has " + bytes / ID_BYTES + " ids in " + bytes
+                        + " bytes, but must be an allow list or a deny list of 1 to " + NodeLimits.MAX_FILTER_IDS
+                        + " ids of " + ID_BYTES + " bytes each; change the list or omit the filter");
     }
 }

@@ -17,6 +17,8 @@ public final class Catalog {
     /** The empty catalog. */
     public static final Catalog EMPTY = new Catalog(new Int2ObjectHashMap<>(), Map.of());
 
+    static final int MAX_NAME_LENGTH = 128;
+
     private final Int2ObjectHashMap<Collection> byId;
     private final Map<String, Collection> byName;
     private final List<Collection> all;
@@ -105,6 +107,6 @@ public final class Catalog {
 
     /** Returns whether a string may be used as a collection name. */
     static boolean isValidName(String name) {
-        return name.matches("[a-z0-9_-]{1,128}");
+        return name.length() <= MAX_NAME_LENGTH && name.matches("[a-z0-9_-]+");
     }
 }

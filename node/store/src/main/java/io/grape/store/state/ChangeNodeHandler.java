@@ -11,19 +11,23 @@ final class ChangeNodeHandler implements WriteHandler {
 
     @Override
     public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
-        request.decode(change);
-        return state.commands().validateNode(change.nodeId(), change.endpoint());
+        String endpoint = request.decode(change).endpoint();
+        ErrorCode code = state.commands().validateNode(change.nodeId(), endpoint);
+        return code == ErrorCode.OK
+                ? code
+                : request.reject(code, state.commands().describeNodeRejection(change.nodeId(), endpoint));
     }
 
     @Override
     public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
-        request.decode(change);
+        String endpoint = request.decode(change).endpoint();
         boolean isForced = change.isForced() == BooleanType.TRUE;
-        ErrorCode code = state.commands().changeNode(change.nodeId(), change.endpoint(), isForced);
+        ErrorCode code = state.commands().changeNode(change.nodeId(), endpoint, isForced);
         if (code == ErrorCode.OK) {
             outcome.finish(1);
         } else {
-            outcome.finishRejected(code);
+            outcome.finishRejected(
+                    request.reject(code, state.commands().describeNodeRejection(change.nodeId(), endpoint)));
         }
     }
 }

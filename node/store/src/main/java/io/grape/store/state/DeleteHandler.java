@@ -16,11 +16,11 @@ final class DeleteHandler implements WriteHandler {
         DeleteDecoder.PointsDecoder points = request.decode(delete).points();
         while (points.hasNext()) {
             if (!UpsertView.isValidExpectedVersion(points.next().expectedVersion())) {
-                return ErrorCode.MALFORMED_MESSAGE;
+                return Rejections.fieldTooSmall(request, "expectedVersion", points.expectedVersion(), -1);
             }
         }
         if (state.catalog().byId(request.collectionId()) == null) {
-            return ErrorCode.UNKNOWN_COLLECTION;
+            return Rejections.unknownCollection(request);
         }
         return Ownership.checkBeforeAppend(request, state.commands());
     }
@@ -30,7 +30,7 @@ final class DeleteHandler implements WriteHandler {
     public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
-            outcome.finishRejected(ErrorCode.UNKNOWN_COLLECTION);
+            outcome.finishRejected(Rejections.unknownCollection(request));
             return;
         }
         GroupCommands commands = state.commands();

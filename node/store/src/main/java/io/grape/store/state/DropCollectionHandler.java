@@ -8,14 +8,14 @@ final class DropCollectionHandler implements WriteHandler {
 
     @Override
     public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
-        return state.catalog().byId(request.collectionId()) == null ? ErrorCode.UNKNOWN_COLLECTION : ErrorCode.OK;
+        return state.catalog().byId(request.collectionId()) == null ? Rejections.unknownCollection(request) : ErrorCode.OK;
     }
 
     @Override
     public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
-            outcome.finishRejected(ErrorCode.UNKNOWN_COLLECTION);
+            outcome.finishRejected(Rejections.unknownCollection(request));
             return;
         }
         state.dropCollection(collection);

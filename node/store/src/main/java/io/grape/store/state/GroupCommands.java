@@ -112,6 +112,11 @@ public interface GroupCommands {
         return ErrorCode.NOT_OWNER;
     }
 
+    /** Returns why {@link #validateNode} or {@link #changeNode} has just failed on the calling thread. */
+    default String describeNodeRejection(int nodeId, String endpoint) {
+        return "only the metadata group can add or remove node " + nodeId + "; send the request to group 0";
+    }
+
     /** Serializes the state deterministically. */
     byte[] save();
 

@@ -11,22 +11,26 @@ final class RenameCollectionHandler implements WriteHandler {
     @Override
     public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
         if (state.catalog().byId(request.collectionId()) == null) {
-            return ErrorCode.UNKNOWN_COLLECTION;
+            return Rejections.unknownCollection(request);
         }
-        return Catalog.isValidName(request.decode(rename).name()) ? ErrorCode.OK : ErrorCode.INVALID_COLLECTION;
+        String name = request.decode(rename).name();
+        return Catalog.isValidName(name) ? ErrorCode.OK : Rejections.invalidName(request, name);
     }
 
     @Override
     public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
-            outcome.finishRejected(ErrorCode.UNKNOWN_COLLECTION);
+            outcome.finishRejected(Rejections.unknownCollection(request));
             return;
         }
         String name = request.decode(rename).name();
         Collection existing = state.catalog().byName(name);
         if (existing != null && existing.id() != collection.id()) {
-            outcome.finishRejected(ErrorCode.COLLECTION_EXISTS);
+            outcome.finishRejected(request.reject(
+                    ErrorCode.COLLECTION_EXISTS,
+                    "cannot rename '" + collection.name() + "' to '" + name
+                            + "', which already exists; choose another name or drop that collection"));
             return;
         }
         state.renameCollection(collection, name);

@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 
 /**
@@ -18,6 +19,11 @@ public interface Replies {
 
     /** Reports that a committed write was rejected by the state machine. */
     void rejected(long sessionId, long correlationId, ErrorCode code);
+
+    /** Reports that a request was rejected. Override to use its {@linkplain RequestView#rejectionMessage message}. */
+    default void rejected(RequestView request, ErrorCode code) {
+        rejected(request.sessionId(), request.correlationId(), code);
+    }
 
     /**
      * Reports that a committed write was rejected because a point did not have the expected version.

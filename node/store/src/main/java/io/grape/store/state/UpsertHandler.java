@@ -20,19 +20,20 @@ final class UpsertHandler implements WriteHandler {
         upsert.wrap(request.buffer(), request.offset());
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
-            return ErrorCode.UNKNOWN_COLLECTION;
+            return Rejections.unknownCollection(request);
         }
         if (upsert.dimension() != collection.dimension()) {
-            return ErrorCode.DIMENSION_MISMATCH;
+            return Rejections.dimensionMismatch(request, upsert.dimension(), collection);
         }
         if (!upsert.isConsistent()) {
             return ErrorCode.MALFORMED_MESSAGE;
         }
         ErrorCode code = checkCapacity(
                 collection, limits.maxInFlightBytes() + state.commands().incomingBytes());
-        if (code == ErrorCode.OK) {
-            code = checkPoints(collection, limits.node());
+        if (code != ErrorCode.OK) {
+            return noCapacity(request, code, collection, limits.node());
         }
+        code = checkPoints(request, collection, limits.node());
         if (code == ErrorCode.OK) {
             code = Ownership.checkBeforeAppend(request, state.commands());
         }
@@ -48,11 +49,11 @@ final class UpsertHandler implements WriteHandler {
         upsert.wrap(request.buffer(), request.offset());
         Collection collection = state.catalog().byId(request.collectionId());
         if (collection == null) {
-            outcome.finishRejected(ErrorCode.UNKNOWN_COLLECTION);
+            outcome.finishRejected(Rejections.unknownCollection(request));
             return;
         }
         if (collection.dimension() != upsert.dimension()) {
-            outcome.finishRejected(ErrorCode.DIMENSION_MISMATCH);
+            outcome.finishRejected(Rejections.dimensionMismatch(request, upsert.dimension(), collection));
             return;
         }
         GroupCommands commands = state.commands();
@@ -87,10 +88,10 @@ final class UpsertHandler implements WriteHandler {
     }
 
     @HotPath
-    private ErrorCode checkPoints(Collection collection, NodeLimits limits) {
+    private ErrorCode checkPoints(RequestView request, Collection collection, NodeLimits limits) {
         for (int i = 0; i < upsert.count(); i++) {
             if (upsert.payloadLength(i) > limits.maxPayloadLength()) {
-                return ErrorCode.PAYLOAD_TOO_LARGE;
+                return payloadTooLarge(request, i, limits);
             }
             VectorValidator.Result verdict = vectorValidator.validate(
                     upsert.buffer(),
@@ -98,7 +99,8 @@ final class UpsertHandler implements WriteHandler {
                     collection.dimension(),
                     WireConversions.metric(collection.metric()));
             if (verdict != VectorValidator.Result.OK) {
-                return WireConversions.errorCode(verdict);
+                return Rejections.invalidVector(
+                        request, Rejections.describePoint(request, i), upsert.vectorOffset(i), collection);
             }
         }
         return ErrorCode.OK;
@@ -129,5 +131,28 @@ final class UpsertHandler implements WriteHandler {
                 commands.onPointChanged(collection.id(), upsert.idHigh(i), upsert.idLow(i), index);
             }
         }
+    }
+
+    private ErrorCode payloadTooLarge(RequestView request, int point, NodeLimits limits) {
+        return request.reject(
+                ErrorCode.PAYLOAD_TOO_LARGE,
+                Rejections.describePoint(request, point) + " has a payload of " + upsert.payloadLength(point)
+                        + " bytes, but the maximum is " + limits.maxPayloadLength()
+                        + "; store large documents elsewhere and put a reference in the payload");
+    }
+
+    private static ErrorCode noCapacity(RequestView request, ErrorCode code, Collection collection, NodeLimits limits) {
+        String write = "writing " + request.length() + " bytes to collection '" + collection.name()
+                + "', together with the writes that may be in flight, ";
+        if (code == ErrorCode.STORAGE_FULL) {
+            return request.reject(
+                    code, write + "needs more free disk space than the leader has; free some space and retry");
+        }
+        return request.reject(
+                code,
+                write + "could exceed limits.budget-mib (" + (limits.budgetBytes() >> 20)
+                        + ", shared by the groups) or limits.node-budget-mib (" + (limits.nodeBudgetBytes() >> 20)
+                        + "); delete points, raise the budget, or lower limits.in-flight-mib ("
+                        + (limits.inFlightBytes() >> 20) + ")");
     }
 }

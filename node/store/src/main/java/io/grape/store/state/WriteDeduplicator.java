@@ -19,6 +19,7 @@ final class WriteDeduplicator {
     private final AppliedEffects effects = new AppliedEffects();
 
     private @Nullable DeduplicationWindow current;
+    private RequestView currentRequest = new RequestView();
     private long sessionId;
     private long correlationId;
     private long sequence;
@@ -88,11 +89,12 @@ final class WriteDeduplicator {
             if (window.contains(sequence)) {
                 replayOutcome(window);
             } else if (window.isBeyondWindow(sequence)) {
-                replies.rejected(sessionId, correlationId, ErrorCode.SEQUENCE_OUT_OF_WINDOW);
+                replies.rejected(request, Rejections.sequenceOutOfWindow(request));
             } else if (!window.isNew(knownIndex)) {
                 replies.rejected(sessionId, correlationId, ErrorCode.SESSION_EXPIRED);
             } else {
                 current = window;
+                currentRequest = request;
                 return true;
             }
         }
@@ -121,12 +123,12 @@ final class WriteDeduplicator {
         replies.written(sessionId, correlationId, index, changed, false);
     }
 
-    /** Records a rejection and replies with it. */
+    /** Records a rejection and replies with it. Only the code is stored, so a retry receives the default message. */
     @HotPath
     void finishRejected(ErrorCode code) {
         currentWindow().put(sequence, index, 0, (short) code.value());
         endWrite();
-        replies.rejected(sessionId, correlationId, code);
+        replies.rejected(currentRequest, code);
     }
 
     /**

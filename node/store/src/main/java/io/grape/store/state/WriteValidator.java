@@ -30,15 +30,13 @@ public final class WriteValidator {
     public ErrorCode validate(RequestView request, StateMachine state) {
         if (request.operation().routing() == Operation.Routing.BY_POINT) {
             int count = request.pointCount();
-            if (count == 0) {
-                return ErrorCode.EMPTY_BATCH;
-            }
-            if (count > limits.node().maxBatchPoints()) {
-                return ErrorCode.BATCH_TOO_LARGE;
+            int maxPoints = limits.node().maxBatchPoints();
+            if (count == 0 || count > maxPoints) {
+                return Rejections.invalidBatchSize(request, count, "points", maxPoints);
             }
         }
         if (request.sequence() < 1) {
-            return ErrorCode.MALFORMED_MESSAGE;
+            return Rejections.fieldTooSmall(request, "sequence", request.sequence(), 1);
         }
         return handlers.get(request.operation()).validate(request, state, limits);
     }

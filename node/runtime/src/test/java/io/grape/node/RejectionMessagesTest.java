@@ -1,0 +1,228 @@
+package io.grape.node;
+
+import static io.grape.client.Consistency.LOCAL;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.client.CollectionInfo;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.client.ScrollCursor;
+import io.grape.client.SearchOptions;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.config.NodeConfigFile;
+import io.grape.server.TestPorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks that each rejection names the offending value, the expectation and the remedy. */
+class RejectionMessagesTest {
+    private static final float[] QUERY = {1, 0};
+
+    private static EmbeddedGrape grape;
+    private static GrapeClient client;
+    private static CollectionInfo films;
+    private static CollectionInfo books;
+    private static CollectionInfo dropped;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        Map<String, String> settings = Map.of(
+                "GRAPE_LIMITS_MAX_K", "500",
+                "GRAPE_LIMITS_MAX_BATCH_POINTS", "20",
+                "GRAPE_LIMITS_MAX_DIMENSION", "16",
+                "GRAPE_LIMITS_MAX_COLLECTIONS", "2",
+                "GRAPE_JOURNAL_SEGMENT_MIB", "4",
+                "GRAPE_CLUSTER_SHARDS", "16",
+                "GRAPE_HTTP_ENABLED", "false");
+        grape = EmbeddedGrape.start(
+                NodeConfigFile.single(directory, TestPorts.free(), settings),
+                config -> config.requestTimeout(Duration.ofSeconds(60)));
+        client = grape.client();
+        dropped = client.createCollection("dropped", 2, Metric.DOT);
+        client.dropCollection("dropped");
+        films = client.createCollection("films", 2, Metric.COSINE);
+        books = client.createCollection("books", 2, Metric.DOT);
+        for (int id = 1; id <= 3; id++) {
+            client.upsert(films, new PointBatch(2).add(id, QUERY, new byte[60_000]));
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        grape.close();
+    }
+
+    @ParameterizedTest(name = "{0}: {2}")
+    @MethodSource({"reads", "writes", "administration"})
+    void rejectionIsActionable(ErrorCode code, ThrowingCallable request, String[] fragments) {
+        assertThatThrownBy(request)
+                .isInstanceOfSatisfying(
+                        GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(code))
+                .hasMessageContainingAll(fragments)
+                .hasMessageNotContainingAny("SBE_UNKNOWN", "NULL_VAL");
+    }
+
+    static Stream<Arguments> reads() {
+        return Stream.of(
+                rejection(
+                        ErrorCode.INVALID_K,
+                        () -> client.search(films, QUERY, 501, LOCAL),
+                        "k is 501", "1 and 500", "limits.max-k"),
+                rejection(
+                        ErrorCode.INVALID_K,
+                        () -> client.on(films).searchBatch(new float[][] {QUERY}, 0, LOCAL),
+                        "k is 0", "1 and 500"),
+                rejection(
+                        ErrorCode.INVALID_EF,
+                        () -> search(SearchOptions.DEFAULT.withEf(5000)),
+                        "ef is 5000", "4096", "use 0"),
+                rejection(
+                        ErrorCode.INVALID_EF,
+                        () -> search(SearchOptions.EXACT.withEf(50)),
+                        "ef is 50", "exact", "omit"),
+                rejection(
+                        ErrorCode.INVALID_FILTER,
+                        () -> search(SearchOptions.DEFAULT.denying(new long[0])),
+                        "0 ids", "4096", "omit"),
+                rejection(
+                        ErrorCode.ZERO_VECTOR,
+                        () -> client.search(films, new float[2], 1, LOCAL),
+                        "the query", "'films'", "cosine"),
+                rejection(
+                        ErrorCode.NOT_FINITE,
+                        () -> client.on(films).searchBatch(new float[][] {QUERY, {1, Float.NaN}}, 1, LOCAL),
+                        "query 1 has NaN at index 1"),
+                rejection(
+                        ErrorCode.BATCH_TOO_LARGE,
+                        () -> client.on(films).searchBatch(new float[20][2], 500, LOCAL),
+                        "20 queries with k=500", "at most", "lower k"),
+                rejection(
+                        ErrorCode.BATCH_TOO_LARGE,
+                        () -> client.get(films, new long[21], false, LOCAL),
+                        "21 points", "maximum is 20", "limits.max-batch-points"),
+                rejection(
+                        ErrorCode.BATCH_TOO_LARGE,
+                        () -> client.get(films, new long[] {1, 2, 3}, true, LOCAL),
+                        "3 points", "180024 bytes", "fewer points"),
+                rejection(
+                        ErrorCode.EMPTY_BATCH,
+                        () -> client.on(films).scrollPage(ScrollCursor.START, -3, false, LOCAL),
+                        "-3 points", "1 and 20"),
+                rejection(
+                        ErrorCode.UNKNOWN_COLLECTION,
+                        () -> client.search(dropped, QUERY, 1, LOCAL),
+                        "id 1", "by name"));
+    }
+
+    static Stream<Arguments> writes() {
+        return Stream.of(
+                rejection(
+                        ErrorCode.NOT_FINITE,
+                        () -> upsert(1, Float.NEGATIVE_INFINITY),
+                        "point 17 has -Infinity at index 1"),
+                rejection(
+                        ErrorCode.NOT_FINITE,
+                        () -> upsert(1e30f, 0),
+                        "point 17 has norm 1.0E30", "maximum", "scale"),
+                rejection(
+                        ErrorCode.ZERO_VECTOR,
+                        () -> upsert(0, 0),
+                        "point 17", "'films'", "cosine"),
+                rejection(
+                        ErrorCode.DIMENSION_MISMATCH,
+                        () -> upsert(1, 2, 3),
+                        "3 dimensions", "expects 2", "embedding model"),
+                rejection(
+                        ErrorCode.PAYLOAD_TOO_LARGE,
+                        () -> client.upsert(films, new PointBatch(2).add(17, QUERY, new byte[70_000])),
+                        "point 17", "70000", "65536"),
+                rejection(
+                        ErrorCode.UNKNOWN_COLLECTION,
+                        () -> client.delete(dropped, 1),
+                        "id 1", "by name"));
+    }
+
+    static Stream<Arguments> administration() {
+        return Stream.of(
+                rejection(
+                        ErrorCode.INVALID_COLLECTION,
+                        () -> client.createCollection("Films", 2, Metric.DOT),
+                        "'Films'", "a-z"),
+                rejection(
+                        ErrorCode.INVALID_COLLECTION,
+                        () -> client.on(books).rename("x".repeat(200)),
+                        "200 characters", "128"),
+                rejection(
+                        ErrorCode.INVALID_COLLECTION,
+                        () -> client.createCollection("wide", 17, Metric.DOT),
+                        "dimension is 17", "1 and 16", "limits.max-dimension"),
+                rejection(
+                        ErrorCode.INVALID_COLLECTION,
+                        () -> client.createCollection("x", 2, Metric.NULL_VAL),
+                        "DOT, COSINE or EUCLIDEAN"),
+                rejection(
+                        ErrorCode.INVALID_COLLECTION,
+                        () -> client.createCollection("x", 2, Metric.SBE_UNKNOWN),
+                        "DOT, COSINE or EUCLIDEAN"),
+                rejection(
+                        ErrorCode.COLLECTION_EXISTS,
+                        () -> client.createCollection("films", 3, Metric.DOT),
+                        "dimension 2 and metric cosine", "dimension 3 and metric dot"),
+                rejection(
+                        ErrorCode.COLLECTION_EXISTS,
+                        () -> client.on(books).rename("films"),
+                        "'books' to 'films'", "another name"),
+                rejection(
+                        ErrorCode.COLLECTION_LIMIT,
+                        () -> client.createCollection("third", 2, Metric.DOT),
+                        "'third'", "maximum is 2", "limits.max-collections"),
+                rejection(
+                        ErrorCode.INVALID_CONFIGURATION,
+                        () -> client.admin().addNode(40_000, "localhost:1"),
+                        "40000", "32767"),
+                rejection(
+                        ErrorCode.INVALID_CONFIGURATION,
+                        () -> client.admin().addNode(4, "nowhere"),
+                        "'nowhere'", "host:port"),
+                rejection(
+                        ErrorCode.NODE_NOT_EMPTY,
+                        () -> client.admin().removeNode(0),
+                        "groups [1]", "grape node drain 0"),
+                rejection(
+                        ErrorCode.INVALID_CONFIGURATION,
+                        () -> client.shards().move(16, 1),
+                        "shard 16", "0 and 15"),
+                rejection(
+                        ErrorCode.INVALID_CONFIGURATION,
+                        () -> client.shards().move(1, 9),
+                        "group 9", "[1]"),
+                rejection(
+                        ErrorCode.INVALID_CONFIGURATION,
+                        () -> client.shards().move(1, -1),
+                        "group -1", "[1]"));
+    }
+
+    private static Arguments rejection(ErrorCode code, ThrowingCallable request, String... fragments) {
+        return Arguments.of(code, request, fragments);
+    }
+
+    private static void search(SearchOptions options) {
+        client.search(films, QUERY, 1, LOCAL, options);
+    }
+
+    private static void upsert(float... vector) {
+        client.upsert(films, new PointBatch(vector.length).add(17, vector));
+    }
+}
