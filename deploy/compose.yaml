@@ -7,7 +7,7 @@
 x-node: &node
   build: { context: .., dockerfile: deploy/Dockerfile }
   image: grape
-  command: ["serve", "--port", "9410"]
+  command: ["serve"]
   shm_size: 512m # Aeron's term buffers
   stop_grace_period: 30s
   healthcheck:

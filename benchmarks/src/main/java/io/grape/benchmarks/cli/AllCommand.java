@@ -1,8 +1,8 @@
 package io.grape.benchmarks.cli;
 
 import io.grape.benchmarks.report.MachineInfo;
-import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
+import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.StealTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,13 +12,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine;
 
 /** {@code grape bench all}: runs every benchmark in sequence and prints a summary table. */
 @Command(
@@ -60,6 +62,13 @@ final class AllCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         boolean quick = bench.isQuick();
+        Set<String> names = argumentsByBenchmark(quick).keySet();
+        for (String name : excluded) {
+            if (!names.contains(name)) {
+                throw new ParameterException(
+                        spec.commandLine(), "--without: unknown benchmark '" + name + "'; use any of " + names);
+            }
+        }
         Files.createDirectories(directory);
         Report report = new Report(
                         "All benchmarks", List.of(new Column("seconds", 0), Column.lowerIsBetter("failed", 0)))

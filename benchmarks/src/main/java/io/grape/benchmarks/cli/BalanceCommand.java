@@ -39,6 +39,7 @@ final class BalanceCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        bench.rejectWithQuick("--nodes", "--seconds");
         Path runDirectory = directory.resolve("balance");
         bench.publishReport(
                 bench.isQuick()

@@ -3,6 +3,7 @@ package io.grape.benchmarks.cli;
 import io.grape.benchmarks.micro.MicroBenchmarks;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.StealTime;
+import io.grape.cli.OptionRules;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -126,5 +127,11 @@ final class BenchCommand implements Runnable {
 
     PrintWriter writer() {
         return spec.commandLine().getOut();
+    }
+
+    /** Rejects the running benchmark's options that {@code --quick} overrides, and returns its rules for more checks. */
+    OptionRules rejectWithQuick(String... options) {
+        CommandSpec benchmark = spec.commandLine().getParseResult().subcommand().commandSpec();
+        return OptionRules.of(benchmark).noEffectIf(quick, "with --quick", options);
     }
 }

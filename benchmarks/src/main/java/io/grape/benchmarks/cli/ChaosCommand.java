@@ -3,6 +3,7 @@ package io.grape.benchmarks.cli;
 import io.grape.benchmarks.chaos.ChaosResult;
 import io.grape.benchmarks.chaos.ChaosRun;
 import io.grape.benchmarks.chaos.nodes.DiskMode;
+import io.grape.cli.OptionRules;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -86,6 +87,7 @@ final class ChaosCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        OptionRules.of(spec).positive("--runs", "--minutes");
         if (groups < 0 || groups == 1) {
             throw new ParameterException(
                     spec.commandLine(), "--groups must be at least 2 so that shards can migrate, but was " + groups);

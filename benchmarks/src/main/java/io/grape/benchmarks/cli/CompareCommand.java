@@ -40,6 +40,7 @@ final class CompareCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        bench.rejectWithQuick().noEffectIf(true, "on this command", "--quick", "--out", "--svg");
         Comparison comparison = Comparison.of(baseline, candidate);
         comparison.print(bench.writer());
         if (regressionThreshold == null) {

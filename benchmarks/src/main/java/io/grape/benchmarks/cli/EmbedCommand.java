@@ -1,6 +1,7 @@
 package io.grape.benchmarks.cli;
 
 import io.grape.benchmarks.vectors.data.GlossEmbedding;
+import io.grape.cli.OptionRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -34,6 +35,7 @@ final class EmbedCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        OptionRules.of(spec).noEffectIf(true, "on this command", "--quick", "--out", "--svg");
         Path home = Path.of(System.getProperty("grape.home", "."));
         Path file = GlossEmbedding.run(home, workDirectory, rows);
         spec.commandLine().getOut().println("written to " + file);

@@ -59,6 +59,7 @@ final class FailoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        bench.rejectWithQuick("--times", "--entries", "--partitions");
         boolean quick = bench.isQuick();
         FailoverBenchmark.Settings failoverSettings =
                 new FailoverBenchmark.Settings(quick ? 2 : repetitions, groups, idleSeconds);

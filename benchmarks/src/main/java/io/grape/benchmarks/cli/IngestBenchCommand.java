@@ -50,6 +50,7 @@ final class IngestBenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        bench.rejectWithQuick("--points", "--rounds");
         IngestBenchmark.Settings settings = bench.isQuick()
                 ? new IngestBenchmark.Settings(20_000, dimension, 1, inFlight)
                 : new IngestBenchmark.Settings(points, dimension, rounds, inFlight);

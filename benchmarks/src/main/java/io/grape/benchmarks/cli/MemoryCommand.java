@@ -59,6 +59,7 @@ final class MemoryCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        bench.rejectWithQuick("--minutes", "--warm-up", "--writes", "--searches", "--points", "--idle-seconds");
         MemoryBenchmark.Settings settings = bench.isQuick()
                 ? new MemoryBenchmark.Settings(0.3, 0.1, 50, 10, 500, 5, profile)
                 : new MemoryBenchmark.Settings(

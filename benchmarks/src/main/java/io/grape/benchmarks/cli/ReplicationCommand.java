@@ -124,6 +124,8 @@ final class ReplicationCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        bench.rejectWithQuick("--sizes", "--rates", "--windows", "--load-percent", "--seconds", "--warm-up", "--rounds")
+                .excludes("--no-peers", "--peers");
         Workload load = bench.isQuick()
                 ? new Workload(List.of(512), List.of(1000), List.of(64), List.of(50), 2, 3, idleStrategy, mtuLength)
                 : new Workload(sizes, rates, windows, loadPercents, seconds, warmUpSeconds, idleStrategy, mtuLength);

@@ -54,6 +54,7 @@ final class ScaleOutCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        bench.rejectWithQuick("--points", "--shards", "--searches", "--writes", "--seconds");
         ScaleOutBenchmark.Settings settings = bench.isQuick()
                 ? new ScaleOutBenchmark.Settings(2_000, 64, 50, 50, 4)
                 : new ScaleOutBenchmark.Settings(points, shards, searchesPerSecond, writesPerSecond, seconds);

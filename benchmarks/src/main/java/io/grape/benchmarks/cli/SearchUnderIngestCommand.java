@@ -65,6 +65,7 @@ final class SearchUnderIngestCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        bench.rejectWithQuick("--set", "--rate", "--searches", "--seconds", "--rounds");
         Path home = Path.of(System.getProperty("grape.home", "."));
         VectorSet dataset = VectorSets.prepare(
                 bench.isQuick() ? "random-32" : datasetName,

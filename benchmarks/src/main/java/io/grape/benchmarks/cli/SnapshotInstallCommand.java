@@ -57,6 +57,7 @@ final class SnapshotInstallCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        bench.rejectWithQuick("--size-mib", "--rate", "--seconds");
         SnapshotInstallBenchmark.Settings settings = bench.isQuick()
                 ? new SnapshotInstallBenchmark.Settings(16, payloadBytes, restart, 100, 4, sendMibPerSecond)
                 : new SnapshotInstallBenchmark.Settings(

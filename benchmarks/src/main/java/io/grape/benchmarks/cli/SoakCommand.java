@@ -51,6 +51,7 @@ final class SoakCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        bench.rejectWithQuick("--minutes", "--points");
         SoakBenchmark.Settings settings = bench.isQuick()
                 ? new SoakBenchmark.Settings(0.5, QUICK_SAMPLES, 2_000, operationsPerSecond)
                 : new SoakBenchmark.Settings(

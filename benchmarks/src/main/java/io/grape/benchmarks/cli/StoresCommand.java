@@ -78,6 +78,8 @@ final class StoresCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        bench.rejectWithQuick("--set", "--rows", "--seconds")
+                .excludes("--no-peers", "--postgres", "--redis");
         boolean quick = bench.isQuick();
         Path home = Path.of(System.getProperty("grape.home", "."));
         VectorSet dataset = VectorSets.prepare(

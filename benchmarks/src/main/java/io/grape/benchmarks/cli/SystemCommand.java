@@ -72,6 +72,7 @@ final class SystemCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        bench.rejectWithQuick("--set", "--rows", "--seconds", "--in-flight");
         boolean quick = bench.isQuick();
         Path sourceDirectory = dataDirectory == null
                 ? Path.of(System.getProperty("grape.home", ".")).resolve("data/full")

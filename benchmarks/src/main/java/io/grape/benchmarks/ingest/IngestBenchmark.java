@@ -146,7 +146,7 @@ public final class IngestBenchmark {
                 workDir.resolve(COLLECTION + ".state"),
                 workDir.resolve(COLLECTION + ".rejects"));
         IngestRun.Request request = new IngestRun.Request(
-                file, ReadOptions.DEFAULTS, COLLECTION, Metric.EUCLIDEAN, 1024, IngestRun.Resume.NEVER);
+                file, ReadOptions.DEFAULTS, COLLECTION, true, Metric.EUCLIDEAN, 1024, IngestRun.Resume.NEVER);
         IngestProgress noProgress = new IngestProgress(new PrintWriter(Writer.nullWriter()), false, System.nanoTime());
         return new IngestRun(
                         () -> ClientConfig.builder()

@@ -6,6 +6,8 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointIds;
 import io.grape.client.Position;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,9 +69,15 @@ final class ChangesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        OptionRules.of(spec).positive("--from", "--limit");
         PrintWriter out = spec.commandLine().getOut();
         try (GrapeClient client = options.connect()) {
             CollectionInfo collection = client.collection(name);
+            if (group != null && !client.groupIds().contains(group)) {
+                throw new GrapeException(
+                        ErrorCode.INVALID_CONFIGURATION,
+                        "--group " + group + " is not a data group; use one of " + client.groupIds());
+            }
             List<ChangeFeed> feeds = new ArrayList<>();
             for (int id : group == null ? client.groupIds() : List.of(group)) {
                 feeds.add(client.changes(new Position(id, from)));

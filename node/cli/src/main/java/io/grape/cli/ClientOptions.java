@@ -11,11 +11,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Connection options shared by all commands that contact a cluster. */
 final class ClientOptions {
     private static final String API_KEY_ENV_VAR = "GRAPE_API_KEY";
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec command;
 
     @Option(
             names = {"-e", "--endpoints"},
@@ -56,6 +62,11 @@ final class ClientOptions {
                         ErrorCode.INVALID_CONFIGURATION, "cannot read API key file " + keyFile + ": " + ex, ex);
             }
         }
+        if (keyFile != null && key != null && key.isBlank()) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "the first line of " + keyFile + " is empty; it must hold a key printed by 'grape keys add'");
+        }
         return key == null ? new byte[0] : key.strip().getBytes(StandardCharsets.US_ASCII);
     }
 
@@ -65,6 +76,7 @@ final class ClientOptions {
 
     /** Returns a client configuration builder initialized from these options. */
     ClientConfig.Builder config() {
+        OptionRules.of(command).positive("--timeout");
         Duration timeout = Duration.ofSeconds(timeoutSeconds);
         return ClientConfig.builder()
                 .endpoints(endpoints)

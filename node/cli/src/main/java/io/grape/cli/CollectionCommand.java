@@ -55,11 +55,16 @@ final class CollectionCommand implements Runnable {
                     String name,
             @Option(names = "--dimension", required = true, description = "Number of dimensions per vector")
                     int dimension,
-            @Option(names = "--metric", required = true, description = "Distance metric: dot, cosine or euclidean")
-                    MetricName metric,
+            @Option(
+                            names = "--metric",
+                            required = true,
+                            converter = MetricConverter.class,
+                            completionCandidates = MetricConverter.class,
+                            description = "Distance metric: dot, cosine or euclidean")
+                    Metric metric,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
-        return show(options, output, client -> List.of(client.createCollection(name, dimension, metric.metric)), false);
+        return show(options, output, client -> List.of(client.createCollection(name, dimension, metric)), false);
     }
 
     @Command(
@@ -159,19 +164,6 @@ final class CollectionCommand implements Runnable {
         int exitCode = withClient(options, client -> client.dropCollection(name));
         spec.commandLine().getOut().println("Dropped collection " + name);
         return exitCode;
-    }
-
-    /** Values accepted by {@code --metric}. */
-    enum MetricName {
-        DOT(Metric.DOT),
-        COSINE(Metric.COSINE),
-        EUCLIDEAN(Metric.EUCLIDEAN);
-
-        private final Metric metric;
-
-        MetricName(Metric metric) {
-            this.metric = metric;
-        }
     }
 
     /** Runs a request and prints the collections that it returns. */

@@ -50,6 +50,8 @@ final class ConvertCommand implements Runnable {
                             description = "Vector encoding: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}")
                     VectorEncoding encoding)
             throws IOException {
+        OptionRules.of(spec.commandLine().getParseResult().subcommand().commandSpec())
+                .positive("--limit");
         String summary = WordSetConverter.convert(source, target, encoding, new Selection(plain, limit));
         spec.commandLine().getOut().println(summary);
         return ExitCode.OK;

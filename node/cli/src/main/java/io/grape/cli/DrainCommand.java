@@ -22,6 +22,11 @@ final class DrainCommand extends ReplicaPlacementCommand {
     private boolean cancel;
 
     @Override
+    void checkOptions(OptionRules rules) {
+        rules.excludes("--cancel", "--wait", "--no-wait");
+    }
+
+    @Override
     int execute(GrapeClient client) {
         if (cancel) {
             client.admin().cancelDrain(nodeId);

@@ -73,9 +73,11 @@ final class IngestCommand implements Callable<Integer> {
 
     @Option(
             names = "--metric",
-            defaultValue = "cosine",
-            description = "Distance metric for a new collection: dot, cosine or euclidean. Default: ${DEFAULT-VALUE}")
-    private Metric metric = Metric.COSINE;
+            converter = MetricConverter.class,
+            completionCandidates = MetricConverter.class,
+            description = "Distance metric for --create: dot, cosine or euclidean. An existing collection must match. "
+                    + "Default: cosine for a new collection")
+    private @Nullable Metric metric;
 
     @ArgGroup(exclusive = false, heading = "%nInput options:%n")
     private InputOptions input = new InputOptions();
@@ -213,8 +215,13 @@ final class IngestCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        OptionRules.of(spec)
+                .requires("--metric", "--create")
+                .excludes("--id-column", "--first-id")
+                .notNegative("--first-id")
+                .positive("--stall-timeout");
         if (runOptions.resume && runOptions.restart) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "--resume and --restart are mutually exclusive");
+            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "--resume and --restart are mutually exclusive; remove one");
         }
         IngestSettings settings = new IngestSettings(
                 throughput.inFlight,
@@ -234,7 +241,8 @@ final class IngestCommand implements Callable<Integer> {
                         input.dataset,
                         input.firstId),
                 collection,
-                create ? metric : null,
+                create,
+                metric,
                 throughput.batch,
                 runOptions.resume
                         ? IngestRun.Resume.REQUIRED

@@ -2,7 +2,9 @@ package io.grape.cli;
 
 import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
+import io.grape.client.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
@@ -68,7 +70,13 @@ final class NodeCommand implements Runnable {
             if (force) {
                 client.admin().forceRemoveNode(nodeId);
             } else {
-                ReplicaProgress.requireEmpty(client.admin().placement(), nodeId);
+                ReplicaPlacement placement = client.admin().placement();
+                ReplicaProgress.requireEmpty(placement, nodeId);
+                if (!placement.hasNode(nodeId) && !client.memberIds().contains(nodeId)) {
+                    throw new GrapeException(
+                            ErrorCode.INVALID_CONFIGURATION,
+                            "node " + nodeId + " is not a cluster member; the members are " + client.memberIds());
+                }
                 client.admin().removeNode(nodeId);
             }
             boolean removed = ReplicaProgress.awaitRemoved(client, nodeId, REMOVAL_TIMEOUT_SECONDS);

@@ -29,8 +29,12 @@ abstract class ReplicaPlacementCommand implements Callable<Integer> {
      */
     abstract int execute(GrapeClient client);
 
+    /** Checks the subclass's own options before connecting. */
+    void checkOptions(OptionRules rules) {}
+
     @Override
     public final Integer call() {
+        checkOptions(OptionRules.of(spec).excludes("--no-wait", "--wait").notNegative("--wait"));
         try (GrapeClient client = options.connect()) {
             return execute(client);
         }

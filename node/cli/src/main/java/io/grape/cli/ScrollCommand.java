@@ -63,6 +63,7 @@ final class ScrollCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        OptionRules.of(spec).positive("--limit");
         PrintWriter out = spec.commandLine().getOut();
         try (GrapeClient client = options.connect()) {
             int pageSize = Math.clamp(limit, 1, MAX_PAGE_SIZE);

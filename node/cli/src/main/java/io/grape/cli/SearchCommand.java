@@ -119,6 +119,9 @@ final class SearchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        OptionRules.of(spec)
+                .excludes("--exact", "--ef")
+                .noEffectIf(minScore != null && minScore.isNaN(), "when it is NaN", "--min-score");
         PrintWriter out = spec.commandLine().getOut();
         try (GrapeClient client = options.connect()) {
             CollectionInfo collection = client.collection(collectionName);

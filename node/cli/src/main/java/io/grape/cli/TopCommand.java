@@ -45,6 +45,10 @@ final class TopCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        OptionRules.of(spec)
+                .positive("--interval")
+                .notNegative("--iterations")
+                .noEffectIf(iterations == 1, "with --iterations 1", "--interval");
         PrintWriter out = spec.commandLine().getOut();
         Ansi ansi = spec.commandLine().getColorScheme().ansi();
         try (GrapeClient client = options.connect()) {

@@ -92,6 +92,47 @@ class GrapeCliTest {
         assertThat(out.toString()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ingest f -c x --create --metric l2                  | expected dot, cosine or euclidean, but got 'l2'; use euclidean
+            ingest f -c x --create --metric null_val            | expected dot, cosine or euclidean
+            collection create x --dimension 2 --metric ip       | but got 'ip'; use dot
+            ingest f -c x --metric dot                          | --metric has no effect without --create
+            ingest f -c x --id-column a --first-id 5            | --first-id has no effect with --id-column
+            ingest f -c x --stall-timeout 0                     | --stall-timeout must be greater than 0, but is 0
+            search -c x --id 1 --exact --ef 9                   | --ef has no effect with --exact
+            search -c x --id 1 --min-score NaN                  | --min-score has no effect when it is NaN
+            collection scroll x --limit -1                      | --limit must be greater than 0, but is -1
+            collection changes x --from 0                       | --from must be greater than 0, but is 0
+            collection list --timeout 0                         | --timeout must be greater than 0, but is 0
+            convert words a b --limit 0                         | --limit must be greater than 0, but is 0
+            node drain 1 --no-wait --wait 5                     | --wait has no effect with --no-wait
+            node drain 1 --cancel --wait 5                      | --wait has no effect with --cancel
+            node replace 1 2 --wait -1                          | --wait must be at least 0, but is -1
+            top --interval 0                                    | --interval must be greater than 0, but is 0
+            top --iterations -1                                 | --iterations must be at least 0, but is -1
+            top --iterations 1 --interval 5                     | --interval has no effect with --iterations 1
+            serve --print-config --unsafe-bootstrap-with-quorum | has no effect with --print-config
+            """)
+    void rejectsOptionThatCannotTakeEffect(String line, String message) {
+        assertThat(run(line.split(" "))).isEqualTo(ExitCode.USAGE);
+        assertThat(err.toString()).contains(message).doesNotContain("SBE_UNKNOWN", "NULL_VAL");
+    }
+
+    @Test
+    void completionOffersOnlyRealMetrics() {
+        assertThat(run("completion")).isEqualTo(ExitCode.OK);
+        assertThat(out.toString()).contains("euclidean").doesNotContain("SBE_UNKNOWN", "NULL_VAL");
+    }
+
+    @Test
+    void rejectsUnknownSyncPolicyBeforeStartingNodes() {
+        assertThat(run("cluster", "start", "--sync", "often", "--directory", directory.toString()))
+                .isEqualTo(ExitCode.CONFIGURATION);
+        assertThat(err.toString()).contains("force, async or none", "'often'");
+        assertThat(directory).isEmptyDirectory();
+    }
+
     @Test
     void convertWritesVectorFile() throws IOException {
         Path source = Files.writeString(

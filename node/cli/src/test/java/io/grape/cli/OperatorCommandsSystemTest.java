@@ -101,6 +101,11 @@ class OperatorCommandsSystemTest {
                     .singleElement()
                     .satisfies(line ->
                             assertThat(line).contains("\"id\":\"1\"", "\"payload\":\"Alien\"", "\"vector\":[1.0,2.0]"));
+            assertThat(run("node", "remove", "9", "-e", endpoint)).isEqualTo(ExitCode.CONFIGURATION);
+            assertThat(err.toString()).contains("node 9 is not a cluster member");
+            assertThat(run("collection", "changes", "films", "--group", "9", "-e", endpoint))
+                    .isEqualTo(ExitCode.CONFIGURATION);
+            assertThat(err.toString()).contains("--group 9 is not a data group");
             assertThat(run("collection", "changes", "films", "-e", endpoint)).isEqualTo(ExitCode.OK);
             assertThat(out.toString()).contains("upserted  1 " + uuid);
             assertThat(run(
@@ -153,7 +158,7 @@ class OperatorCommandsSystemTest {
                     .isEqualTo(ExitCode.OK);
             String[] create = {"collection", "create", "words", "--dimension", "2", "--metric", "dot", "-e", endpoint};
             assertThat(run(concat(create, "--api-key-file", reader.toString()))).isEqualTo(ExitCode.REJECTED);
-            assertThat(err.toString()).contains("FORBIDDEN");
+            assertThat(err.toString()).contains("FORBIDDEN", "CREATE_COLLECTION", "admin role");
             assertThat(run(concat(create, "--api-key-file", admin.toString()))).isEqualTo(ExitCode.OK);
             assertThat(run("collections", "-e", endpoint, "--api-key-file", reader.toString()))
                     .isEqualTo(ExitCode.OK);

@@ -1,6 +1,7 @@
 package io.grape.simulation.cli;
 
 import io.grape.cli.ExitCode;
+import io.grape.cli.OptionRules;
 import io.grape.simulation.RunResult;
 import io.grape.simulation.Simulation;
 import io.grape.simulation.SimulationConfig;
@@ -148,6 +149,12 @@ final class SimulateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        OptionRules.of(spec)
+                .excludes("--each-step", "--crash-each-step", "--seed", "--seeds", "--script")
+                .excludes("--crash-each-step", "--script")
+                .excludes("--seed", "--seeds", "--from")
+                .requires("--script", "--seed")
+                .positive("--seeds");
         SimulationConfig config = config();
         SeedRunner runner = new SeedRunner(config, spec.commandLine().getOut(), System::nanoTime);
         boolean passed;

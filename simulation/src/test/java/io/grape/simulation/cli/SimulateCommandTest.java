@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class SimulateCommandTest {
@@ -101,6 +103,21 @@ class SimulateCommandTest {
                         .split(" ", -1)))
                 .isEqualTo(ExitCode.CHECK_FAILED);
         assertThat(out.toString()).contains("Most recent events:", violation);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --script faults      | --script has no effect without --seed
+            --seed 1 --seeds 2   | --seeds has no effect with --seed
+            --each-step --seed 1 | --seed has no effect with --each-step
+            --seeds 0            | --seeds must be greater than 0
+            """)
+    void rejectsOptionThatCannotTakeEffect(String line, String message) {
+        StringWriter errors = new StringWriter();
+        CommandLine command = new CommandLine(new SimulateCommand()).setErr(new PrintWriter(errors, true));
+
+        assertThat(command.execute(line.split(" "))).isEqualTo(ExitCode.USAGE);
+        assertThat(errors.toString()).contains(message);
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -55,8 +56,8 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
      * @param file input file
      * @param options parsing options
      * @param collection destination collection name
-     * @param createMetric metric used to create the collection if it is missing, or null to require an existing
-     *     collection
+     * @param create whether to create the collection if it is missing
+     * @param metric metric that the collection must have, or null to accept any and create with cosine
      * @param batchPoints maximum points per write
      * @param resume resume policy
      */
@@ -64,7 +65,8 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
             Path file,
             ReadOptions options,
             String collection,
-            @Nullable Metric createMetric,
+            boolean create,
+            @Nullable Metric metric,
             int batchPoints,
             Resume resume) {
         /** Validates the batch size. */
@@ -89,6 +91,7 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
         }
         InputFormat format =
                 request.options().format() != null ? request.options().format() : InputFormat.detect(request.file());
+        request.options().requireApplicable(request.file(), format);
         int dimension = format.dimension(request.file(), request.options());
         long startNs = System.nanoTime();
         try (CheckpointLock _ = CheckpointLock.acquire(settings.checkpoint())) {
@@ -175,14 +178,26 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
      * @return lanes for the current shard assignment
      */
     private IngestLanes prepare(int dimension) {
-        Metric metric = request.createMetric();
+        Metric metric = request.metric();
         try (GrapeClient client = GrapeClient.connect(config.get().build())) {
             boolean exists = client.listCollections().stream()
                     .anyMatch(info -> info.name().equals(request.collection()));
-            if (metric != null && !exists) {
-                client.createCollection(request.collection(), dimension, metric);
+            if (request.create() && !exists) {
+                client.createCollection(request.collection(), dimension, metric == null ? Metric.COSINE : metric);
+            } else if (metric != null) {
+                requireMetric(metric, client.collection(request.collection()));
             }
             return IngestLanes.of(client.shards().table());
+        }
+    }
+
+    private static void requireMetric(Metric metric, CollectionInfo collection) {
+        if (metric != collection.metric()) {
+            throw new GrapeException(
+                    ErrorCode.COLLECTION_EXISTS,
+                    "collection '" + collection.name() + "' already exists with metric "
+                            + collection.metric().name().toLowerCase(Locale.ROOT) + ", but --metric is "
+                            + metric.name().toLowerCase(Locale.ROOT) + "; remove --metric or use another collection");
         }
     }
 
@@ -191,7 +206,8 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
                     request.file() + ": vectors have " + dimension + " dimensions, but collection '" + collection.name()
-                            + "' expects " + collection.dimension());
+                            + "' expects " + collection.dimension()
+                            + "; check that the same embedding model is used for the whole collection");
         }
     }
 

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests file import against an in-process node, through the command and through {@link FileIngest}. */
 class IngestTest {
@@ -121,6 +123,47 @@ class IngestTest {
                         line -> assertThat(line).contains("\"line\":5", "MALFORMED_MESSAGE", "invalid JSON"),
                         line -> assertThat(line).contains("PAYLOAD_TOO_LARGE"));
         assertThat(client.collection("some").points()).isEqualTo(2);
+    }
+
+    @Test
+    void createAcceptsExistingCollectionUnlessMetricDiffers() throws IOException {
+        Path file = Files.write(directory.resolve("again.fvecs"), InputFiles.fvecs(rows(3)));
+        assertThat(ingest(file, "again", "--create", "--metric", "euclidean", "--timeout", "60"))
+                .isEqualTo(ExitCode.OK);
+
+        assertThat(ingest(file, "again", "--create", "--metric", "cosine", "--first-id", "10"))
+                .isEqualTo(ExitCode.REJECTED);
+        assertThat(err.toString()).contains("COLLECTION_EXISTS", "'again'", "euclidean", "cosine");
+        assertThat(client.collection("again").points()).isEqualTo(3);
+
+        assertThat(ingest(file, "again", "--create", "--metric", "euclidean")).isEqualTo(ExitCode.OK);
+        assertThat(ingest(file, "again", "--create")).isEqualTo(ExitCode.OK);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a.npy   | unread                | --id-column      | npy files have no columns
+            a.fvecs | unread                | --vector-column  | fvecs files have no columns
+            a.gvec  | unread                | --payload-column | gvec files have no columns
+            a.csv   | 1.0,2.0               | --dataset        | csv files have no datasets
+            a.csv   | 1.0,2.0               | --payload-column | no row has a value in column '7'
+            a.jsonl | {"id":1,"vector":[1]} | --first-id       | the rows have their own ids
+            """)
+    void rejectsOptionThatDoesNotApplyToFile(String name, String content, String option, String reason)
+            throws IOException {
+        Path file = Files.writeString(directory.resolve(name), content);
+
+        assertThat(ingest(file, "absent", option, "7")).isEqualTo(ExitCode.CONFIGURATION);
+        assertThat(err.toString()).contains(option + " has no effect", reason);
+    }
+
+    @Test
+    void acceptsOptionsThatApplyOnlyToLaterRows() throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("mixed.jsonl"), "{\"id\":1,\"vector\":[1]}\n{\"vector\":[2],\"text\":\"two\"}\n");
+
+        assertThat(ingest(file, "mixed", "--create", "--first-id", "7", "--payload-column", "text"))
+                .isEqualTo(ExitCode.OK);
     }
 
     @Test

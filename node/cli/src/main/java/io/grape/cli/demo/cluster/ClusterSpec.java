@@ -24,6 +24,11 @@ public record ClusterSpec(int nodes, Path directory, List<String> program, Strin
                     ErrorCode.INVALID_CONFIGURATION,
                     "the number of nodes must be 1 to " + MAX_NODES + ", got " + nodes);
         }
+        if (!List.of("force", "async", "none").contains(syncPolicy)) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "the sync policy must be force, async or none, got '" + syncPolicy + "'");
+        }
         program = List.copyOf(program);
     }
 

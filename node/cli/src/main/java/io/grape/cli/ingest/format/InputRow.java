@@ -18,6 +18,7 @@ public final class InputRow {
     private long idHigh;
     private long idLow;
     private boolean hasId;
+    private boolean isIdGenerated;
     private float[] values = new float[256];
     private float[] trimmed = new float[0];
     private int dimension;
@@ -31,6 +32,7 @@ public final class InputRow {
         line = rowLine;
         idHigh = 0;
         idLow = firstId + rowNumber;
+        isIdGenerated = true;
         hasId = true;
         dimension = 0;
         payload = null;
@@ -41,6 +43,7 @@ public final class InputRow {
     void setId(long highBits, long lowBits) {
         idHigh = highBits;
         idLow = lowBits;
+        isIdGenerated = false;
         hasId = true;
     }
 
@@ -148,5 +151,10 @@ public final class InputRow {
     /** Returns the rejection message, or an empty string for a valid row. */
     public String reason() {
         return reason;
+    }
+
+    /** Returns whether the id is derived from the row number instead of read from the file. */
+    boolean isIdGenerated() {
+        return isIdGenerated;
     }
 }

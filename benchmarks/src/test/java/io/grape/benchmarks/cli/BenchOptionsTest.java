@@ -1,0 +1,28 @@
+package io.grape.benchmarks.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cli.ExitCode;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+class BenchOptionsTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            balance --quick --nodes 5     | --nodes has no effect with --quick
+            --quick soak --minutes 5      | --minutes has no effect with --quick
+            stores --no-peers --redis bin | --redis has no effect with --no-peers
+            embed --quick                 | --quick has no effect
+            all --without sock            | unknown benchmark 'sock'
+            """)
+    void rejectsOptionThatCannotTakeEffect(String line, String message) {
+        StringWriter errors = new StringWriter();
+        CommandLine command = new CommandLine(new BenchCommand()).setErr(new PrintWriter(errors, true));
+
+        assertThat(command.execute(line.split(" "))).isEqualTo(ExitCode.USAGE);
+        assertThat(errors.toString()).contains(message);
+    }
+}
