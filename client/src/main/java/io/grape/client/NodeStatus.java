@@ -14,6 +14,7 @@ package io.grape.client;
  * @param stateHash hash of the applied state; identical on replicas with the same {@code appliedIndex}
  * @param points number of points across all collections
  * @param processId the node's operating system process id
+ * @param isParticipating false if the replica's storage is new, rolled back or under repair, so that it has no vote
  * @param syncPolicy journal sync policy: {@code force}, {@code async} or {@code none}
  * @param dataDirectory path of the node's data directory
  * @param version the Grape version that the node runs
@@ -30,6 +31,7 @@ public record NodeStatus(
         long stateHash,
         long points,
         long processId,
+        boolean isParticipating,
         String syncPolicy,
         String dataDirectory,
         String version) {

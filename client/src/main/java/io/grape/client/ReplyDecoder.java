@@ -128,6 +128,7 @@ final class ReplyDecoder {
                 reply.stateHash(),
                 reply.points(),
                 reply.processId(),
+                reply.isParticipating() != BooleanType.FALSE,
                 reply.syncPolicy(),
                 reply.dataDirectory(),
                 reply.version());

@@ -34,6 +34,7 @@ public final class MessageAdapter implements AutoCloseable {
     private final IntHashSet closedSessionIds = new IntHashSet();
     private final ControlledFragmentHandler fragmentHandler = this::onFragment;
     private final Consumer<Image> newImageCheck = this::checkForNewImage;
+    private long reservedValue;
     private int imageCount;
     private boolean hasNewImage;
     private volatile long oversizedMessages;
@@ -111,6 +112,7 @@ public final class MessageAdapter implements AutoCloseable {
 
     @HotPath
     private ControlledFragmentHandler.Action onFragment(DirectBuffer buffer, int offset, int length, Header header) {
+        reservedValue = header.reservedValue();
         int flags = header.flags() & FrameDescriptor.UNFRAGMENTED & 0xFF;
         if (flags == (FrameDescriptor.UNFRAGMENTED & 0xFF)) {
             if (length > maxMessageLength) {
@@ -192,6 +194,12 @@ public final class MessageAdapter implements AutoCloseable {
     /** Returns the number of messages dropped for exceeding the maximum length. Thread-safe. */
     public long oversizedMessages() {
         return oversizedMessages;
+    }
+
+    /** Returns the reserved value in the frame header of the message that is being delivered. */
+    @HotPath
+    long reservedValue() {
+        return reservedValue;
     }
 
     /** Returns the number of connected images. Thread-safe. */

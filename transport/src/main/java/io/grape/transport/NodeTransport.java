@@ -54,7 +54,10 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     private final ClientMemoryLimiter clientMemoryLimiter;
     private final LinkFaults faults;
     private final @Nullable FaultInjectingSender faultInjector;
+    private final ClusterCheck raftCheck;
+    private final ClusterCheck bulkCheck;
     private @Nullable AuthenticatedStreams authenticatedStreams;
+    private @Nullable ClusterFilter clusterFilter;
 
     private NodeTransport(
             TransportConfig config,
@@ -70,6 +73,8 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         this.ingress = List.copyOf(ingress);
         this.raft = raft;
         this.bulk = bulk;
+        this.raftCheck = new ClusterCheck(raft);
+        this.bulkCheck = new ClusterCheck(bulk);
         this.faults = config.faults();
         this.clientMemoryLimiter = new ClientMemoryLimiter(
                 driver.directory().toFile()::getUsableSpace, TERMS_PER_CLIENT * config.egressTermLength());
@@ -158,8 +163,9 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     @Override
     @HotPath
     public int pollRaft(MessageHandler handler, int fragmentLimit) {
+        MessageHandler checked = raftCheck.wrap(handler);
         return raft.poll(
-                authenticatedStreams == null ? handler : authenticatedStreams.wrapRaftHandler(handler), fragmentLimit);
+                authenticatedStreams == null ? checked : authenticatedStreams.wrapRaftHandler(checked), fragmentLimit);
     }
 
     /**
@@ -174,6 +180,11 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         raft.onUnavailableImage(sessionId -> streams.removeSession(StreamId.RAFT, sessionId));
         bulk.onUnavailableImage(sessionId -> streams.removeSession(StreamId.BULK, sessionId));
         authenticatedStreams = streams;
+    }
+
+    /** Sets the filter for the Raft and bulk streams. Must be called before the first poll or send. */
+    public void setClusterFilter(ClusterFilter filter) {
+        clusterFilter = filter;
     }
 
     /** Returns the node ids of all registered peers. */
@@ -208,8 +219,9 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
      */
     @HotPath
     public int pollBulk(MessageHandler handler, int fragmentLimit) {
+        MessageHandler checked = bulkCheck.wrap(handler);
         return bulk.poll(
-                authenticatedStreams == null ? handler : authenticatedStreams.wrapBulkHandler(handler), fragmentLimit);
+                authenticatedStreams == null ? checked : authenticatedStreams.wrapBulkHandler(checked), fragmentLimit);
     }
 
     /**
@@ -294,8 +306,14 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         removePeer(peer.nodeId());
         String raftChannel = Channels.publicationUri(peer.raftEndpoint(), config.peerTermLength());
         String bulkChannel = Channels.publicationUri(peer.bulkEndpoint(), config.peerTermLength());
-        raftPublishers.put(peer.nodeId(), new PeerPublisher(driver, attempt -> raftChannel, StreamId.RAFT, clock));
-        bulkPublishers.put(peer.nodeId(), new PeerPublisher(driver, attempt -> bulkChannel, StreamId.BULK, clock));
+        raftPublishers.put(peer.nodeId(), newPeerPublisher(raftChannel, StreamId.RAFT));
+        bulkPublishers.put(peer.nodeId(), newPeerPublisher(bulkChannel, StreamId.BULK));
+    }
+
+    private PeerPublisher newPeerPublisher(String channel, int streamId) {
+        PeerPublisher publisher = new PeerPublisher(driver, attempt -> channel, streamId, clock);
+        publisher.setReservedValue((term, offset, length) -> clusterFilter == null ? 0 : clusterFilter.clusterId());
+        return publisher;
     }
 
     /** Removes a peer and closes its publishers. */
@@ -415,5 +433,29 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         resources.add(bulk);
         resources.add(driver);
         CloseHelper.closeAll(resources);
+    }
+
+    /** Forwards the messages of one stream that the cluster filter accepts, and consumes all others. */
+    private final class ClusterCheck implements MessageHandler {
+        private final MessageAdapter stream;
+        private @Nullable MessageHandler next;
+
+        ClusterCheck(MessageAdapter stream) {
+            this.stream = stream;
+        }
+
+        @HotPath
+        MessageHandler wrap(MessageHandler handler) {
+            next = handler;
+            return this;
+        }
+
+        @Override
+        @HotPath
+        public boolean onMessage(DirectBuffer message, int offset, int length, int sessionId) {
+            ClusterFilter filter = clusterFilter;
+            boolean isAccepted = filter == null || filter.accept(stream.reservedValue(), message, offset, length);
+            return !isAccepted || next == null || next.onMessage(message, offset, length, sessionId);
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.grape.transport;
 
 import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
+import io.aeron.ReservedValueSupplier;
 import io.aeron.exceptions.AeronException;
 import io.grape.platform.HotPath;
 import io.grape.transport.auth.PeerAuthenticator;
@@ -37,6 +38,7 @@ public final class PeerPublisher implements AutoCloseable {
     private final OutcomeCounters counters = new OutcomeCounters();
     private @Nullable ExclusivePublication publication;
     private LongSupplier portUnreachableCount = () -> 0;
+    private @Nullable ReservedValueSupplier reservedValue;
     private long registrationId = NULL_REGISTRATION_ID;
     private long nextAttemptNs;
     private long maxObservedWindow;
@@ -56,6 +58,11 @@ public final class PeerPublisher implements AutoCloseable {
         this.streamId = streamId;
         this.clock = clock;
         this.nextAttemptNs = clock.nanoTime();
+    }
+
+    /** Sets the source of the reserved value in each frame header, which is 0 by default. */
+    void setReservedValue(ReservedValueSupplier supplier) {
+        reservedValue = supplier;
     }
 
     /**
@@ -78,10 +85,10 @@ public final class PeerPublisher implements AutoCloseable {
         if (length > current.maxMessageLength()) {
             return counters.count(SendOutcome.TOO_LONG);
         }
-        SendOutcome outcome = SendOutcome.of(current.offer(buffer, offset, length));
+        SendOutcome outcome = SendOutcome.of(current.offer(buffer, offset, length, reservedValue));
         if (outcome == SendOutcome.ADMIN_ACTION) {
             // The offer rotated the term. The publication is exclusive, so one retry is enough.
-            outcome = SendOutcome.of(current.offer(buffer, offset, length));
+            outcome = SendOutcome.of(current.offer(buffer, offset, length, reservedValue));
         }
         if (outcome == SendOutcome.CLOSED || outcome == SendOutcome.MAX_POSITION_EXCEEDED) {
             discardPublication(current);

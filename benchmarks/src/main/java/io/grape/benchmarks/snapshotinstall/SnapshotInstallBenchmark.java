@@ -196,7 +196,7 @@ public final class SnapshotInstallBenchmark {
     /** Measures writes while the leader's checkpoint is copied to the disk that the nodes use. */
     private void measureBackup(Report report, OpenLoop writes, int leader, Path target) {
         CompletableFuture<?> backup = CompletableFuture.runAsync(
-                () -> LocalBackup.copy(cluster.dataDirectory(leader), target, null, ClusterState::decodeShardTable));
+                () -> LocalBackup.copy(cluster.dataDirectory(leader), target, ClusterState::decodeShardTable));
         measurePhase(report, "while a backup is taken", leader, () -> writes.runUntil(backup::isDone));
         backup.join();
     }

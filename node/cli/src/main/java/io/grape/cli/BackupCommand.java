@@ -39,14 +39,14 @@ final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<LocalBackup.Summary> summaries = LocalBackup.copy(data, target, null, ClusterState::decodeShardTable);
+        List<LocalBackup.Summary> summaries = LocalBackup.copy(data, target, ClusterState::decodeShardTable);
         spec.commandLine().getOut().println("Backed up " + summarize(summaries) + " to " + target);
         List<Integer> missingGroups = LocalBackup.missingGroups(target, ClusterState::decodeShardTable);
         if (!missingGroups.isEmpty()) {
             spec.commandLine()
                     .getOut()
                     .println("WARNING: partial backup. This node does not host groups " + missingGroups
-                            + ", so their points are not included.");
+                            + ", so the backup cannot be restored.");
         }
         return ExitCode.OK;
     }

@@ -66,11 +66,11 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
             return newest == null ? -1 : newest.leaderNodeId();
         }
 
-        /** Returns whether a majority of the members follow the same leader. */
+        /** Returns whether a majority of the members can vote and follow the same leader. */
         boolean hasQuorum() {
             int leader = leaderNodeId();
             long agreeingReplicas = replicas.stream()
-                    .filter(status -> leader >= 0 && status.leaderNodeId() == leader)
+                    .filter(status -> leader >= 0 && status.leaderNodeId() == leader && status.isParticipating())
                     .count();
             return agreeingReplicas > members.size() / 2;
         }
@@ -79,7 +79,7 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
             int leader = leaderNodeId();
             return leader >= 0
                     && replicas.size() == members.size()
-                    && replicas.stream().allMatch(status -> status.leaderNodeId() == leader);
+                    && replicas.stream().allMatch(status -> status.leaderNodeId() == leader && status.isParticipating());
         }
 
         long term() {
@@ -183,7 +183,7 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
     }
 
     /**
-     * Returns green if all replicas of every group respond and agree on a leader, yellow if a majority of every group
+     * Returns green if all replicas of every group can vote and agree on a leader, yellow if a majority of every group
      * does, and red otherwise.
      */
     String health() {
@@ -300,6 +300,9 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
         if (status.isLeader()) {
             return "leader";
         }
+        if (!status.isParticipating()) {
+            return "no-vote";
+        }
         return status.leaderNodeId() < 0 ? "seeking" : "follower";
     }
 
@@ -343,6 +346,7 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
         for (NodeStatus replica : group.replicas()) {
             json.writeStartObject();
             json.writeNumberProperty("node", replica.nodeId());
+            json.writeBooleanProperty("participating", replica.isParticipating());
             json.writeNumberProperty("appliedIndex", replica.appliedIndex());
             json.writeNumberProperty("durableIndex", replica.durableIndex());
             json.writeNumberProperty("lag", group.lag(replica));

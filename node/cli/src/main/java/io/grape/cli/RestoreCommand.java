@@ -1,10 +1,14 @@
 package io.grape.cli;
 
-import io.grape.cluster.metadata.ClusterState;
-import io.grape.raft.core.membership.Membership;
+import io.grape.cluster.MemberConfig;
+import io.grape.cluster.metadata.ClusterRestore;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.checkpoint.ClusterIdentity;
 import io.grape.store.checkpoint.LocalBackup;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -19,9 +23,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Restores a data directory from a backup.",
-            "Every block is verified. The restored directory has no journal, and the node gets a new storage id. "
-                    + "Restore all members of the cluster, or a single one with --force-new-cluster. "
-                    + "Never restore one member into a cluster that has kept running."
+            "Every block is verified. A restore creates a new cluster, which does not replicate with the old one. "
+                    + "Restore the same backup on all members, or on a single one with --force-new-cluster. "
+                    + "To repair one member of a running cluster, replace it instead."
         })
 final class RestoreCommand implements Callable<Integer> {
     @Spec
@@ -46,15 +50,32 @@ final class RestoreCommand implements Callable<Integer> {
             description = "Discard the backup's membership and make this node id the only member")
     private @Nullable Integer soleNodeId;
 
+    @Option(
+            names = "--cluster-token",
+            paramLabel = "TEXT",
+            description = "Separates this cluster from earlier restores of the same backup; must be equal on all members")
+    private String token = "";
+
     @Override
     public Integer call() {
-        Membership members = soleNodeId == null ? null : Membership.ofVoters(List.of(soleNodeId));
-        List<LocalBackup.Summary> summaries = LocalBackup.copy(backup, data, members, ClusterState::decodeShardTable);
+        if (soleNodeId != null && (soleNodeId < 0 || soleNodeId > MemberConfig.MAX_NODE_ID)) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "--force-new-cluster: node id " + soleNodeId + " is not between 0 and " + MemberConfig.MAX_NODE_ID);
+        }
+        List<LocalBackup.Summary> summaries = ClusterRestore.restore(backup, data, soleNodeId, token);
         spec.commandLine().getOut().println("Restored " + BackupCommand.summarize(summaries) + " to " + data);
+        ClusterIdentity identity = ClusterIdentity.read(data);
+        if (identity.voters().size() > 1) {
+            spec.commandLine()
+                    .getOut()
+                    .println("Cluster id: " + identity.hexId() + ". Restore this backup on each of the nodes "
+                            + identity.voters() + " and start all of them.");
+        }
         int groups =
                 summaries.stream().mapToInt(LocalBackup.Summary::groupId).max().orElse(0);
         if (soleNodeId != null && groups > 1) {
-            // A single node defaults to one data group, so the other groups would never elect a leader.
+            // Otherwise a single node may have too few group slots, or retire the groups of the removed nodes.
             spec.commandLine()
                     .getOut()
                     .println("Set 'cluster.groups: " + groups + "' in the node's configuration before starting it.");

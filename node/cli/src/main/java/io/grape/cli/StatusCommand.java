@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Shows the health of the cluster, its groups and its nodes.",
-            "Health is green if all replicas are up, yellow if every Raft group has a quorum, and red otherwise."
+            "Health is green if all replicas can vote, yellow if every Raft group has a quorum, and red otherwise."
         },
         footerHeading = "%nExamples:%n",
         footer = {

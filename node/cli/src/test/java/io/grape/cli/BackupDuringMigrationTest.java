@@ -51,14 +51,14 @@ class BackupDuringMigrationTest {
         checkpoint(1, 100, new OwnedShards(1, AFTER));
         checkpoint(2, 100, new OwnedShards(2, BEFORE));
         assertThatThrownBy(
-                        () -> LocalBackup.copy(data, directory.resolve("early"), null, ClusterState::decodeShardTable))
+                        () -> LocalBackup.copy(data, directory.resolve("early"), ClusterState::decodeShardTable))
                 .isInstanceOfSatisfying(
                         GrapeException.class,
                         rejection -> assertThat(rejection.code()).isEqualTo(ErrorCode.BACK_PRESSURE))
                 .hasMessageContaining("the shard table assigns shard 0 to group 2, but group 2 does not have it");
 
         checkpoint(2, 200, new OwnedShards(2, AFTER));
-        assertThat(LocalBackup.copy(data, directory.resolve("later"), null, ClusterState::decodeShardTable))
+        assertThat(LocalBackup.copy(data, directory.resolve("later"), ClusterState::decodeShardTable))
                 .hasSize(3);
     }
 
@@ -67,7 +67,7 @@ class BackupDuringMigrationTest {
         checkpoint(1, 100, new OwnedShards(1, BEFORE));
         checkpoint(2, 100, new OwnedShards(2, AFTER));
         assertThatThrownBy(
-                        () -> LocalBackup.copy(data, directory.resolve("copy"), null, ClusterState::decodeShardTable))
+                        () -> LocalBackup.copy(data, directory.resolve("copy"), ClusterState::decodeShardTable))
                 .isInstanceOf(GrapeException.class)
                 .hasMessageContaining("the shard table assigns shard 0 to group 2, but group 1 has it");
     }

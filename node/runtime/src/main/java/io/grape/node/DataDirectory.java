@@ -27,6 +27,8 @@ import java.util.zip.CRC32C;
  * collections/    each group's stores, rolled back to the checkpoint at startup
  * </pre>
  *
+ * <p>Members of a restored cluster also have a {@link io.grape.store.checkpoint.ClusterIdentity} file.
+ *
  * <p>The storage id (key {@code disk}) is generated randomly when the directory is created. Raft membership is bound
  * to it, so a wiped or replaced directory cannot pass for the original under the same node id. The incarnation
  * increases on every start, so that peers can distinguish the current process from earlier ones.

@@ -43,6 +43,7 @@ import io.grape.raft.pipeline.PeerSender;
 import io.grape.raft.pipeline.PipelineConfig;
 import io.grape.raft.pipeline.PipelinePorts;
 import io.grape.raft.pipeline.ShutdownLeaderTransfer;
+import io.grape.server.ClusterIdFilter;
 import io.grape.server.ClusterNodes;
 import io.grape.server.PeerDiscovery;
 import io.grape.server.PeerLink;
@@ -72,6 +73,7 @@ import io.grape.shards.table.InitialShardTable;
 import io.grape.store.CollectionStores;
 import io.grape.store.checkpoint.CheckpointMembership;
 import io.grape.store.checkpoint.CheckpointResources;
+import io.grape.store.checkpoint.ClusterIdentity;
 import io.grape.store.checkpoint.GroupCheckpoints;
 import io.grape.store.checkpoint.MissingLogCheck;
 import io.grape.store.checkpoint.RemovedReplicaCleaner;
@@ -138,6 +140,7 @@ final class NodeBuilder {
     private final Deque<AutoCloseable> resources;
     private final NanoClock clock;
     private final NodeTelemetry telemetry;
+    private final ClusterIdentity clusterIdentity;
     private final ShardTable initialTable;
     private final ShardRouter router;
     private final GroupStatus status;
@@ -162,6 +165,8 @@ final class NodeBuilder {
         this.config = config;
         this.fatalHandler = fatalHandler;
         this.resources = resources;
+        this.clusterIdentity = ClusterIdentity.read(config.dataDirectory());
+        clusterIdentity.validate(config.nodeId(), config.groupCapacity());
         // Every group's log starts from the initial table, regardless of later changes in the metadata group.
         this.initialTable =
                 InitialShardTable.of(config.groups().shards(), config.groupCount(), config.initialMembers());
@@ -203,6 +208,7 @@ final class NodeBuilder {
         SessionRegistry registry = new SessionRegistry(telemetry.requests());
         List<Replica> replicas = openGroups(data, stores, registry, journal);
         NodeTransport transport = transportOpener.await();
+        transport.setClusterFilter(clusterFilter(rafts(replicas)));
         driverDirectory = transport.aeronDirectory();
         InboundRing inbound = new InboundRing(INBOUND_SLOTS, INBOUND_ARENA_BYTES);
         OneToOneRingBuffer queries = newQueryRing();
@@ -224,17 +230,11 @@ final class NodeBuilder {
         SessionManager sessions = new SessionManager(
                 transport, registry, groups, nodes::members, config.limits(), config.nodeId(), sessionPolicy());
         MonitorComponents monitoring = createMonitoring(groups, table);
+        monitoring.monitor().peers().observe(replicas.getFirst().raft());
         IngressContext scope = scope(journal, replicas, monitoring.monitor());
         ClusterState cluster = clusterState(replicas.getFirst());
         Proposer local = Proposer.into(inbound);
-        AdminRequests admin = new PlacementRequestHandler(
-                groups.metadata(),
-                replicas.getFirst().raft(),
-                cluster,
-                local,
-                placementPolicy(),
-                clock,
-                replies(registry));
+        AdminRequests admin = adminRequests(groups, replicas.getFirst(), local, registry);
         InboundAgent ingress = new Ingress(transport, inbound, sessions, replies(registry), groups, clock, scope)
                 .createAgent(admin, MigrationLimits.DEFAULT, link);
         link.setChunkHandler(ingress::onChunk);
@@ -271,6 +271,22 @@ final class NodeBuilder {
                 config.dataDirectory(),
                 config.nodeId(),
                 new DataDirectory.ClusterParams(config.groups().shards(), config.groupCount())));
+    }
+
+    private AdminRequests adminRequests(HostedGroups groups, Replica metadata, Proposer local, SessionRegistry registry) {
+        return new PlacementRequestHandler(
+                groups.metadata(), metadata.raft(), clusterState(metadata), local, placementPolicy(), clock, replies(registry));
+    }
+
+    private List<Integer> initialVoters(int groupId) {
+        return clusterIdentity.initialVoters(groupId, config.voters(groupId));
+    }
+
+    private ClusterIdFilter clusterFilter(List<RaftGroup> rafts) {
+        return new ClusterIdFilter(
+                clusterIdentity.clusterId(),
+                () -> rafts.stream().allMatch(raft -> raft.term() == 0 && raft.lastIndex() == 0),
+                clusterId -> ClusterIdentity.of(clusterId).write(config.dataDirectory()));
     }
 
     private static OneToOneRingBuffer newQueryRing() {
@@ -440,7 +456,7 @@ final class NodeBuilder {
                 stores,
                 journal,
                 journal.group(groupId),
-                Membership.ofVoters(config.voters(groupId)),
+                Membership.ofVoters(initialVoters(groupId)),
                 config.checkpointPolicy(groupId),
                 checkpointResources,
                 journal.isForRepair(),
@@ -616,7 +632,7 @@ final class NodeBuilder {
         RaftConfig raftConfig = new RaftConfig(
                 groupId,
                 config.nodeId(),
-                config.voters(groupId),
+                initialVoters(groupId),
                 config.raftTiming(),
                 RaftLimits.DEFAULT.withMaxUncommittedBytes(config.limits().inFlightBytes()),
                 new SecureRandom().nextLong(),

@@ -70,6 +70,9 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
         HostedGroup owner = groups.get(groupId);
         boolean hasLeader = owner == null || owner.status().leaderNodeId() >= 0;
         ShardHealth health = hasLeader ? ShardHealth.OK : ShardHealth.UNAVAILABLE;
+        if (owner != null && groups.isMember(groupId) && !owner.status().isParticipating()) {
+            health = health.worse(ShardHealth.DEGRADED);
+        }
         if (monitor.peers().suspected().isEmpty()) {
             return health;
         }

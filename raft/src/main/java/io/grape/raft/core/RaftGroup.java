@@ -412,6 +412,14 @@ public final class RaftGroup {
         return state.isHibernating;
     }
 
+    /**
+     * Returns whether this replica's storage counts as that of a member. False until it has joined the group, while it is
+     * under repair, and after it was wiped or rolled back.
+     */
+    public boolean isParticipating() {
+        return state.incarnations.mayParticipate();
+    }
+
     /** Returns the current role. */
     public Role role() {
         return state.role;

@@ -28,6 +28,7 @@ public final class GroupSlot implements ReadGate {
         this.log = log;
         this.applied = applied;
         published.set(Math.min(group.commitIndex(), log.writtenIndex()));
+        status.updateParticipation(group.isParticipating());
         publishLeadership();
     }
 
@@ -82,6 +83,7 @@ public final class GroupSlot implements ReadGate {
      */
     @HotPath
     boolean publish() {
+        status.updateParticipation(group.isParticipating());
         if (status.term() != group.term()
                 || status.leaderNodeId() != group.leaderNodeId()
                 || status.isLeader() != (group.role() == Role.LEADER)) {

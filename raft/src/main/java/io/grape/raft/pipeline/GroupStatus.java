@@ -11,6 +11,7 @@ public final class GroupStatus {
     private volatile int leaderNodeId = -1;
     private volatile long term;
     private volatile boolean leader;
+    private volatile boolean participating;
     private volatile long readyIndex = Long.MAX_VALUE;
     private volatile long lastIndex;
     private volatile long durableIndex;
@@ -38,6 +39,11 @@ public final class GroupStatus {
      */
     public long readyIndex() {
         return readyIndex;
+    }
+
+    /** See {@link io.grape.raft.core.RaftGroup#isParticipating}. */
+    public boolean isParticipating() {
+        return participating;
     }
 
     /** Returns the last index of the local log. */
@@ -69,6 +75,13 @@ public final class GroupStatus {
         readyIndex = newReadyIndex;
         leader = isLeader;
         leaderNodeId = newLeaderNodeId;
+    }
+
+    @HotPath
+    void updateParticipation(boolean isParticipating) {
+        if (isParticipating != participating) {
+            participating = isParticipating;
+        }
     }
 
     void updateConflicts(long newCommitConflicts) {

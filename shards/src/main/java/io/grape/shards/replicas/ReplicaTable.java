@@ -8,6 +8,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
@@ -206,6 +207,34 @@ public final class ReplicaTable {
                 && (group.phase() == GroupPhase.FORMING || group.phase() == GroupPhase.PARKED)
                 && group.configurationIndex() == expectedIndex
                 && replace(group, group.asLost());
+    }
+
+    /**
+     * Records the membership of a restored cluster. A group keeps its desired voters if all of them were restored, and
+     * is lost if the backup does not contain it.
+     *
+     * @param voters the voters of every restored group
+     * @param checkpointIndexes checkpoint index of each restored group, by group id
+     */
+    public void restore(List<Integer> voters, Map<Integer, Long> checkpointIndexes) {
+        for (GroupReplicas group : groups()) {
+            Long index = checkpointIndexes.get(group.groupId());
+            if (index == null || group.phase() == GroupPhase.LOST) {
+                put(group.asLost());
+                continue;
+            }
+            boolean keepsTarget = voters.containsAll(group.desiredVoters());
+            put(activateIfConverged(new GroupReplicas(
+                    group.groupId(),
+                    group.homeNodeId(),
+                    group.phase(),
+                    keepsTarget && group.isPinned(),
+                    keepsTarget ? group.desiredVoters() : voters,
+                    index,
+                    voters,
+                    List.of(),
+                    List.of())));
+        }
     }
 
     private boolean transition(int groupId, GroupPhase from, GroupPhase to) {

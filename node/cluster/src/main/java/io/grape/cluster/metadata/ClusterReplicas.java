@@ -1,6 +1,8 @@
 package io.grape.cluster.metadata;
 
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.PlacementCommandDecoder;
 import io.grape.codecs.sbe.ReplicaRole;
 import io.grape.shards.ShardGroup;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The metadata group's replica placement state. Keeps the shard table consistent with it: every serving group is
@@ -60,6 +63,28 @@ final class ClusterReplicas {
         if (replicaTable.cancelDrain(nodeId)) {
             publish();
         }
+    }
+
+    /**
+     * Applies {@link ReplicaTable#restore} and returns the updated shard table.
+     *
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if a group that holds points has no checkpoint
+     */
+    ShardTable restore(
+            List<Integer> voters, Map<Integer, Long> checkpointIndexes, ShardTable shards, List<MigrationTable.Entry> migrations) {
+        List<Integer> missing = view.groups().stream()
+                .map(GroupReplicas::groupId)
+                .filter(groupId -> !checkpointIndexes.containsKey(groupId) && !isUnused(groupId, shards, migrations))
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "the backup is partial: it lacks groups " + missing
+                            + ". Delete the target directory and restore the backup of a node that hosts every group");
+        }
+        replicaTable.restore(voters, checkpointIndexes);
+        publish();
+        return withGroups(shards);
     }
 
     private void publish() {

@@ -26,6 +26,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -176,6 +177,23 @@ public final class ClusterState implements GroupCommands {
         if (!updated.groups().equals(table.groups())) {
             install(updated);
         }
+    }
+
+    /** Makes a node the only member of the cluster. Its endpoint then comes from its configuration. */
+    void retainOnly(int soleNodeId) {
+        registry = registry.without(soleNodeId);
+        replicas.onNodeRejoined(soleNodeId);
+        updateMetadataMembers(soleNodeId, true);
+        for (int nodeId : nodes()) {
+            if (nodeId != soleNodeId) {
+                changeNode(nodeId, "", true);
+            }
+        }
+    }
+
+    /** See {@link ClusterReplicas#restore}. */
+    void restorePlacement(List<Integer> voters, Map<Integer, Long> checkpointIndexes) {
+        install(replicas.restore(voters, checkpointIndexes, table, migrations.active()));
     }
 
     /** Installs a new shard table. Called only by the apply agent. */

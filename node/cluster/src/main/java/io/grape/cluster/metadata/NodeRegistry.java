@@ -73,6 +73,13 @@ public record NodeRegistry(Map<Integer, String> nodes) {
         return new NodeRegistry(updated);
     }
 
+    /** Returns the registry without any record of the node, as if it were an initial member. */
+    NodeRegistry without(int nodeId) {
+        Map<Integer, String> updated = new TreeMap<>(nodes);
+        updated.remove(nodeId);
+        return new NodeRegistry(updated);
+    }
+
     int encode(MutableDirectBuffer out, int offset) {
         int position = offset;
         out.putInt(position, nodes.size(), ByteOrder.LITTLE_ENDIAN);

@@ -8,6 +8,8 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.NodeHeartbeatDecoder;
 import io.grape.codecs.sbe.NodeHeartbeatReplyDecoder;
 import io.grape.platform.HotPath;
+import io.grape.raft.core.RaftGroup;
+import io.grape.raft.core.Role;
 import io.grape.shards.health.FailureDetector;
 import io.grape.shards.health.FailureDetectorConfig;
 import java.nio.ByteOrder;
@@ -16,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,12 +36,16 @@ public final class PeerHealthMonitor {
     /** Interval between refreshes of the peer set while all peers are reachable. A refresh may scan every group. */
     private static final long REFRESH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Election timeouts without an accepted response after which the metadata leader suspects a member. */
+    private static final int UNRESPONSIVE_TIMEOUTS = 3;
+
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     private final Supplier<Set<Integer>> expectedPeers;
     private final FailureDetector detector;
     private final Set<Integer> monitored = new HashSet<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private @Nullable RaftGroup metadata;
     private long lastPollNs;
     private long lastRefreshNs;
     private volatile Set<Integer> suspected = Set.of();
@@ -58,6 +65,14 @@ public final class PeerHealthMonitor {
     /** Returns a monitor with no peers. */
     public static PeerHealthMonitor none() {
         return new PeerHealthMonitor(Set::of, FailureDetectorConfig.DEFAULT, 0);
+    }
+
+    /**
+     * Also suspects members whose responses the metadata leader discards, such as a wiped node, whose frames still
+     * arrive. The monitor must then run on the pipeline thread.
+     */
+    public void observe(RaftGroup metadataGroup) {
+        metadata = metadataGroup;
     }
 
     /** Records the arrival of a validated frame from a peer. */
@@ -112,7 +127,7 @@ public final class PeerHealthMonitor {
         });
         Set<Integer> unreachable = new HashSet<>();
         for (int nodeId : monitored) {
-            if (detector.isSuspected(nodeId, nowNs)) {
+            if (isSuspected(nodeId, nowNs)) {
                 unreachable.add(nodeId);
             }
         }
@@ -122,9 +137,18 @@ public final class PeerHealthMonitor {
         }
     }
 
+    private boolean isSuspected(int nodeId, long nowNs) {
+        RaftGroup group = metadata;
+        boolean isUnresponsive = group != null
+                && group.role() == Role.LEADER
+                && group.membership().isVoter(nodeId)
+                && !group.isRecentlyActive(nodeId, UNRESPONSIVE_TIMEOUTS * group.config().timing().electionTimeoutNs(), nowNs);
+        return isUnresponsive || detector.isSuspected(nodeId, nowNs);
+    }
+
     private boolean areAllReachable(long nowNs) {
         for (int nodeId : monitored) {
-            if (detector.isSuspected(nodeId, nowNs)) {
+            if (isSuspected(nodeId, nowNs)) {
                 return false;
             }
         }

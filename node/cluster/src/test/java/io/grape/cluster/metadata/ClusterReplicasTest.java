@@ -22,6 +22,7 @@ import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
@@ -85,6 +86,21 @@ class ClusterReplicasTest {
         assertThat(members(1)).containsExactly(1, 2, 4);
         assertThat(router.table().epoch()).isEqualTo(TABLE.epoch() + 1);
         assertThat(group(1).isConverged()).isTrue();
+    }
+
+    @Test
+    void restoreResetsReportedMembersAndKeepsReachableTargets() {
+        report(1, 50, 1, 2, 3);
+        apply(PlacementAction.ASSIGN, 1, -1, 50, List.of(2), ReplicaRole.WANTED);
+        apply(PlacementAction.CREATE_GROUP, 3, 3, 0, List.of(3), ReplicaRole.WANTED);
+
+        cluster.restorePlacement(List.of(1, 2), Map.of(1, 40L, 2, 30L));
+
+        assertThat(members(1)).containsExactly(1, 2);
+        assertThat(group(1).configurationIndex()).isEqualTo(40);
+        assertThat(group(1).desiredVoters()).containsExactly(2);
+        assertThat(group(2).desiredVoters()).containsExactly(1, 2);
+        assertThat(group(3).phase()).isEqualTo(GroupPhase.LOST);
     }
 
     @Test

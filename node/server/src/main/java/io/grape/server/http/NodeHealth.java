@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Live: no thread has failed.
  *   <li>Started: the journal has been recovered and the threads are running.
- *   <li>Ready: live, started and not stopping, and every local replica has a leader and an apply lag of at most
- *       {@link #MAX_LAG_ENTRIES}.
+ *   <li>Ready: live, started and not stopping, and every local replica participates in its group and has a leader
+ *       and an apply lag of at most {@link #MAX_LAG_ENTRIES}.
  * </ul>
  */
 public final class NodeHealth {
@@ -71,6 +71,10 @@ public final class NodeHealth {
                 reasons,
                 "no known leader for group ",
                 localGroups.stream().filter(group -> !group.hasLeader()).toList());
+        addGroupReasons(
+                reasons,
+                "the local storage is new, rolled back or under repair and has no vote in group ",
+                localGroups.stream().filter(group -> !group.status().isParticipating()).toList());
         addGroupReasons(
                 reasons,
                 "apply lag exceeds " + MAX_LAG_ENTRIES + " entries for group ",

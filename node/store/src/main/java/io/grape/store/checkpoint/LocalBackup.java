@@ -16,16 +16,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the latest checkpoint of every group to another directory, verifying each block.
  *
  * <p>The source may be a running node, because checkpoint files can be read as of their index despite later writes.
- * The copy has no journal or identity, so it serves both as a backup and as the data directory of a new node that has
- * never voted.
+ * The copy has no journal or identity, and {@link #restore} turns it into the data directory of a member of a new
+ * cluster.
  *
  * <p>Thread-safe. Does not modify the source.
  */
@@ -73,28 +73,68 @@ public final class LocalBackup {
      *
      * @param from source data directory or backup
      * @param to target directory; must be empty or absent
-     * @param members membership to record in the copy, or null to keep the original
      * @return a summary for each group, by ascending id
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the target is not empty or a group has no
      *     checkpoint; {@code BACK_PRESSURE} if the checkpoints disagree on the catalog or shard ownership;
      *     {@code DATA_CORRUPT} if verification fails; or {@code STORAGE_FULL}
      */
-    public static List<Summary> copy(Path from, Path to, @Nullable Membership members, ShardTableReader tableReader) {
-        return copy(from, to, members, tableReader, new PlatformCheckpointFiles(), CheckpointStep.Listener.NONE);
+    public static List<Summary> copy(Path from, Path to, ShardTableReader tableReader) {
+        return copy(from, to, tableReader, new PlatformCheckpointFiles(), CheckpointStep.Listener.NONE);
     }
 
     static List<Summary> copy(
-            Path from,
-            Path to,
-            @Nullable Membership members,
-            ShardTableReader tableReader,
-            CheckpointFiles files,
-            CheckpointStep.Listener stepListener) {
+            Path from, Path to, ShardTableReader tableReader, CheckpointFiles files, CheckpointStep.Listener stepListener) {
+        Target target = new Target(to, files, stepListener);
+        List<Summary> copied = copyGroups(from, target, tableReader);
+        finish(target);
+        return copied;
+    }
+
+    /**
+     * Describes the cluster that a restore creates.
+     *
+     * @param identity the new cluster's id and voters
+     * @param metadataState replacement for the group-specific state of the metadata group
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record RestorePlan(ClusterIdentity identity, byte[] metadataState) {}
+
+    /**
+     * Copies a backup and replaces the membership of every group with the planned voters, without storage ids.
+     *
+     * @param planner derives the plan from the checkpoints, given by ascending group id, or throws to reject them
+     * @throws GrapeException see {@link #copy}
+     */
+    public static List<Summary> restore(
+            Path from, Path to, ShardTableReader tableReader, Function<List<CheckpointManifest>, RestorePlan> planner) {
+        Target target = new Target(to, new PlatformCheckpointFiles(), CheckpointStep.Listener.NONE);
+        List<Summary> copied = copyGroups(from, target, tableReader);
+        List<CheckpointManifest> manifests =
+                copied.stream().map(group -> latestManifest(to, group.groupId())).toList();
+        RestorePlan plan = planner.apply(manifests);
+        byte[] membership = encode(Membership.ofVoters(plan.identity().voters()));
+        for (CheckpointManifest manifest : manifests) {
+            byte[] state = manifest.groupId() < FIRST_DATA_GROUP
+                    ? StateCodec.withCommands(manifest.state(), plan.metadataState())
+                    : manifest.state();
+            GroupPaths paths = GroupPaths.of(to, manifest.groupId());
+            new CheckpointDirectory(paths.manifests(), paths.collections(), target.files(), target.stepListener())
+                    .write(new CheckpointManifest(
+                            manifest.groupId(), manifest.index(), manifest.term(), membership, state, manifest.stores()));
+        }
+        plan.identity().write(to);
+        finish(target);
+        return copied;
+    }
+
+    /** Copies every group and leaves the target marked as unfinished. */
+    private static List<Summary> copyGroups(Path from, Target target, ShardTableReader tableReader) {
+        Path to = target.dataDirectory();
+        CheckpointFiles files = target.files();
         requireEmpty(to);
         List<Integer> groups = listGroups(from);
         requireConsistentCatalog(from, groups);
         requireConsistentOwnership(from, groups, tableReader);
-        Target target = new Target(to, files, stepListener);
         Path marker = to.resolve(UNFINISHED_MARKER);
         try {
             files.createDirectories(to);
@@ -104,22 +144,26 @@ public final class LocalBackup {
         } catch (IOException ex) {
             throw storageFull("cannot start a copy in " + to, ex);
         }
-        stepListener.reached(CheckpointStep.COPY_STARTED);
+        target.stepListener().reached(CheckpointStep.COPY_STARTED);
         List<Summary> copied = new ArrayList<>();
         // Copy the metadata group last. Its catalog may be ahead of the data groups, but never behind them.
         for (int groupId : groups.reversed()) {
-            copied.addFirst(copy(from, target, groupId, members));
+            copied.addFirst(copy(from, target, groupId));
         }
         requireConsistentCatalog(to, groups);
         requireConsistentOwnership(to, groups, tableReader);
+        return copied;
+    }
+
+    private static void finish(Target target) {
+        Path to = target.dataDirectory();
         try {
-            files.delete(marker);
-            files.syncDirectory(to);
+            target.files().delete(to.resolve(UNFINISHED_MARKER));
+            target.files().syncDirectory(to);
         } catch (IOException ex) {
             throw CheckpointDirectory.ioFailure("cannot finish the copy in " + to, ex);
         }
-        stepListener.reached(CheckpointStep.COPIED);
-        return copied;
+        target.stepListener().reached(CheckpointStep.COPIED);
     }
 
     private static FaultException storageFull(String description, IOException ex) {
@@ -207,11 +251,11 @@ public final class LocalBackup {
         }
     }
 
-    private static Summary copy(Path from, Target to, int groupId, @Nullable Membership members) {
+    private static Summary copy(Path from, Target to, int groupId) {
         for (int attempt = 1; ; attempt++) {
             CheckpointManifest manifest = latestManifest(from, groupId);
             try {
-                return copy(manifest, GroupPaths.of(from, groupId), to, members);
+                return copy(manifest, GroupPaths.of(from, groupId), to);
             } catch (VectorsException ex) {
                 // A running node may have taken a newer checkpoint and deleted this one's files.
                 if (attempt == MAX_ATTEMPTS || latestManifest(from, groupId).index() == manifest.index()) {
@@ -308,7 +352,7 @@ public final class LocalBackup {
     }
 
     private static Summary copy(
-            CheckpointManifest manifest, GroupPaths from, Target target, @Nullable Membership members)
+            CheckpointManifest manifest, GroupPaths from, Target target)
             throws IOException {
         GroupPaths to = GroupPaths.of(target.dataDirectory(), manifest.groupId());
         target.files().createDirectories(to.manifests());
@@ -324,7 +368,7 @@ public final class LocalBackup {
                 manifest.groupId(),
                 manifest.index(),
                 manifest.term(),
-                members == null ? manifest.membership() : encode(members),
+                manifest.membership(),
                 manifest.state(),
                 List.copyOf(copied));
         // Write the manifest last, so that an interrupted copy is never valid.

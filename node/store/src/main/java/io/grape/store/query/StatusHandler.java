@@ -1,6 +1,7 @@
 package io.grape.store.query;
 
 import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.StatusReplyEncoder;
@@ -48,6 +49,7 @@ final class StatusHandler implements ReadHandler {
                 .stateHash(sample.hash())
                 .points(points(group))
                 .processId(processId)
+                .isParticipating(status.isParticipating() ? BooleanType.TRUE : BooleanType.FALSE)
                 .syncPolicy(identity.syncPolicy())
                 .dataDirectory(identity.dataDirectory())
                 .version(identity.version());

@@ -53,6 +53,18 @@ public final class StateCodec {
         return decodeCommands(in);
     }
 
+    /** Returns a copy of the state with its group-specific part replaced. */
+    public static byte[] withCommands(byte[] state, byte[] commands) {
+        ByteBuffer in = ByteBuffer.wrap(state);
+        decodeCollections(in);
+        int commandsOffset = in.position();
+        int oldLength = decodeCommands(in).length;
+        byte[] result = new byte[state.length - oldLength + commands.length];
+        ByteBuffer out = ByteBuffer.wrap(result).order(ByteOrder.LITTLE_ENDIAN);
+        out.put(state, 0, commandsOffset).putInt(commands.length).put(commands).put(in);
+        return result;
+    }
+
     static byte[] encode(
             int nextCollectionId,
             long catalogRevision,

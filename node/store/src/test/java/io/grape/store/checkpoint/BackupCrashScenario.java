@@ -91,7 +91,7 @@ class BackupCrashScenario {
             PowerLossDisk disk = new PowerLossDisk(to);
             crashed = false;
             try {
-                LocalBackup.copy(data, to, null, CheckpointReplica.NO_SHARD_TABLE, disk, crashAt(step, occurrence));
+                LocalBackup.copy(data, to, CheckpointReplica.NO_SHARD_TABLE, disk, crashAt(step, occurrence));
             } catch (SimulatedCrashException expected) {
                 crashed = true;
             }
@@ -122,7 +122,7 @@ class BackupCrashScenario {
             Path to = directory.resolve("copy-" + allowedWrites);
             FullDisk disk = new FullDisk(allowedWrites);
             try {
-                LocalBackup.copy(data, to, null, CheckpointReplica.NO_SHARD_TABLE, disk, CheckpointStep.Listener.NONE);
+                LocalBackup.copy(data, to, CheckpointReplica.NO_SHARD_TABLE, disk, CheckpointStep.Listener.NONE);
                 failed = false;
             } catch (FaultException ex) {
                 assertThat(ex.code()).isEqualTo(ErrorCode.STORAGE_FULL);
@@ -130,7 +130,7 @@ class BackupCrashScenario {
                 assertThatThrownBy(() -> LocalBackup.verify(to)).isInstanceOf(GrapeException.class);
                 disk.allowWrites(Long.MAX_VALUE);
                 disk.delete(to);
-                LocalBackup.copy(data, to, null, CheckpointReplica.NO_SHARD_TABLE, disk, CheckpointStep.Listener.NONE);
+                LocalBackup.copy(data, to, CheckpointReplica.NO_SHARD_TABLE, disk, CheckpointStep.Listener.NONE);
             }
             assertThat(LocalBackup.verify(to)).isEqualTo(summaries);
             disk.delete(to);
@@ -140,7 +140,7 @@ class BackupCrashScenario {
     @Test
     void bitFlipInBackupIsDetectedUnlessInUnusedSpace() throws IOException {
         Path backup = directory.resolve("backup");
-        List<LocalBackup.Summary> summaries = LocalBackup.copy(data, backup, null, CheckpointReplica.NO_SHARD_TABLE);
+        List<LocalBackup.Summary> summaries = LocalBackup.copy(data, backup, CheckpointReplica.NO_SHARD_TABLE);
         List<Path> files;
         try (Stream<Path> paths = Files.walk(backup)) {
             files = paths.filter(Files::isRegularFile).toList();

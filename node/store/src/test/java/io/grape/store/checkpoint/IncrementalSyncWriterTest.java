@@ -72,7 +72,6 @@ class IncrementalSyncWriterTest {
         List<LocalBackup.Summary> copied = LocalBackup.copy(
                 data,
                 directory.resolve("backup"),
-                null,
                 CheckpointReplica.NO_SHARD_TABLE,
                 disk,
                 CheckpointStep.Listener.NONE);

@@ -1,0 +1,187 @@
+package io.grape.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cli.demo.cluster.Await;
+import io.grape.client.ClientConfig;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.client.ReplicaPlacement;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.GrapeNode;
+import io.grape.node.config.NodeConfigFile;
+import io.grape.server.TestPorts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.agrona.IoUtil;
+
+/** In-process nodes that can be wiped, backed up and restored. Nodes are numbered from 1. */
+final class RestoreFixture implements AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private static final String COLLECTION = "points";
+    private static final int MAX_POINTS = 200;
+
+    private final Path directory;
+    private final int initialMembers;
+    private final Map<Integer, String> endpoints = new TreeMap<>();
+    private final Map<Integer, GrapeNode> running = new TreeMap<>();
+    private final HttpClient http = HttpClient.newHttpClient();
+
+    /** @param initialMembers number of initial members; nodes with higher ids are configured as joining */
+    RestoreFixture(Path directory, int initialMembers) {
+        this.directory = directory;
+        this.initialMembers = initialMembers;
+    }
+
+    /** Runs a command that must succeed, and returns its output. */
+    static String run(Object... arguments) {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        String[] words = Arrays.stream(arguments).map(Object::toString).toArray(String[]::new);
+        int exitCode = GrapeCli.run(writer, writer, words);
+        assertThat(exitCode).as("%s", output).isEqualTo(ExitCode.OK);
+        return output.toString();
+    }
+
+    static void createPoints(GrapeClient client, int count) {
+        client.createCollection(COLLECTION, 1, Metric.EUCLIDEAN);
+        upsertPoints(client, count);
+    }
+
+    static void upsertPoints(GrapeClient client, int count) {
+        PointBatch batch = new PointBatch(1);
+        for (int id = 0; id < count; id++) {
+            batch.add(id, new float[] {id});
+        }
+        client.upsert(client.collection(COLLECTION), batch);
+    }
+
+    static int countPoints(GrapeClient client) {
+        long[] ids = LongStream.range(0, MAX_POINTS).toArray();
+        return client.get(client.collection(COLLECTION), ids, false, Consistency.LINEARIZABLE).presentCount();
+    }
+
+    String endpoint(int nodeId) {
+        return endpoints.computeIfAbsent(nodeId, _ -> "localhost:" + TestPorts.free());
+    }
+
+    Path data(int nodeId) {
+        return directory.resolve("data-" + nodeId);
+    }
+
+    void start(int... nodeIds) {
+        for (int nodeId : nodeIds) {
+            String members = IntStream.rangeClosed(1, Math.max(initialMembers, nodeId))
+                    .mapToObj(id -> "{id: %d, endpoint: '%s', joining: %b}".formatted(id, endpoint(id), id > initialMembers))
+                    .collect(Collectors.joining(", "));
+            String text = """
+                    node: {id: %d}
+                    cluster: {shards: 8, members: [%s]}
+                    data: {directory: '%s'}
+                    journal: {segment-mib: 4}
+                    http: {port: 0}
+                    """.formatted(nodeId, members, data(nodeId));
+            try {
+                Path file = Files.writeString(directory.resolve("node.yaml"), text);
+                running.put(nodeId, GrapeNode.launch(NodeConfigFile.load(file, Map.of())));
+            } catch (IOException ex) {
+                throw new UncheckedIOException(ex);
+            }
+        }
+    }
+
+    void stop(int... nodeIds) {
+        for (int nodeId : nodeIds) {
+            GrapeNode node = running.remove(nodeId);
+            if (node != null) {
+                node.close();
+            }
+        }
+    }
+
+    /** Stops the nodes and deletes their data directories. */
+    void wipe(int... nodeIds) {
+        stop(nodeIds);
+        for (int nodeId : nodeIds) {
+            IoUtil.delete(data(nodeId).toFile(), false);
+        }
+    }
+
+    /** Waits until a node has applied all committed entries, then stops it and backs it up. */
+    Path stopAndBackUp(int nodeId) {
+        try (GrapeClient client = connect(nodeId)) {
+            Await.until("all replicas to catch up", TIMEOUT, () -> ClusterReport.of(client).groups().stream()
+                    .allMatch(group -> group.maxLag() == 0));
+        }
+        stop(nodeId);
+        Path backup = directory.resolve("backup-" + nodeId);
+        run("backup", "--data", data(nodeId), backup);
+        return backup;
+    }
+
+    /** Replaces the data directories of the nodes with a backup and starts them. */
+    void restore(Path backup, int... nodeIds) {
+        wipe(nodeIds);
+        for (int nodeId : nodeIds) {
+            run("restore", backup, "--data", data(nodeId));
+        }
+        start(nodeIds);
+    }
+
+    /** Adds a node and waits until it hosts its replicas. */
+    void join(GrapeClient client, int nodeId) {
+        client.admin().addNode(nodeId, endpoint(nodeId));
+        start(nodeId);
+        Await.until("node " + nodeId + " to host its replicas", TIMEOUT, () -> {
+            ReplicaPlacement placement = client.admin().placement();
+            return placement.isSettled() && !placement.groupsOf(nodeId).isEmpty();
+        });
+    }
+
+    GrapeClient connect(int nodeId) {
+        return GrapeClient.connect(ClientConfig.builder().endpoint(endpoint(nodeId)).requestTimeout(TIMEOUT).build());
+    }
+
+    GrapeNode node(int nodeId) {
+        return Objects.requireNonNull(running.get(nodeId));
+    }
+
+    String page(int nodeId, String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(node(nodeId).httpUrl() + path)).build();
+        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join().body();
+    }
+
+    void awaitPage(int nodeId, String path, String text) {
+        Await.until(path + " of node " + nodeId + " to contain " + text, TIMEOUT, () -> page(nodeId, path).contains(text));
+    }
+
+    void awaitReady(int... nodeIds) {
+        for (int nodeId : nodeIds) {
+            awaitPage(nodeId, "/readyz", "\"ok\"");
+        }
+    }
+
+    @Override
+    public void close() {
+        running.values().forEach(GrapeNode::close);
+        http.close();
+    }
+}

@@ -1,0 +1,123 @@
+package io.grape.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.cli.demo.cluster.Await;
+import io.grape.client.GrapeClient;
+import io.grape.cluster.metadata.ClusterRestore;
+import io.grape.store.checkpoint.ClusterIdentity;
+import java.nio.file.Path;
+import org.agrona.IoUtil;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests restores after membership changes, incorrect restores, and the health of members without a vote. */
+class RestoreScenario {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void restoresClusterThatGrewAndAdmitsNewNode() {
+        try (RestoreFixture nodes = new RestoreFixture(directory, 1)) {
+            nodes.start(1);
+            try (GrapeClient client = nodes.connect(1)) {
+                RestoreFixture.createPoints(client, 100);
+                nodes.join(client, 2);
+            }
+            Path backup = nodes.stopAndBackUp(1);
+
+            nodes.restore(backup, 1, 2);
+            try (GrapeClient client = nodes.connect(2)) {
+                assertThat(RestoreFixture.countPoints(client)).isEqualTo(100);
+                RestoreFixture.upsertPoints(client, 150);
+                nodes.join(client, 3);
+                nodes.awaitReady(3);
+            }
+            assertThat(ClusterIdentity.read(nodes.data(3)))
+                    .isEqualTo(ClusterIdentity.of(ClusterIdentity.read(nodes.data(1)).clusterId()));
+
+            // Restore the same backup again on one node, while its former peers keep running.
+            nodes.wipe(1);
+            RestoreFixture.run("restore", backup, "--data", nodes.data(1), "--force-new-cluster", 1);
+            nodes.start(1);
+            try (GrapeClient client = nodes.connect(1)) {
+                assertThat(RestoreFixture.countPoints(client)).isEqualTo(100);
+                assertThat(client.memberIds()).containsExactly(1);
+            }
+        }
+    }
+
+    @Test
+    void wipedOrRestoredMemberBesideRunningPeersHasNoVote() {
+        try (RestoreFixture nodes = new RestoreFixture(directory, 3)) {
+            nodes.start(1, 2, 3);
+            nodes.awaitReady(1, 2, 3);
+            try (GrapeClient client = nodes.connect(1)) {
+                RestoreFixture.createPoints(client, 100);
+            }
+            Path backup = nodes.stopAndBackUp(3);
+
+            nodes.wipe(3);
+            nodes.start(3);
+            nodes.awaitPage(3, "/cluster/health", "yellow");
+            assertNodeThreeHasNoVote(nodes);
+
+            nodes.restore(backup, 3);
+            assertNodeThreeHasNoVote(nodes);
+            assertThat(nodes.node(3).leaderNodeId()).isNegative();
+
+            // The second restore of node 3 has the cluster id of its peers, but a different storage id.
+            nodes.restore(backup, 1, 2);
+            nodes.awaitReady(1, 2, 3);
+            nodes.restore(backup, 3);
+            nodes.awaitPage(3, "/cluster/health", "yellow");
+            assertNodeThreeHasNoVote(nodes);
+        }
+    }
+
+    private static void assertNodeThreeHasNoVote(RestoreFixture nodes) {
+        try (GrapeClient client = nodes.connect(1)) {
+            Await.until("yellow health with all nodes up", RestoreFixture.TIMEOUT, () -> {
+                ClusterReport report = ClusterReport.of(client);
+                return report.allNodesReachable()
+                        && report.health().equals("yellow")
+                        && nodes.page(report.leaderNodeId(), "/cluster/health").contains("yellow");
+            });
+            assertThat(client.node(3).statusAsync(0).join().isParticipating()).isFalse();
+        }
+        assertThat(nodes.page(3, "/readyz")).contains("unavailable", "has no vote in group 0");
+    }
+
+    @Test
+    void clusterIdDependsOnBackupAndTokenAndPartialBackupIsRejected() {
+        try (RestoreFixture nodes = new RestoreFixture(directory, 2)) {
+            nodes.start(1, 2);
+            try (GrapeClient client = nodes.connect(1)) {
+                RestoreFixture.createPoints(client, 10);
+            }
+            Path older = nodes.stopAndBackUp(1);
+            nodes.start(1);
+            try (GrapeClient client = nodes.connect(1)) {
+                RestoreFixture.upsertPoints(client, 20);
+            }
+            Path newer = nodes.stopAndBackUp(2);
+
+            assertThat(restoredId(older, ""))
+                    .isNotZero()
+                    .isEqualTo(restoredId(older, ""))
+                    .isNotEqualTo(restoredId(older, "second"))
+                    .isNotEqualTo(restoredId(newer, ""));
+
+            IoUtil.delete(newer.resolve("checkpoints/2").toFile(), false);
+            assertThatThrownBy(() -> restoredId(newer, "")).hasMessageContaining("lacks groups [2]");
+        }
+    }
+
+    private long restoredId(Path backup, String token) {
+        Path data = directory.resolve("restored");
+        IoUtil.delete(data.toFile(), false);
+        ClusterRestore.restore(backup, data, null, token);
+        return ClusterIdentity.read(data).clusterId();
+    }
+}
