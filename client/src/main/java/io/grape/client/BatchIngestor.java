@@ -117,7 +117,8 @@ public final class BatchIngestor implements AutoCloseable {
                 throw new GrapeException(
                         ErrorCode.PAYLOAD_TOO_LARGE,
                         "point " + Long.toUnsignedString(id) + " with its payload of " + payloadLength
-                                + " bytes exceeds the maximum message length of " + client.maxMessageLength() + " bytes; use a smaller payload");
+                                + " bytes exceeds the maximum message length of " + client.maxMessageLength()
+                                + " bytes; use a smaller payload");
             }
             send(batch);
         }

@@ -190,7 +190,9 @@ final class RequestRouter {
         boolean needsLock = !(mayWait && core.isPollingThread());
         if (needsLock && !tryLock()) {
             if (mayWait) {
-                throw new GrapeException(ErrorCode.BACK_PRESSURE, "no request slot is free, so nothing was sent; retry later or increase maxInFlight");
+                throw new GrapeException(
+                        ErrorCode.BACK_PRESSURE,
+                        "no request slot is free, so nothing was sent; retry later or increase maxInFlight");
             }
             return null;
         }

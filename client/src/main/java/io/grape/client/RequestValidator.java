@@ -91,8 +91,7 @@ final class RequestValidator {
     static void checkMetric(Metric metric) {
         if (metric == Metric.NULL_VAL || metric == Metric.SBE_UNKNOWN) {
             throw new GrapeException(
-                    ErrorCode.INVALID_COLLECTION,
-                    "the metric is a protocol placeholder; use DOT, COSINE or EUCLIDEAN");
+                    ErrorCode.INVALID_COLLECTION, "the metric is a protocol placeholder; use DOT, COSINE or EUCLIDEAN");
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.grape.benchmarks.cli;
 
 import io.grape.benchmarks.report.MachineInfo;
-import io.grape.benchmarks.report.Report.Column;
 import io.grape.benchmarks.report.Report;
+import io.grape.benchmarks.report.Report.Column;
 import io.grape.benchmarks.report.StealTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine;
 
 /** {@code grape bench all}: runs every benchmark in sequence and prints a summary table. */
 @Command(

@@ -129,7 +129,9 @@ final class BenchCommand implements Runnable {
         return spec.commandLine().getOut();
     }
 
-    /** Rejects the running benchmark's options that {@code --quick} overrides, and returns its rules for more checks. */
+    /**
+     * Rejects the running benchmark's options that {@code --quick} overrides, and returns its rules for more checks.
+     */
     OptionRules rejectWithQuick(String... options) {
         CommandSpec benchmark = spec.commandLine().getParseResult().subcommand().commandSpec();
         return OptionRules.of(benchmark).noEffectIf(quick, "with --quick", options);

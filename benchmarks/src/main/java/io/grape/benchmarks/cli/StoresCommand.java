@@ -78,8 +78,7 @@ final class StoresCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        bench.rejectWithQuick("--set", "--rows", "--seconds")
-                .excludes("--no-peers", "--postgres", "--redis");
+        bench.rejectWithQuick("--set", "--rows", "--seconds").excludes("--no-peers", "--postgres", "--redis");
         boolean quick = bench.isQuick();
         Path home = Path.of(System.getProperty("grape.home", "."));
         VectorSet dataset = VectorSets.prepare(

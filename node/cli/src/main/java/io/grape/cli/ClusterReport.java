@@ -79,7 +79,8 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
             int leader = leaderNodeId();
             return leader >= 0
                     && replicas.size() == members.size()
-                    && replicas.stream().allMatch(status -> status.leaderNodeId() == leader && status.isParticipating());
+                    && replicas.stream()
+                            .allMatch(status -> status.leaderNodeId() == leader && status.isParticipating());
         }
 
         long term() {

@@ -221,7 +221,8 @@ final class IngestCommand implements Callable<Integer> {
                 .notNegative("--first-id")
                 .positive("--stall-timeout");
         if (runOptions.resume && runOptions.restart) {
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "--resume and --restart are mutually exclusive; remove one");
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION, "--resume and --restart are mutually exclusive; remove one");
         }
         IngestSettings settings = new IngestSettings(
                 throughput.inFlight,

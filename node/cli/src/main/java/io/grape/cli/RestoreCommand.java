@@ -8,7 +8,6 @@ import io.grape.store.checkpoint.ClusterIdentity;
 import io.grape.store.checkpoint.LocalBackup;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -53,7 +52,8 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--cluster-token",
             paramLabel = "TEXT",
-            description = "Separates this cluster from earlier restores of the same backup; must be equal on all members")
+            description =
+                    "Separates this cluster from earlier restores of the same backup; must be equal on all members")
     private String token = "";
 
     @Override

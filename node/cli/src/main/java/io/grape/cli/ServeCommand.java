@@ -68,8 +68,10 @@ final class ServeCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         OptionRules.of(spec)
                 .excludes("--print-config", "--unsafe-bootstrap-with-quorum", "--parent-pid")
-                .noEffectIf(System.getenv("GRAPE_DATA_DIRECTORY") != null, "while GRAPE_DATA_DIRECTORY is set", "--data")
-                .noEffectIf(System.getenv("GRAPE_CLUSTER_MEMBERS") != null, "while GRAPE_CLUSTER_MEMBERS is set", "--port");
+                .noEffectIf(
+                        System.getenv("GRAPE_DATA_DIRECTORY") != null, "while GRAPE_DATA_DIRECTORY is set", "--data")
+                .noEffectIf(
+                        System.getenv("GRAPE_CLUSTER_MEMBERS") != null, "while GRAPE_CLUSTER_MEMBERS is set", "--port");
         NodeConfig config = config();
         OptionRules.of(spec)
                 .noEffectIf(config.members().size() == 1, "on a single node", "--unsafe-bootstrap-with-quorum");

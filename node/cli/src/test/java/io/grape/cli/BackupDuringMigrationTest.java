@@ -50,8 +50,7 @@ class BackupDuringMigrationTest {
     void rejectsBackupUntilNewShardOwnerHasCheckpointed() {
         checkpoint(1, 100, new OwnedShards(1, AFTER));
         checkpoint(2, 100, new OwnedShards(2, BEFORE));
-        assertThatThrownBy(
-                        () -> LocalBackup.copy(data, directory.resolve("early"), ClusterState::decodeShardTable))
+        assertThatThrownBy(() -> LocalBackup.copy(data, directory.resolve("early"), ClusterState::decodeShardTable))
                 .isInstanceOfSatisfying(
                         GrapeException.class,
                         rejection -> assertThat(rejection.code()).isEqualTo(ErrorCode.BACK_PRESSURE))
@@ -66,8 +65,7 @@ class BackupDuringMigrationTest {
     void rejectsBackupWithShardInTwoGroups() {
         checkpoint(1, 100, new OwnedShards(1, BEFORE));
         checkpoint(2, 100, new OwnedShards(2, AFTER));
-        assertThatThrownBy(
-                        () -> LocalBackup.copy(data, directory.resolve("copy"), ClusterState::decodeShardTable))
+        assertThatThrownBy(() -> LocalBackup.copy(data, directory.resolve("copy"), ClusterState::decodeShardTable))
                 .isInstanceOf(GrapeException.class)
                 .hasMessageContaining("the shard table assigns shard 0 to group 2, but group 1 has it");
     }

@@ -76,7 +76,8 @@ final class RestoreFixture implements AutoCloseable {
 
     static int countPoints(GrapeClient client) {
         long[] ids = LongStream.range(0, MAX_POINTS).toArray();
-        return client.get(client.collection(COLLECTION), ids, false, Consistency.LINEARIZABLE).presentCount();
+        return client.get(client.collection(COLLECTION), ids, false, Consistency.LINEARIZABLE)
+                .presentCount();
     }
 
     String endpoint(int nodeId) {
@@ -90,7 +91,8 @@ final class RestoreFixture implements AutoCloseable {
     void start(int... nodeIds) {
         for (int nodeId : nodeIds) {
             String members = IntStream.rangeClosed(1, Math.max(initialMembers, nodeId))
-                    .mapToObj(id -> "{id: %d, endpoint: '%s', joining: %b}".formatted(id, endpoint(id), id > initialMembers))
+                    .mapToObj(id ->
+                            "{id: %d, endpoint: '%s', joining: %b}".formatted(id, endpoint(id), id > initialMembers))
                     .collect(Collectors.joining(", "));
             String text = """
                     node: {id: %d}
@@ -128,8 +130,10 @@ final class RestoreFixture implements AutoCloseable {
     /** Waits until a node has applied all committed entries, then stops it and backs it up. */
     Path stopAndBackUp(int nodeId) {
         try (GrapeClient client = connect(nodeId)) {
-            Await.until("all replicas to catch up", TIMEOUT, () -> ClusterReport.of(client).groups().stream()
-                    .allMatch(group -> group.maxLag() == 0));
+            Await.until(
+                    "all replicas to catch up",
+                    TIMEOUT,
+                    () -> ClusterReport.of(client).groups().stream().allMatch(group -> group.maxLag() == 0));
         }
         stop(nodeId);
         Path backup = directory.resolve("backup-" + nodeId);
@@ -157,7 +161,10 @@ final class RestoreFixture implements AutoCloseable {
     }
 
     GrapeClient connect(int nodeId) {
-        return GrapeClient.connect(ClientConfig.builder().endpoint(endpoint(nodeId)).requestTimeout(TIMEOUT).build());
+        return GrapeClient.connect(ClientConfig.builder()
+                .endpoint(endpoint(nodeId))
+                .requestTimeout(TIMEOUT)
+                .build());
     }
 
     GrapeNode node(int nodeId) {
@@ -165,12 +172,18 @@ final class RestoreFixture implements AutoCloseable {
     }
 
     String page(int nodeId, String path) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(node(nodeId).httpUrl() + path)).build();
-        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join().body();
+        HttpRequest request = HttpRequest.newBuilder(URI.create(node(nodeId).httpUrl() + path))
+                .build();
+        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body();
     }
 
     void awaitPage(int nodeId, String path, String text) {
-        Await.until(path + " of node " + nodeId + " to contain " + text, TIMEOUT, () -> page(nodeId, path).contains(text));
+        Await.until(
+                path + " of node " + nodeId + " to contain " + text,
+                TIMEOUT,
+                () -> page(nodeId, path).contains(text));
     }
 
     void awaitReady(int... nodeIds) {

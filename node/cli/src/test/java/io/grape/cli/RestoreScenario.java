@@ -35,7 +35,8 @@ class RestoreScenario {
                 nodes.awaitReady(3);
             }
             assertThat(ClusterIdentity.read(nodes.data(3)))
-                    .isEqualTo(ClusterIdentity.of(ClusterIdentity.read(nodes.data(1)).clusterId()));
+                    .isEqualTo(ClusterIdentity.of(
+                            ClusterIdentity.read(nodes.data(1)).clusterId()));
 
             // Restore the same backup again on one node, while its former peers keep running.
             nodes.wipe(1);

@@ -40,7 +40,10 @@ class RestoreSystemTest {
             cluster.startAll();
 
             try (GrapeClient client = ClusterMonitor.connect(cluster, TIMEOUT, TIMEOUT)) {
-                Await.until("green health", TIMEOUT, () -> ClusterReport.of(client).health().equals("green"));
+                Await.until(
+                        "green health",
+                        TIMEOUT,
+                        () -> ClusterReport.of(client).health().equals("green"));
                 assertThat(RestoreFixture.countPoints(client)).isEqualTo(100);
                 RestoreFixture.upsertPoints(client, 150);
                 new ClusterMonitor(cluster, client).awaitConvergence(TIMEOUT);

@@ -273,9 +273,16 @@ final class NodeBuilder {
                 new DataDirectory.ClusterParams(config.groups().shards(), config.groupCount())));
     }
 
-    private AdminRequests adminRequests(HostedGroups groups, Replica metadata, Proposer local, SessionRegistry registry) {
+    private AdminRequests adminRequests(
+            HostedGroups groups, Replica metadata, Proposer local, SessionRegistry registry) {
         return new PlacementRequestHandler(
-                groups.metadata(), metadata.raft(), clusterState(metadata), local, placementPolicy(), clock, replies(registry));
+                groups.metadata(),
+                metadata.raft(),
+                clusterState(metadata),
+                local,
+                placementPolicy(),
+                clock,
+                replies(registry));
     }
 
     private List<Integer> initialVoters(int groupId) {

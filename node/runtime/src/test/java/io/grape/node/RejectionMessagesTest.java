@@ -79,27 +79,38 @@ class RejectionMessagesTest {
                 rejection(
                         ErrorCode.INVALID_K,
                         () -> client.search(films, QUERY, 501, LOCAL),
-                        "k is 501", "1 and 500", "limits.max-k"),
+                        "k is 501",
+                        "1 and 500",
+                        "limits.max-k"),
                 rejection(
                         ErrorCode.INVALID_K,
                         () -> client.on(films).searchBatch(new float[][] {QUERY}, 0, LOCAL),
-                        "k is 0", "1 and 500"),
+                        "k is 0",
+                        "1 and 500"),
                 rejection(
                         ErrorCode.INVALID_EF,
                         () -> search(SearchOptions.DEFAULT.withEf(5000)),
-                        "ef is 5000", "4096", "use 0"),
+                        "ef is 5000",
+                        "4096",
+                        "use 0"),
                 rejection(
                         ErrorCode.INVALID_EF,
                         () -> search(SearchOptions.EXACT.withEf(50)),
-                        "ef is 50", "exact", "omit"),
+                        "ef is 50",
+                        "exact",
+                        "omit"),
                 rejection(
                         ErrorCode.INVALID_FILTER,
                         () -> search(SearchOptions.DEFAULT.denying(new long[0])),
-                        "0 ids", "4096", "omit"),
+                        "0 ids",
+                        "4096",
+                        "omit"),
                 rejection(
                         ErrorCode.ZERO_VECTOR,
                         () -> client.search(films, new float[2], 1, LOCAL),
-                        "the query", "'films'", "cosine"),
+                        "the query",
+                        "'films'",
+                        "cosine"),
                 rejection(
                         ErrorCode.NOT_FINITE,
                         () -> client.on(films).searchBatch(new float[][] {QUERY, {1, Float.NaN}}, 1, LOCAL),
@@ -107,23 +118,31 @@ class RejectionMessagesTest {
                 rejection(
                         ErrorCode.BATCH_TOO_LARGE,
                         () -> client.on(films).searchBatch(new float[20][2], 500, LOCAL),
-                        "20 queries with k=500", "at most", "lower k"),
+                        "20 queries with k=500",
+                        "at most",
+                        "lower k"),
                 rejection(
                         ErrorCode.BATCH_TOO_LARGE,
                         () -> client.get(films, new long[21], false, LOCAL),
-                        "21 points", "maximum is 20", "limits.max-batch-points"),
+                        "21 points",
+                        "maximum is 20",
+                        "limits.max-batch-points"),
                 rejection(
                         ErrorCode.BATCH_TOO_LARGE,
                         () -> client.get(films, new long[] {1, 2, 3}, true, LOCAL),
-                        "3 points", "180024 bytes", "fewer points"),
+                        "3 points",
+                        "180024 bytes",
+                        "fewer points"),
                 rejection(
                         ErrorCode.EMPTY_BATCH,
                         () -> client.on(films).scrollPage(ScrollCursor.START, -3, false, LOCAL),
-                        "-3 points", "1 and 20"),
+                        "-3 points",
+                        "1 and 20"),
                 rejection(
                         ErrorCode.UNKNOWN_COLLECTION,
                         () -> client.search(dropped, QUERY, 1, LOCAL),
-                        "id 1", "by name"));
+                        "id 1",
+                        "by name"));
     }
 
     static Stream<Arguments> writes() {
@@ -132,26 +151,21 @@ class RejectionMessagesTest {
                         ErrorCode.NOT_FINITE,
                         () -> upsert(1, Float.NEGATIVE_INFINITY),
                         "point 17 has -Infinity at index 1"),
-                rejection(
-                        ErrorCode.NOT_FINITE,
-                        () -> upsert(1e30f, 0),
-                        "point 17 has norm 1.0E30", "maximum", "scale"),
-                rejection(
-                        ErrorCode.ZERO_VECTOR,
-                        () -> upsert(0, 0),
-                        "point 17", "'films'", "cosine"),
+                rejection(ErrorCode.NOT_FINITE, () -> upsert(1e30f, 0), "point 17 has norm 1.0E30", "maximum", "scale"),
+                rejection(ErrorCode.ZERO_VECTOR, () -> upsert(0, 0), "point 17", "'films'", "cosine"),
                 rejection(
                         ErrorCode.DIMENSION_MISMATCH,
                         () -> upsert(1, 2, 3),
-                        "3 dimensions", "expects 2", "embedding model"),
+                        "3 dimensions",
+                        "expects 2",
+                        "embedding model"),
                 rejection(
                         ErrorCode.PAYLOAD_TOO_LARGE,
                         () -> client.upsert(films, new PointBatch(2).add(17, QUERY, new byte[70_000])),
-                        "point 17", "70000", "65536"),
-                rejection(
-                        ErrorCode.UNKNOWN_COLLECTION,
-                        () -> client.delete(dropped, 1),
-                        "id 1", "by name"));
+                        "point 17",
+                        "70000",
+                        "65536"),
+                rejection(ErrorCode.UNKNOWN_COLLECTION, () -> client.delete(dropped, 1), "id 1", "by name"));
     }
 
     static Stream<Arguments> administration() {
@@ -159,15 +173,19 @@ class RejectionMessagesTest {
                 rejection(
                         ErrorCode.INVALID_COLLECTION,
                         () -> client.createCollection("Films", 2, Metric.DOT),
-                        "'Films'", "a-z"),
+                        "'Films'",
+                        "a-z"),
                 rejection(
                         ErrorCode.INVALID_COLLECTION,
                         () -> client.on(books).rename("x".repeat(200)),
-                        "200 characters", "128"),
+                        "200 characters",
+                        "128"),
                 rejection(
                         ErrorCode.INVALID_COLLECTION,
                         () -> client.createCollection("wide", 17, Metric.DOT),
-                        "dimension is 17", "1 and 16", "limits.max-dimension"),
+                        "dimension is 17",
+                        "1 and 16",
+                        "limits.max-dimension"),
                 rejection(
                         ErrorCode.INVALID_COLLECTION,
                         () -> client.createCollection("x", 2, Metric.NULL_VAL),
@@ -179,39 +197,37 @@ class RejectionMessagesTest {
                 rejection(
                         ErrorCode.COLLECTION_EXISTS,
                         () -> client.createCollection("films", 3, Metric.DOT),
-                        "dimension 2 and metric cosine", "dimension 3 and metric dot"),
+                        "dimension 2 and metric cosine",
+                        "dimension 3 and metric dot"),
                 rejection(
                         ErrorCode.COLLECTION_EXISTS,
                         () -> client.on(books).rename("films"),
-                        "'books' to 'films'", "another name"),
+                        "'books' to 'films'",
+                        "another name"),
                 rejection(
                         ErrorCode.COLLECTION_LIMIT,
                         () -> client.createCollection("third", 2, Metric.DOT),
-                        "'third'", "maximum is 2", "limits.max-collections"),
+                        "'third'",
+                        "maximum is 2",
+                        "limits.max-collections"),
                 rejection(
                         ErrorCode.INVALID_CONFIGURATION,
                         () -> client.admin().addNode(40_000, "localhost:1"),
-                        "40000", "32767"),
+                        "40000",
+                        "32767"),
                 rejection(
                         ErrorCode.INVALID_CONFIGURATION,
                         () -> client.admin().addNode(4, "nowhere"),
-                        "'nowhere'", "host:port"),
+                        "'nowhere'",
+                        "host:port"),
                 rejection(
                         ErrorCode.NODE_NOT_EMPTY,
                         () -> client.admin().removeNode(0),
-                        "groups [1]", "grape node drain 0"),
-                rejection(
-                        ErrorCode.INVALID_CONFIGURATION,
-                        () -> client.shards().move(16, 1),
-                        "shard 16", "0 and 15"),
-                rejection(
-                        ErrorCode.INVALID_CONFIGURATION,
-                        () -> client.shards().move(1, 9),
-                        "group 9", "[1]"),
-                rejection(
-                        ErrorCode.INVALID_CONFIGURATION,
-                        () -> client.shards().move(1, -1),
-                        "group -1", "[1]"));
+                        "groups [1]",
+                        "grape node drain 0"),
+                rejection(ErrorCode.INVALID_CONFIGURATION, () -> client.shards().move(16, 1), "shard 16", "0 and 15"),
+                rejection(ErrorCode.INVALID_CONFIGURATION, () -> client.shards().move(1, 9), "group 9", "[1]"),
+                rejection(ErrorCode.INVALID_CONFIGURATION, () -> client.shards().move(1, -1), "group -1", "[1]"));
     }
 
     private static Arguments rejection(ErrorCode code, ThrowingCallable request, String... fragments) {

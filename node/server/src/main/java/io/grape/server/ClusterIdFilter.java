@@ -68,8 +68,10 @@ public final class ClusterIdFilter implements ClusterFilter {
         }
         int templateId = header.wrap(message, offset).templateId();
         int replicatedGroupId = switch (templateId) {
-            case AppendEntriesDecoder.TEMPLATE_ID -> append.wrapAndApplyHeader(message, offset, header).groupId();
-            case InstallSnapshotDecoder.TEMPLATE_ID -> snapshot.wrapAndApplyHeader(message, offset, header).groupId();
+            case AppendEntriesDecoder.TEMPLATE_ID ->
+                append.wrapAndApplyHeader(message, offset, header).groupId();
+            case InstallSnapshotDecoder.TEMPLATE_ID ->
+                snapshot.wrapAndApplyHeader(message, offset, header).groupId();
             default -> -1;
         };
         mayAdopt = mayAdopt && isEmpty.getAsBoolean();
@@ -101,6 +103,10 @@ public final class ClusterIdFilter implements ClusterFilter {
     }
 
     private boolean isAddressQuery(DirectBuffer message, int offset) {
-        return new NodeAddressesDecoder().wrapAndApplyHeader(message, offset, header).nodes().count() == 0;
+        return new NodeAddressesDecoder()
+                        .wrapAndApplyHeader(message, offset, header)
+                        .nodes()
+                        .count()
+                == 0;
     }
 }

@@ -46,7 +46,8 @@ class ClusterIdFilterTest {
 
     private static boolean acceptsAppend(ClusterIdFilter filter, long clusterId, int groupId) {
         UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
-        AppendEntriesEncoder append = new AppendEntriesEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        AppendEntriesEncoder append =
+                new AppendEntriesEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
         append.groupId(groupId).entriesCount(0);
         append.putPayloads(new byte[0], 0, 0);
         return filter.accept(clusterId, buffer, 0, append.limit());

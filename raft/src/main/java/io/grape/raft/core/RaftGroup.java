@@ -413,8 +413,8 @@ public final class RaftGroup {
     }
 
     /**
-     * Returns whether this replica's storage counts as that of a member. False until it has joined the group, while it is
-     * under repair, and after it was wiped or rolled back.
+     * Returns whether this replica's storage counts as that of a member. False until it has joined the group, while
+     * it is under repair, and after it was wiped or rolled back.
      */
     public boolean isParticipating() {
         return state.incarnations.mayParticipate();

@@ -19,8 +19,7 @@ public final class Kernels {
     private static final boolean HAS_MODULE =
             ModuleLayer.boot().findModule(MODULE).isPresent();
 
-    private static final int VECTOR_BITS =
-            HAS_MODULE ? Species.BITS : Long.SIZE;
+    private static final int VECTOR_BITS = HAS_MODULE ? Species.BITS : Long.SIZE;
 
     private static final DistanceKernel DISTANCE_KERNEL = choose(HAS_MODULE);
 

@@ -12,7 +12,8 @@ public final class Species {
      * The SIMD width. Tests set the property to cover widths that the machine lacks. It is defined here because
      * {@link Kernels} initializes the SIMD kernels, whose own initialization must therefore not depend on it.
      */
-    static final int BITS = Integer.getInteger("grape.vector.bits", VectorShape.preferredShape().vectorBitSize());
+    static final int BITS =
+            Integer.getInteger("grape.vector.bits", VectorShape.preferredShape().vectorBitSize());
 
     private Species() {}
 

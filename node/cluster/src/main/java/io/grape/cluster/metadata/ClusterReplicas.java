@@ -71,7 +71,10 @@ final class ClusterReplicas {
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if a group that holds points has no checkpoint
      */
     ShardTable restore(
-            List<Integer> voters, Map<Integer, Long> checkpointIndexes, ShardTable shards, List<MigrationTable.Entry> migrations) {
+            List<Integer> voters,
+            Map<Integer, Long> checkpointIndexes,
+            ShardTable shards,
+            List<MigrationTable.Entry> migrations) {
         List<Integer> missing = view.groups().stream()
                 .map(GroupReplicas::groupId)
                 .filter(groupId -> !checkpointIndexes.containsKey(groupId) && !isUnused(groupId, shards, migrations))

@@ -38,12 +38,14 @@ public final class ClusterRestore {
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the backup is partial; see also
      *     {@link LocalBackup#copy}
      */
-    public static List<LocalBackup.Summary> restore(Path backup, Path dataDirectory, @Nullable Integer soleNodeId, String token) {
+    public static List<LocalBackup.Summary> restore(
+            Path backup, Path dataDirectory, @Nullable Integer soleNodeId, String token) {
         return LocalBackup.restore(
                 backup, dataDirectory, ClusterState::decodeShardTable, manifests -> plan(manifests, soleNodeId, token));
     }
 
-    private static LocalBackup.RestorePlan plan(List<CheckpointManifest> manifests, @Nullable Integer soleNodeId, String token) {
+    private static LocalBackup.RestorePlan plan(
+            List<CheckpointManifest> manifests, @Nullable Integer soleNodeId, String token) {
         byte[] saved = StateCodec.commands(manifests.getFirst().state());
         ClusterState cluster = new ClusterState(new ShardRouter(ClusterState.decodeShardTable(saved)));
         cluster.load(saved);
@@ -60,14 +62,18 @@ public final class ClusterRestore {
 
         // A single voter need not agree with any other node, so each of its restores gets a different id.
         long bits = voters.size() == 1 ? new SecureRandom().nextLong() : digest(manifests, token);
-        ClusterIdentity identity = new ClusterIdentity(bits == 0 ? 1 : bits, voters, List.copyOf(checkpointIndexes.keySet()));
+        ClusterIdentity identity =
+                new ClusterIdentity(bits == 0 ? 1 : bits, voters, List.copyOf(checkpointIndexes.keySet()));
         return new LocalBackup.RestorePlan(identity, cluster.save());
     }
 
     /** Returns the voters except those whose removal was in progress, unless no others remain. */
     private static List<Integer> remainingVoters(Membership members, NodeRegistry registry) {
-        List<Integer> voters = IntStream.range(0, members.incomingCount()).mapToObj(members::incoming).toList();
-        List<Integer> remaining = voters.stream().filter(nodeId -> !registry.isRemoved(nodeId)).toList();
+        List<Integer> voters = IntStream.range(0, members.incomingCount())
+                .mapToObj(members::incoming)
+                .toList();
+        List<Integer> remaining =
+                voters.stream().filter(nodeId -> !registry.isRemoved(nodeId)).toList();
         return remaining.isEmpty() ? voters : remaining;
     }
 
@@ -76,7 +82,8 @@ public final class ClusterRestore {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             manifests.forEach(manifest -> digest.update(manifest.encode()));
-            return ByteBuffer.wrap(digest.digest(token.getBytes(StandardCharsets.UTF_8))).getLong();
+            return ByteBuffer.wrap(digest.digest(token.getBytes(StandardCharsets.UTF_8)))
+                    .getLong();
         } catch (NoSuchAlgorithmException ex) {
             throw new IllegalStateException("SHA-256 is not available", ex);
         }

@@ -142,7 +142,8 @@ public final class PeerHealthMonitor {
         boolean isUnresponsive = group != null
                 && group.role() == Role.LEADER
                 && group.membership().isVoter(nodeId)
-                && !group.isRecentlyActive(nodeId, UNRESPONSIVE_TIMEOUTS * group.config().timing().electionTimeoutNs(), nowNs);
+                && !group.isRecentlyActive(
+                        nodeId, UNRESPONSIVE_TIMEOUTS * group.config().timing().electionTimeoutNs(), nowNs);
         return isUnresponsive || detector.isSuspected(nodeId, nowNs);
     }
 

@@ -61,11 +61,12 @@ public record NodeConfig(
             List<String> listed = members.stream()
                     .map(member -> member.nodeId() + " at " + member.endpoint())
                     .toList();
-            throw invalid("cluster.members: two of " + listed
-                    + " have the same id or the same endpoint; make both unique");
+            throw invalid(
+                    "cluster.members: two of " + listed + " have the same id or the same endpoint; make both unique");
         }
         if (!ids.contains(nodeId)) {
-            throw invalid("node.id: " + nodeId + " is not among cluster.members " + ids + "; add this node to the list");
+            throw invalid(
+                    "node.id: " + nodeId + " is not among cluster.members " + ids + "; add this node to the list");
         }
         for (int id : ids) {
             if (id < 0 || id > MemberConfig.MAX_NODE_ID) {

@@ -397,7 +397,8 @@ public final class NodeConfigFile {
         if (value instanceof Integer number) {
             return number;
         }
-        throw NodeConfig.invalid(section + "." + key + ": '" + value + "' is not an integer of at most " + Integer.MAX_VALUE);
+        throw NodeConfig.invalid(
+                section + "." + key + ": '" + value + "' is not an integer of at most " + Integer.MAX_VALUE);
     }
 
     private @Nullable Object value(String section, String key) {

@@ -74,7 +74,9 @@ public final class NodeHealth {
         addGroupReasons(
                 reasons,
                 "the local storage is new, rolled back or under repair and has no vote in group ",
-                localGroups.stream().filter(group -> !group.status().isParticipating()).toList());
+                localGroups.stream()
+                        .filter(group -> !group.status().isParticipating())
+                        .toList());
         addGroupReasons(
                 reasons,
                 "apply lag exceeds " + MAX_LAG_ENTRIES + " entries for group ",

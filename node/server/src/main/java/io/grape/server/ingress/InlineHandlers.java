@@ -21,8 +21,10 @@ final class InlineHandlers {
 
     /** Creates the handlers for the ingress thread. */
     static HandlerRegistry<InlineHandler> create(
-            IntFunction<ChangeReader> changes, RequestDispatcher.AdminHandlers controllers,
-            ShardRouter router, ReplyPublisher replies) {
+            IntFunction<ChangeReader> changes,
+            RequestDispatcher.AdminHandlers controllers,
+            ShardRouter router,
+            ReplyPublisher replies) {
         return HandlerRegistry.<InlineHandler>builder(Operation.Kind.INLINE)
                 .add(Operation.READ_CHANGES, readChanges(changes, replies))
                 .add(Operation.MOVE_SHARD, moveShard(controllers.migrations(), router, replies))

@@ -43,7 +43,8 @@ public final class ErrorMessages {
                         + "position in that response";
             case UNSUPPORTED_VERSION ->
                 "unsupported protocol version; use a client from the same release as the server";
-            case MALFORMED_MESSAGE -> "the message is truncated or inconsistent and was not processed; correct the client's encoder";
+            case MALFORMED_MESSAGE ->
+                "the message is truncated or inconsistent and was not processed; correct the client's encoder";
             case MESSAGE_TOO_LARGE -> "the message exceeds the node's maximum message length; send smaller batches";
             case UNKNOWN_COLLECTION -> "no such collection; check the name or create the collection first";
             case COLLECTION_EXISTS ->

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -60,7 +59,8 @@ public record ClusterIdentity(long clusterId, List<Integer> voters, List<Integer
     public void write(Path dataDirectory) {
         String text = "cluster=" + hexId() + "\nvoters=" + join(voters) + "\ngroups=" + join(groups) + "\n";
         try {
-            DurableFile.replace(dataDirectory, FILE, StandardCharsets.ISO_8859_1.encode(text + "crc=" + crc(text) + "\n"));
+            DurableFile.replace(
+                    dataDirectory, FILE, StandardCharsets.ISO_8859_1.encode(text + "crc=" + crc(text) + "\n"));
         } catch (IOException ex) {
             throw CheckpointDirectory.ioFailure("cannot write " + dataDirectory.resolve(FILE), ex);
         }
@@ -113,6 +113,8 @@ public record ClusterIdentity(long clusterId, List<Integer> voters, List<Integer
     }
 
     private static List<Integer> parse(String ids) {
-        return ids.isEmpty() ? List.of() : Arrays.stream(ids.split(",", -1)).map(Integer::valueOf).toList();
+        return ids.isEmpty()
+                ? List.of()
+                : Arrays.stream(ids.split(",", -1)).map(Integer::valueOf).toList();
     }
 }

@@ -83,7 +83,11 @@ public final class LocalBackup {
     }
 
     static List<Summary> copy(
-            Path from, Path to, ShardTableReader tableReader, CheckpointFiles files, CheckpointStep.Listener stepListener) {
+            Path from,
+            Path to,
+            ShardTableReader tableReader,
+            CheckpointFiles files,
+            CheckpointStep.Listener stepListener) {
         Target target = new Target(to, files, stepListener);
         List<Summary> copied = copyGroups(from, target, tableReader);
         finish(target);
@@ -109,8 +113,9 @@ public final class LocalBackup {
             Path from, Path to, ShardTableReader tableReader, Function<List<CheckpointManifest>, RestorePlan> planner) {
         Target target = new Target(to, new PlatformCheckpointFiles(), CheckpointStep.Listener.NONE);
         List<Summary> copied = copyGroups(from, target, tableReader);
-        List<CheckpointManifest> manifests =
-                copied.stream().map(group -> latestManifest(to, group.groupId())).toList();
+        List<CheckpointManifest> manifests = copied.stream()
+                .map(group -> latestManifest(to, group.groupId()))
+                .toList();
         RestorePlan plan = planner.apply(manifests);
         byte[] membership = encode(Membership.ofVoters(plan.identity().voters()));
         for (CheckpointManifest manifest : manifests) {
@@ -120,7 +125,12 @@ public final class LocalBackup {
             GroupPaths paths = GroupPaths.of(to, manifest.groupId());
             new CheckpointDirectory(paths.manifests(), paths.collections(), target.files(), target.stepListener())
                     .write(new CheckpointManifest(
-                            manifest.groupId(), manifest.index(), manifest.term(), membership, state, manifest.stores()));
+                            manifest.groupId(),
+                            manifest.index(),
+                            manifest.term(),
+                            membership,
+                            state,
+                            manifest.stores()));
         }
         plan.identity().write(to);
         finish(target);
@@ -351,9 +361,7 @@ public final class LocalBackup {
                         + "checkpoint.entries, checkpoint.journal-mib and checkpoint.interval-s");
     }
 
-    private static Summary copy(
-            CheckpointManifest manifest, GroupPaths from, Target target)
-            throws IOException {
+    private static Summary copy(CheckpointManifest manifest, GroupPaths from, Target target) throws IOException {
         GroupPaths to = GroupPaths.of(target.dataDirectory(), manifest.groupId());
         target.files().createDirectories(to.manifests());
         target.files().createDirectories(to.collections());

@@ -58,7 +58,8 @@ final class GetHandler implements ReadHandler {
         GetDecoder.PointsDecoder points = get.points();
         int count = points.count();
         if (count == 0 || count > context.limits().maxBatchPoints()) {
-            return Rejections.invalidBatchSize(request, count, "points", context.limits().maxBatchPoints());
+            return Rejections.invalidBatchSize(
+                    request, count, "points", context.limits().maxBatchPoints());
         }
         long index = group.appliedIndex().getAsLong();
         GetReplyEncoder.PointsEncoder entries = getReply.wrapAndApplyHeader(reply, 0, replyHeader)

@@ -52,7 +52,8 @@ final class ScrollHandler implements ReadHandler {
         }
         int limit = scroll.pageSize();
         if (limit < 1 || limit > context.limits().maxBatchPoints()) {
-            return Rejections.invalidBatchSize(request, limit, "points", context.limits().maxBatchPoints());
+            return Rejections.invalidBatchSize(
+                    request, limit, "points", context.limits().maxBatchPoints());
         }
         if (scroll.readSnapshot() < LATEST_SNAPSHOT) {
             return Rejections.fieldTooSmall(request, "readSnapshot", scroll.readSnapshot(), LATEST_SNAPSHOT);

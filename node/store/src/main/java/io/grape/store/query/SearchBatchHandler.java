@@ -94,10 +94,12 @@ final class SearchBatchHandler implements ReadHandler {
         }
         int queries = length / rowBytes;
         if (queries == 0 || queries > context.limits().maxBatchPoints()) {
-            return Rejections.invalidBatchSize(request, queries, "queries", context.limits().maxBatchPoints());
+            return Rejections.invalidBatchSize(
+                    request, queries, "queries", context.limits().maxBatchPoints());
         }
         long bytesPerQuery = QUERY_BYTES + (long) k * HIT_BYTES;
-        long maxQueries = Math.min(SearchHandler.MAX_HITS / k, (context.maxReplyLength() - FIXED_BYTES) / bytesPerQuery);
+        long maxQueries =
+                Math.min(SearchHandler.MAX_HITS / k, (context.maxReplyLength() - FIXED_BYTES) / bytesPerQuery);
         if (queries > maxQueries) {
             return request.reject(
                     ErrorCode.BATCH_TOO_LARGE,

@@ -57,8 +57,10 @@ final class CreateCollectionHandler implements WriteHandler {
         if (state.catalog().size() >= state.limits().maxCollections()) {
             outcome.finishRejected(request.reject(
                     ErrorCode.COLLECTION_LIMIT,
-                    "cannot create '" + name + "': the cluster has " + state.catalog().size()
-                            + " collections and the maximum is " + state.limits().maxCollections()
+                    "cannot create '" + name + "': the cluster has "
+                            + state.catalog().size()
+                            + " collections and the maximum is "
+                            + state.limits().maxCollections()
                             + "; drop a collection or raise limits.max-collections"));
             return;
         }

@@ -8,7 +8,9 @@ final class DropCollectionHandler implements WriteHandler {
 
     @Override
     public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
-        return state.catalog().byId(request.collectionId()) == null ? Rejections.unknownCollection(request) : ErrorCode.OK;
+        return state.catalog().byId(request.collectionId()) == null
+                ? Rejections.unknownCollection(request)
+                : ErrorCode.OK;
     }
 
     @Override

@@ -68,8 +68,9 @@ public final class Rejections {
     static ErrorCode sequenceOutOfWindow(RequestView request) {
         return request.reject(
                 ErrorCode.SEQUENCE_OUT_OF_WINDOW,
-                "sequence " + request.sequence() + " is more than " + Sequences.WINDOW + " ahead of acknowledgedThrough "
-                        + request.acknowledgedThrough() + "; wait for earlier writes and acknowledge them");
+                "sequence " + request.sequence() + " is more than " + Sequences.WINDOW
+                        + " ahead of acknowledgedThrough " + request.acknowledgedThrough()
+                        + "; wait for earlier writes and acknowledge them");
     }
 
     static ErrorCode invalidName(RequestView request, String name) {
