@@ -32,6 +32,8 @@ final class SoakLoad implements AutoCloseable {
     private static final int BATCH_SIZE = 20;
     private static final int K = 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    /** The first connection also waits for the nodes to start. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(1);
 
     private final List<String> endpoints;
     private final int points;
@@ -90,7 +92,7 @@ final class SoakLoad implements AutoCloseable {
     private GrapeClient connect() {
         return GrapeClient.connect(ClientConfig.builder()
                 .endpoints(endpoints)
-                .connectTimeout(TIMEOUT)
+                .connectTimeout(CONNECT_TIMEOUT)
                 .requestTimeout(TIMEOUT)
                 .build());
     }

@@ -7,6 +7,7 @@ import io.grape.vectors.model.Metric;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,8 +52,14 @@ class AllocationGateTest {
         assertAllocatesAtMost(() -> codec.validateAppend().value(), ALLOWED_BYTES);
     }
 
+    @Test
+    void searchingAndAddingShortVectorsAllocateNothing() throws IOException {
+        searchingAndAddingAllocateNothing(8, Metric.EUCLIDEAN);
+    }
+
     @ParameterizedTest
-    @CsvSource({"8, EUCLIDEAN", "200, EUCLIDEAN", "200, DOT"})
+    @CsvSource({"200, EUCLIDEAN", "200, DOT"})
+    @Tag("slow")
     void searchingAndAddingAllocateNothing(int dimension, Metric metric) throws IOException {
         GraphBenchmark graph = new GraphBenchmark();
         graph.metric = metric;
