@@ -14,7 +14,6 @@
             <outputDirectory/>
             <includes>
                 <include>LICENSE</include>
-                <include>README.md</include>
                 <include>bin/find-jdk</include>
                 <include>bin/jvm-flags</include>
                 <include>data/README.md</include>

@@ -16,7 +16,7 @@ cluster:
 
 data:
   # A relative path is resolved against the directory of this file.
-  directory: ../grape-data
+  directory: grape-data
 
 http:
   # Address for metrics and health probes. The TCP port defaults to the node's UDP port number.

@@ -38,9 +38,9 @@ public record Change(
         /** A collection was renamed. */
         RENAMED,
         /** A shard migrated to this group. Earlier writes to it are in the source group's log. */
-        SHARD_CAME,
+        SHARD_ADDED,
         /** A shard migrated out of this group. Later writes to it are in the destination group's log. */
-        SHARD_LEFT
+        SHARD_REMOVED
     }
 
     /**

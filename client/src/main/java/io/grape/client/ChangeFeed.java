@@ -160,7 +160,7 @@ public final class ChangeFeed {
                 boolean isIncoming = migration.action() == GroupMigrationAction.OWN;
                 yield new Change(
                         position,
-                        isIncoming ? Change.Kind.SHARD_CAME : Change.Kind.SHARD_LEFT,
+                        isIncoming ? Change.Kind.SHARD_ADDED : Change.Kind.SHARD_REMOVED,
                         -1,
                         "",
                         List.of(),

@@ -72,7 +72,8 @@ public final class FreePorts {
                 ErrorCode.PORT_IN_USE,
                 "cannot bind UDP endpoint " + endpoint + " (" + cause.getMessage()
                         + "). Stop the process using it (see ss -lunp), "
-                        + "or choose an address of this machine and a free port.",
+                        + "or choose an address of this machine and a free port "
+                        + "(for a node, with --port or cluster.members).",
                 cause);
     }
 

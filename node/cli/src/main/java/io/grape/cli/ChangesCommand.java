@@ -104,7 +104,12 @@ final class ChangesCommand implements Callable<Integer> {
     }
 
     private void print(PrintWriter out, Change change) {
-        String kind = change.kind().name().toLowerCase(Locale.ROOT);
+        String kind = switch (change.kind()) {
+            // Scripts depend on these output values.
+            case SHARD_ADDED -> "shard_came";
+            case SHARD_REMOVED -> "shard_left";
+            default -> change.kind().name().toLowerCase(Locale.ROOT);
+        };
         List<String> ids = change.points().stream()
                 .map(point -> PointIds.format(point.idHigh(), point.idLow()))
                 .toList();

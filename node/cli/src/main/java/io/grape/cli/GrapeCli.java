@@ -83,13 +83,19 @@ public final class GrapeCli implements Runnable {
         }
         // For serve, skip building the other commands to reduce startup time.
         boolean isServe = args.length > 0 && args[0].equals(ServeCommand.NAME);
-        return (isServe ? new CommandLine(new ServeOnly()) : allCommands())
-                .setOut(out)
+        CommandLine root = isServe ? new CommandLine(new ServeOnly()) : allCommands();
+        addVersionProvider(root);
+        return root.setOut(out)
                 .setErr(err)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpAutoWidth(true)
                 .setExecutionExceptionHandler((failure, command, parsed) -> reportError(failure, command.getErr()))
                 .execute(args);
+    }
+
+    private static void addVersionProvider(CommandLine command) {
+        command.getCommandSpec().versionProvider(new VersionProvider());
+        command.getSubcommands().values().forEach(GrapeCli::addVersionProvider);
     }
 
     /**

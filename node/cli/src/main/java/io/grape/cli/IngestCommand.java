@@ -9,6 +9,7 @@ import io.grape.cli.ingest.format.ReadOptions;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
+import io.grape.store.state.Catalog;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,6 +28,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
@@ -75,7 +77,7 @@ final class IngestCommand implements Callable<Integer> {
             names = "--metric",
             converter = MetricConverter.class,
             completionCandidates = MetricConverter.class,
-            description = "Distance metric for --create: dot, cosine or euclidean. An existing collection must match. "
+            description = "Distance metric: dot, cosine or euclidean. An existing collection must match. "
                     + "Default: cosine for a new collection")
     private @Nullable Metric metric;
 
@@ -216,10 +218,16 @@ final class IngestCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         OptionRules.of(spec)
-                .requires("--metric", "--create")
                 .excludes("--id-column", "--first-id")
                 .notNegative("--first-id")
                 .positive("--stall-timeout");
+        // The name becomes part of file names before the server can validate it.
+        if (!Catalog.isValidName(collection)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "invalid collection name '" + collection + "'; use 1 to " + Catalog.MAX_NAME_LENGTH
+                            + " characters from a-z, 0-9, _ and -");
+        }
         if (runOptions.resume && runOptions.restart) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION, "--resume and --restart are mutually exclusive; remove one");

@@ -36,7 +36,7 @@ final class ServeCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Data directory, when running without --config. Default: ./grape-data")
+            description = "Data directory, when running without --config. Default: grape-data")
     private @Nullable Path dataDirectory;
 
     @Option(

@@ -97,7 +97,7 @@ class GrapeCliTest {
             ingest f -c x --create --metric l2                  | expected dot, cosine or euclidean, but got 'l2'; use euclidean
             ingest f -c x --create --metric null_val            | expected dot, cosine or euclidean
             collection create x --dimension 2 --metric ip       | but got 'ip'; use dot
-            ingest f -c x --metric dot                          | --metric has no effect without --create
+            ingest f -c a/b --create                            | invalid collection name 'a/b'
             ingest f -c x --id-column a --first-id 5            | --first-id has no effect with --id-column
             ingest f -c x --stall-timeout 0                     | --stall-timeout must be greater than 0, but is 0
             search -c x --id 1 --exact --ef 9                   | --ef has no effect with --exact

@@ -68,7 +68,7 @@ class RebalanceCommandTest {
             assertThat(node.leaderNodeId()).isZero();
             CollectionInfo points = client.createCollection("points", 2, Metric.DOT);
             assertThat(rebalance("status")).contains("64 shards", "no runs yet");
-            assertThat(rebalance("plan")).contains("No shards need to move", "no placement is below");
+            assertThat(rebalance("plan")).contains("No shards need to move", "lower bound");
             unbalance(client);
             assertThat(rebalance("plan"))
                     .contains("18.75 %", "count", "group   2 ->   1")

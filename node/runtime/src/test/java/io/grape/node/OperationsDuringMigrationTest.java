@@ -205,9 +205,9 @@ class OperationsDuringMigrationTest {
             List<Change> destinationChanges = readChanges(to);
             return migrating.stream().allMatch(shard -> {
                 long epoch = before.shardEpoch(shard) + 1;
-                return containsEvent(sourceChanges, Change.Kind.SHARD_LEFT, new Change.ShardMove(shard, epoch, to))
+                return containsEvent(sourceChanges, Change.Kind.SHARD_REMOVED, new Change.ShardMove(shard, epoch, to))
                         && containsEvent(
-                                destinationChanges, Change.Kind.SHARD_CAME, new Change.ShardMove(shard, epoch, from));
+                                destinationChanges, Change.Kind.SHARD_ADDED, new Change.ShardMove(shard, epoch, from));
             });
         });
     }

@@ -5,33 +5,33 @@ package io.grape.shards.migration;
  * coordinators.
  */
 public enum MigrationStep {
-    /** Step 1: the destination starts staging the shard. */
+    /** The destination starts staging the shard. */
     IMPORT_BEGIN,
-    /** Step 2: the source starts exporting the shard. */
+    /** The source starts exporting the shard. */
     EXPORT_BEGIN,
-    /** Steps 3, 4 and 6: changes after the destination's staged index are copied from the source. */
+    /** Changes after the destination's staged index are copied from the source. */
     COPY,
-    /** Step 5: the source stops accepting writes to the shard. */
+    /** The source stops accepting writes to the shard. */
     SEAL,
-    /** Step 6: the destination compares its copy with the sealed source. */
+    /** The destination compares its copy with the sealed source. */
     VERIFY,
-    /** Step 7: the metadata group records that the copy is complete. */
+    /** The metadata group records that the copy is complete. */
     READY,
-    /** Step 8: the metadata group assigns the shard to the destination. */
+    /** The metadata group assigns the shard to the destination. */
     COMMIT,
-    /** Alternative step 8: the metadata group aborts the migration, and the source keeps the shard. */
+    /** The metadata group aborts the migration, and the source keeps the shard. */
     ABORT,
-    /** Step 9: after a commit, the destination starts serving reads alongside the source. */
+    /** After a commit, the destination starts serving reads alongside the source. */
     OWN,
-    /** Step 10: the source releases the shard. */
+    /** The source releases the shard. */
     DROP,
-    /** Step 11: the destination starts accepting writes. */
+    /** The destination starts accepting writes. */
     OPEN,
     /** After an abort, the destination discards its copy. */
     CLEAN_DESTINATION,
     /** After an abort, the source resumes normal service. */
     CLEAN_SOURCE,
-    /** Step 12: the source deletes the shard's rows once no reader needs them. */
+    /** The source deletes the shard's rows once no reader needs them. */
     PURGE,
     /** The metadata group records that both groups have completed their steps. */
     FINISH,

@@ -55,9 +55,9 @@ public record Plan(
             text.format("deviation   before      after%n");
             text.format("replicas %s%n", replicas);
             text.format("leaders  %s%n", leaders);
-            text.format("load     %s, no placement is below %.2f %%%n", load, 100 * loadBound);
+            text.format("load     %s, lower bound %.2f %%%n", load, 100 * loadBound);
             int maxConcurrent = limits.maxConcurrentMoves(after.unitCount());
-            text.format("moves: %d (%,d bytes), up to %d units at a time", moves.size(), bytes(), maxConcurrent);
+            text.format("moves: %d (%,d bytes), up to %d at a time", moves.size(), bytes(), maxConcurrent);
             text.format("; leader transfers: %d%n", transfers.size());
             for (MoveReason reason : MoveReason.values()) {
                 List<Move> matchingMoves =
@@ -68,9 +68,9 @@ public record Plan(
                 }
             }
             if (isLoadTargetUnreachable()) {
-                text.format("Some units exceed a node's share of the load. Moving data cannot bring the deviation%n");
+                text.format("Some shards or groups exceed a node's share of the load. Moving data cannot bring the deviation%n");
                 text.format(
-                        "below %.0f %%. Read replicas or a split of the hottest units would help.%n", 100 * loadBound);
+                        "below %.0f %%. Read replicas or splitting them would help.%n", 100 * loadBound);
             }
             return text.toString();
         }

@@ -64,7 +64,7 @@ class PlannerTest {
         assertThat(plan.bytes()).isEqualTo(60_000_000);
         assertThat(plan.explain())
                 .contains("replicas  100.00 % ->   0.00 %")
-                .contains("moves: 60 (60,000,000 bytes), up to 5 units at a time")
+                .contains("moves: 60 (60,000,000 bytes), up to 5 at a time")
                 .contains("COUNT     60 moves, 60,000,000 bytes")
                 .doesNotContain("Read replicas");
     }
@@ -94,7 +94,7 @@ class PlannerTest {
         assertThat(plan.moves()).isEmpty();
         assertThat(plan.isLoadTargetUnreachable()).isTrue();
         assertThat(plan.loadBound()).isEqualTo(10.0 / 3 - 1);
-        assertThat(plan.explain()).contains("Read replicas or a split of the hottest units would help");
+        assertThat(plan.explain()).contains("Read replicas or splitting them would help");
     }
 
     @Test

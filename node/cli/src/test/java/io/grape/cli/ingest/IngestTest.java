@@ -138,6 +138,9 @@ class IngestTest {
 
         assertThat(ingest(file, "again", "--create", "--metric", "euclidean")).isEqualTo(ExitCode.OK);
         assertThat(ingest(file, "again", "--create")).isEqualTo(ExitCode.OK);
+
+        assertThat(ingest(file, "again", "--metric", "euclidean")).isEqualTo(ExitCode.OK);
+        assertThat(ingest(file, "again", "--metric", "cosine")).isEqualTo(ExitCode.REJECTED);
     }
 
     @ParameterizedTest

@@ -13,6 +13,7 @@ import io.grape.store.config.NodeLimits;
 import io.grape.transport.driver.IdleMode;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,6 +67,9 @@ public final class NodeConfigFile {
     public static NodeConfig load(Path file, Map<String, String> environment) {
         try {
             return parse(Files.readString(file), file.toAbsolutePath().resolveSibling(""), environment);
+        } catch (NoSuchFileException ex) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION, "cannot read configuration file " + file + ": no such file", ex);
         } catch (IOException ex) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION, "cannot read configuration file " + file + ": " + ex, ex);

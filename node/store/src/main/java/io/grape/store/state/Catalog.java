@@ -17,7 +17,7 @@ public final class Catalog {
     /** The empty catalog. */
     public static final Catalog EMPTY = new Catalog(new Int2ObjectHashMap<>(), Map.of());
 
-    static final int MAX_NAME_LENGTH = 128;
+    public static final int MAX_NAME_LENGTH = 128;
 
     private final Int2ObjectHashMap<Collection> byId;
     private final Map<String, Collection> byName;
@@ -106,7 +106,7 @@ public final class Catalog {
     }
 
     /** Returns whether a string may be used as a collection name. */
-    static boolean isValidName(String name) {
+    public static boolean isValidName(String name) {
         return name.length() <= MAX_NAME_LENGTH && name.matches("[a-z0-9_-]+");
     }
 }

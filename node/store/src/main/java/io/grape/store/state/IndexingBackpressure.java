@@ -85,7 +85,10 @@ public final class IndexingBackpressure implements IndexingPolicy {
 
         private Gate() {}
 
-        /** Returns whether a write of this many points must wait. If not, it is counted as admitted. */
+        /**
+         * Returns whether a write must wait: always when the backlog is full, and otherwise only during a bulk load
+         * that competes with searches. Call it once per attempt, because an admitted write delays the next one.
+         */
         @HotPath
         boolean shouldThrottle(VectorCollection collection, int points) {
             if (collection.isBacklogFull()) {
@@ -96,16 +99,19 @@ public final class IndexingBackpressure implements IndexingPolicy {
             }
             boolean isBatch = points >= MIN_BATCH_POINTS;
             long indexedRows = collection.indexedRows();
-            boolean isBacklogged = collection.backlogBytes() > 2 * duringSearchBytes;
             if (!workload.isBulkLoading()) {
                 workload.onBatchAdmitted(isBatch ? points : 0);
                 if (!workload.isBulkLoading()) {
                     return false;
                 }
                 // This batch starts a bulk load. Admit it and make the next batch wait.
-            } else if (isBacklogged
-                    ? indexedRows < requiredIndexedRows && !isLowRate(points)
-                    : isBatch && (isBatchPending(collection) || isRateLimited())) {
+            } else if (collection.backlogBytes() > 2 * duringSearchBytes) {
+                // Large backlog: wait until indexing has made up for the previous write.
+                if (indexedRows < requiredIndexedRows && !isLowRate(points)) {
+                    return true;
+                }
+            } else if (isBatch && (isBatchPending(collection) || isRateLimited())) {
+                // Small backlog: admit one batch at a time.
                 return true;
             }
             lastAdmittedNs = workload.lastSampleNs();
