@@ -68,9 +68,9 @@ public record Plan(
                 }
             }
             if (isLoadTargetUnreachable()) {
-                text.format("Some shards or groups exceed a node's share of the load. Moving data cannot bring the deviation%n");
                 text.format(
-                        "below %.0f %%. Read replicas or splitting them would help.%n", 100 * loadBound);
+                        "Some shards or groups exceed a node's share of the load. Moving data cannot bring the deviation%n");
+                text.format("below %.0f %%. Read replicas or splitting them would help.%n", 100 * loadBound);
             }
             return text.toString();
         }
