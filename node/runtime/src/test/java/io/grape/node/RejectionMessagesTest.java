@@ -14,6 +14,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.server.TestPorts;
+import io.grape.store.testing.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -57,6 +58,19 @@ class RejectionMessagesTest {
         for (int id = 1; id <= 3; id++) {
             client.upsert(films, new PointBatch(2).add(id, QUERY, new byte[60_000]));
         }
+        // A new leader commits its configured limits asynchronously.
+        Wait.until("the collection limit to apply", Duration.ofSeconds(60), RejectionMessagesTest::isAtLimit);
+    }
+
+    private static boolean isAtLimit() {
+        try {
+            client.createCollection("probe", 2, Metric.DOT);
+        } catch (GrapeException ex) {
+            assertThat(ex.code()).isEqualTo(ErrorCode.COLLECTION_LIMIT);
+            return true;
+        }
+        client.dropCollection("probe");
+        return false;
     }
 
     @AfterAll
