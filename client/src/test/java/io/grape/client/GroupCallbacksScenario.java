@@ -123,6 +123,10 @@ class GroupCallbacksScenario extends ClientFixture {
         assertThat(outcomes.get(2)).isEqualTo("true 6");
         assertThat(outcomes.get(3)).startsWith("UNKNOWN_COLLECTION");
         assertThat(outcomes.get(4)).startsWith("INTERNAL").contains("unexpected reply template");
+        assertBatchRequestCarriesOptions();
+    }
+
+    private void assertBatchRequestCarriesOptions() {
         SearchBatchDecoder sent = new SearchBatchDecoder()
                 .wrapAndApplyHeader(cluster.requests.get(1).buffer(), 0, new MessageHeaderDecoder());
         assertThat(sent.ef()).isEqualTo(64);

@@ -159,7 +159,7 @@ public final class ReplicationBenchmark {
                         rounds + " interleaved, " + workload.seconds() + " s per trial, new processes in each round")
                 .metadata("Grape groups", groups == 0 ? "one per node" : Integer.toString(groups))
                 .metadata(
-                        "ours",
+                        "Grape",
                         "upsert of one vector of the entry size, acknowledged after commit and apply; no indexing")
                 .metadata(
                         "Aeron Cluster",

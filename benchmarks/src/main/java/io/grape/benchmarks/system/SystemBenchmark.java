@@ -85,7 +85,8 @@ public final class SystemBenchmark {
                         COLUMNS)
                 .metadata(MachineInfo.describe(workDir))
                 .metadata(
-                        "ours", "3 processes on this machine, sync policy force, one group per node, heap 512 MiB each")
+                        "Grape",
+                        "3 processes on this machine, sync policy force, one group per node, heap 512 MiB each")
                 .metadata("ingestion", "batches of 128 points, 32 in flight, acknowledged after fsync on a majority")
                 .metadata(
                         "searches",

@@ -70,14 +70,18 @@ final class RaftAdapter {
         if (header.schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
             return MALFORMED;
         }
-        int blockLength = header.blockLength();
-        int version = header.version();
-        int bodyOffset = offset + HEADER_LENGTH;
-        if (length - HEADER_LENGTH < blockLength) {
+        if (length - HEADER_LENGTH < header.blockLength()) {
             return MALFORMED;
         }
-        int template = header.templateId();
-        boolean valid = switch (template) {
+        return wrapBody(buffer, offset + HEADER_LENGTH, offset + length) ? header.templateId() : MALFORMED;
+    }
+
+    /** Wraps the decoder that the header selects, and returns whether the body is valid. */
+    @HotPath
+    private boolean wrapBody(DirectBuffer buffer, int bodyOffset, int limit) {
+        int blockLength = header.blockLength();
+        int version = header.version();
+        return switch (header.templateId()) {
             case VoteRequestDecoder.TEMPLATE_ID -> {
                 voteRequest.wrap(
                         buffer,
@@ -101,7 +105,7 @@ final class RaftAdapter {
                         blockLength,
                         actingVersion(version, blockLength, AppendEntriesDecoder.BLOCK_LENGTH));
                 yield blockLength >= AppendEntriesDecoder.storageIdEncodingOffset()
-                        && isValid(buffer, bodyOffset + blockLength, offset + length);
+                        && isValid(buffer, bodyOffset + blockLength, limit);
             }
             case AppendReplyDecoder.TEMPLATE_ID -> {
                 appendReply.wrap(buffer, bodyOffset, blockLength, Math.min(version, appendReplyVersion(blockLength)));
@@ -122,7 +126,7 @@ final class RaftAdapter {
                         blockLength,
                         actingVersion(version, blockLength, InstallSnapshotDecoder.BLOCK_LENGTH));
                 yield blockLength >= InstallSnapshotDecoder.storageIdEncodingOffset()
-                        && isValidSnapshot(buffer, bodyOffset + blockLength, offset + length);
+                        && isValidSnapshot(buffer, bodyOffset + blockLength, limit);
             }
             case InstallSnapshotReplyDecoder.TEMPLATE_ID -> {
                 installReply.wrap(
@@ -140,7 +144,6 @@ final class RaftAdapter {
             }
             default -> false;
         };
-        return valid ? template : MALFORMED;
     }
 
     /**

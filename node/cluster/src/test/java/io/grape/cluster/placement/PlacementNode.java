@@ -120,8 +120,6 @@ final class PlacementNode {
         }
         Proposer local =
                 (groupId, command, length) -> inbound.offerProposal(groupId, NO_SESSION, 0, command, 0, length);
-        RaftGroup metadata = rafts.getFirst();
-        Proposer metadataProposer = new MetadataProposer(metadata, local, ports.peers());
         commands = new PlacementCommands(local);
         HostedGroups groups = new HostedGroups(hosted, router, nodeId);
         migrationDriver = new MigrationDriver(
@@ -135,17 +133,28 @@ final class PlacementNode {
                 local,
                 ClusterStats.none(initialTable.shardCount()),
                 new RebalanceSettings(PlannerLimits.DEFAULT, testCluster.isAutomatic())));
+        addPlacementAgents(testCluster, policy, hosted.getFirst(), local, ports);
+    }
+
+    private void addPlacementAgents(
+            PlacementCluster testCluster,
+            PlacementPolicy policy,
+            HostedGroup metadataGroup,
+            Proposer local,
+            PipelinePorts ports) {
+        RaftGroup metadata = rafts.getFirst();
+        Proposer metadataProposer = new MetadataProposer(metadata, local, ports.peers());
         agents.add(new MetadataMembershipReconciler(List.of(metadata), cluster, consensus::touch, testCluster::nowNs));
         Proposer hookedProposer = (groupId, command, length) -> {
             runHookIfAssignment(command);
             return local.offer(groupId, command, length);
         };
-        agents.add(new PlacementController(
-                metadata, hosted.getFirst(), cluster, hookedProposer, policy, testCluster::nowNs));
+        agents.add(
+                new PlacementController(metadata, metadataGroup, cluster, hookedProposer, policy, testCluster::nowNs));
         agents.add(new ReplicaReconciler(
                 rafts.subList(1, rafts.size()),
                 cluster,
-                new StorageIdentityCheck(metadata, hosted.getFirst().appliedIndex()),
+                new StorageIdentityCheck(metadata, metadataGroup.appliedIndex()),
                 metadataProposer,
                 consensus.placement(),
                 consensus::touch,

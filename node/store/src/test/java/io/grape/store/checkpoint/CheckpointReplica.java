@@ -76,12 +76,7 @@ final class CheckpointReplica implements AutoCloseable {
         this.nodeId = nodeId;
         this.shared = new CheckpointResources(replicaConfig.cluster().sendLimiter(), "test-" + nodeId);
         Path directory = replicaConfig.directory();
-        JournalConfig config = JournalConfig.defaults(directory.resolve("journal"), nodeId, 0)
-                .withSizes(1 << 20, 1 << 19, 1 << 18)
-                .withMinFreeAndSalt(0, 7);
-        journal = replicaConfig.members().size() > 1
-                ? Journal.openForRepair(config, new PlatformFiles())
-                : Journal.open(config);
+        journal = openJournal(nodeId, replicaConfig);
         StateMachine state = new StateMachine(
                 (id, dimension, metric) -> new MappedStore(PointStore.open(storeConfig(
                         directory.resolve("collections").resolve(Integer.toString(id)),
@@ -144,6 +139,15 @@ final class CheckpointReplica implements AutoCloseable {
                 consensus,
                 new JournalMaintenance(journal, log, appliedIndex),
                 checkpoints.newLogCompactionAgent(group));
+    }
+
+    private static Journal openJournal(int nodeId, Config replicaConfig) {
+        JournalConfig config = JournalConfig.defaults(replicaConfig.directory().resolve("journal"), nodeId, 0)
+                .withSizes(1 << 20, 1 << 19, 1 << 18)
+                .withMinFreeAndSalt(0, 7);
+        return replicaConfig.members().size() > 1
+                ? Journal.openForRepair(config, new PlatformFiles())
+                : Journal.open(config);
     }
 
     private CollectionStore openStore(Path directory, StoreSection section) {
