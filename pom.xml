@@ -20,6 +20,7 @@
     <modules>
         <module>platform</module>
         <module>codecs</module>
+        <module>model</module>
         <module>transport</module>
         <module>raft</module>
         <module>shards</module>
@@ -51,6 +52,7 @@
         <chronicle-map.version>2026.1</chronicle-map.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <lucene.version>10.6.0</lucene.version>
+        <jts.version>1.20.0</jts.version>
         <jvector.version>4.0.2</jvector.version>
         <postgresql.version>42.7.15</postgresql.version>
         <pgvector.version>0.1.6</pgvector.version>
@@ -95,6 +97,7 @@
         <dependencies>
             <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-model</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-transport</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-shards</artifactId><version>${project.version}</version></dependency>
@@ -124,7 +127,6 @@
             <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
             <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
             <!-- Libraries that the benchmarks compare Grape with. No other module may depend on them. -->
-            <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>
             <dependency><groupId>io.github.jbellis</groupId><artifactId>jvector</artifactId><version>${jvector.version}</version></dependency>
             <!-- Clients for the database servers that the benchmarks compare Grape with. -->
             <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
@@ -135,6 +137,11 @@
             <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
             <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml-engine.version}</version></dependency>
             <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
+            <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
+            <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId><version>${jackson.version}</version></dependency>
+            <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>
+            <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
+            <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId><version>${jts.version}</version></dependency>
             <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>
             <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exporter-httpserver</artifactId><version>${prometheus.version}</version></dependency>
             <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>

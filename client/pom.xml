@@ -17,6 +17,7 @@
         <!-- Needed only at compile time, for @HotPath. -->
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId><scope>provided</scope></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-model</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-transport</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-shards</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>

@@ -18,10 +18,14 @@
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-codecs</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-model</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-raft</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-shards</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-vectors</artifactId></dependency>
         <dependency><groupId>org.agrona</groupId><artifactId>agrona</artifactId></dependency>
+        <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId></dependency>
+        <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId></dependency>
+        <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId></dependency>
         <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>
