@@ -7,6 +7,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.state.Collection;
 import io.grape.store.state.ResponseSender;
+import io.grape.vectors.query.WorkMeter;
 import org.agrona.ExpandableDirectByteBuffer;
 
 /** Counts the points that one group holds for a collection. */
@@ -27,7 +28,7 @@ final class CountHandler implements ReadHandler {
     }
 
     @Override
-    public ErrorCode execute(RequestView request, HostedGroup group) {
+    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
         // Begin before the lookup, because a store replaced by a snapshot still reports its old size.
         ownership.begin(group);
         Collection collection = group.state().catalog().byId(request.collectionId());

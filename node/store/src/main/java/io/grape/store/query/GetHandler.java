@@ -15,6 +15,7 @@ import io.grape.store.state.CollectionStore;
 import io.grape.store.state.Rejections;
 import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StoreReader;
+import io.grape.vectors.query.WorkMeter;
 import org.agrona.ExpandableDirectByteBuffer;
 
 /**
@@ -46,7 +47,7 @@ final class GetHandler implements ReadHandler {
 
     @Override
     @HotPath
-    public ErrorCode execute(RequestView request, HostedGroup group) {
+    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
         request.decode(get);
         long sessionId = get.sessionId();
         long correlationId = get.correlationId();

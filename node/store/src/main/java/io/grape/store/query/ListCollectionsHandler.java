@@ -8,6 +8,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.state.Collection;
 import io.grape.store.state.ResponseSender;
+import io.grape.vectors.query.WorkMeter;
 import java.util.List;
 import org.agrona.ExpandableDirectByteBuffer;
 
@@ -25,7 +26,7 @@ final class ListCollectionsHandler implements ReadHandler {
     }
 
     @Override
-    public ErrorCode execute(RequestView request, HostedGroup group) {
+    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
         long index = group.appliedIndex().getAsLong();
         List<Collection> all = group.state().catalog().all();
         collections

@@ -9,6 +9,7 @@ import io.grape.store.state.Rejections;
 import io.grape.store.state.ResponseSender;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.query.WorkMeter;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.MessageHandler;
@@ -83,7 +84,7 @@ public final class QueryAgent implements Agent {
     @HotPath
     private ErrorCode execute(ReadHandler handler, HostedGroup group) {
         try {
-            return handler.execute(request, group);
+            return handler.execute(request, group, WorkMeter.UNLIMITED);
         } catch (VectorsException e) {
             if (e.reason() != Reason.STORE_CLOSED) {
                 throw e;

@@ -10,6 +10,7 @@ import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTableCodec;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.state.ResponseSender;
+import io.grape.vectors.query.WorkMeter;
 import org.agrona.ExpandableDirectByteBuffer;
 
 /** Returns the shard table and the group leaders known to this node. */
@@ -45,7 +46,7 @@ final class RouteQueryHandler implements ReadHandler, ShardTableCodec.Leaders {
     }
 
     @Override
-    public ErrorCode execute(RequestView request, HostedGroup group) {
+    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
         request.decode(route);
         routeReply
                 .wrapAndApplyHeader(reply, 0, replyHeader)

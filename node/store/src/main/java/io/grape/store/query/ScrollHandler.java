@@ -12,6 +12,7 @@ import io.grape.store.state.CollectionStore;
 import io.grape.store.state.Rejections;
 import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StoreScanner;
+import io.grape.vectors.query.WorkMeter;
 import org.agrona.ExpandableDirectByteBuffer;
 
 /**
@@ -44,7 +45,7 @@ final class ScrollHandler implements ReadHandler {
     }
 
     @Override
-    public ErrorCode execute(RequestView request, HostedGroup group) {
+    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
         request.decode(scroll);
         Collection collection = group.state().catalog().byId(scroll.collectionId());
         if (collection == null) {

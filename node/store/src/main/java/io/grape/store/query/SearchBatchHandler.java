@@ -13,6 +13,7 @@ import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StoreSearcher;
 import io.grape.store.state.WireConversions;
 import io.grape.vectors.model.VectorValidator;
+import io.grape.vectors.query.WorkMeter;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 
@@ -47,7 +48,7 @@ final class SearchBatchHandler implements ReadHandler {
     }
 
     @Override
-    public ErrorCode execute(RequestView request, HostedGroup group) {
+    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
         Collection collection = group.state().catalog().byId(request.collectionId());
         if (collection == null) {
             return context.missingCollectionError(request, group);

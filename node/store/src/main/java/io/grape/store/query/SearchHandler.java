@@ -16,6 +16,7 @@ import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StoreSearcher;
 import io.grape.store.state.WireConversions;
 import io.grape.vectors.model.VectorValidator;
+import io.grape.vectors.query.WorkMeter;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 
@@ -44,7 +45,7 @@ final class SearchHandler implements ReadHandler {
 
     @Override
     @HotPath
-    public ErrorCode execute(RequestView request, HostedGroup group) {
+    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
         request.decode(search);
         DirectBuffer message = request.buffer();
         Collection collection = group.state().catalog().byId(search.collectionId());

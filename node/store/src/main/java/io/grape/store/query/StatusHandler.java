@@ -10,6 +10,7 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.state.ResponseSender;
 import io.grape.store.state.StateSample;
+import io.grape.vectors.query.WorkMeter;
 import org.agrona.ExpandableDirectByteBuffer;
 
 /** Reports the Raft state and the state hash of the local replica. */
@@ -28,7 +29,7 @@ final class StatusHandler implements ReadHandler {
     }
 
     @Override
-    public ErrorCode execute(RequestView request, HostedGroup group) {
+    public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
         if (!group.state().sample(sample)) {
             return ErrorCode.BACK_PRESSURE;
         }
