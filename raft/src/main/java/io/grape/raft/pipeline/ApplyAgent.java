@@ -13,7 +13,8 @@ import org.agrona.concurrent.NanoClock;
  *
  * <p>The agent gates on each group's published commit index and publishes its applied index. Both are Disruptor
  * sequences, so an entry's bytes and position are visible before its index is. Groups with pending entries are served
- * round-robin, each limited by a {@link Budget}; idle groups are skipped. Runs on a dedicated or shared agent thread.
+ * round-robin, each limited by a {@link Budget}; idle groups are skipped. A long entry advances by one slice per duty
+ * cycle. Runs on a dedicated or shared agent thread.
  */
 public final class ApplyAgent implements Agent {
     /**
@@ -122,10 +123,18 @@ public final class ApplyAgent implements Agent {
         return work;
     }
 
-    /** Applies one group's entries within the budget and returns the number applied. */
+    /** Applies one group's entries within the budget and returns the number of entries or slices. */
     @HotPath
     private int apply(Source source) {
         long next = source.applied.get() + 1;
+        if (source.applier.isApplying()) {
+            source.applier.resume();
+            if (!source.applier.isApplying()) {
+                source.applied.set(next);
+            }
+            // Start no further entry, so that a series of long entries cannot starve checkpoints.
+            return 1;
+        }
         long last = Math.min(source.published.get(), next + budget.maxEntries() - 1);
         long startNs = next < last ? budget.clock().nanoTime() : 0;
         int work = 0;
@@ -133,6 +142,9 @@ public final class ApplyAgent implements Agent {
             source.log.read(next, entry);
             source.applier.apply(
                     next, entry.entryType(), entry.payload(), 0, entry.payload().capacity());
+            if (source.applier.isApplying()) {
+                return work + 1;
+            }
             source.applied.set(next);
             next++;
             work++;

@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
  */
 public interface EntryApplier {
     /**
-     * Applies one committed entry.
+     * Applies one committed entry, or the first slice of a long one; see {@link #isApplying}.
      *
      * @param index log index of the entry
      * @param entryType SBE value of {@code EntryType}
@@ -19,4 +19,17 @@ public interface EntryApplier {
      * @param length payload length in bytes
      */
     void apply(long index, short entryType, DirectBuffer payload, int offset, int length);
+
+    /**
+     * Returns whether the last entry is unfinished. The caller then calls {@link #resume} until it is finished, and
+     * may serve other groups in between. Only a finished entry counts as applied.
+     */
+    default boolean isApplying() {
+        return false;
+    }
+
+    /** Runs the next slice of the unfinished entry. */
+    default void resume() {
+        throw new IllegalStateException("no entry is being applied");
+    }
 }

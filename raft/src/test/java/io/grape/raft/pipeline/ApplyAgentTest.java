@@ -9,6 +9,7 @@ import io.grape.raft.journal.JournalConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,8 +38,39 @@ class ApplyAgentTest {
         assertThat(appliedPerCycle(8, 250, 1)).containsExactly(8, 2);
     }
 
-    /** Returns the number of entries applied in each duty cycle. */
+    @Test
+    void slicedEntryCountsAsAppliedAfterItsLastSlice() {
+        EntryApplier applier = new EntryApplier() {
+            private int remainingSlices;
+
+            @Override
+            public void apply(long index, short entryType, DirectBuffer payload, int offset, int length) {
+                assertThat(remainingSlices).isZero();
+                remainingSlices = index == 3 ? 2 : 0;
+            }
+
+            @Override
+            public boolean isApplying() {
+                return remainingSlices > 0;
+            }
+
+            @Override
+            public void resume() {
+                remainingSlices--;
+            }
+        };
+
+        assertThat(appliedPerCycle(applier, ApplyAgent.Budget.of(8))).containsExactly(2, 0, 1, 7);
+    }
+
     private List<Integer> appliedPerCycle(int maxEntries, long budgetNs, long entryNs) {
+        return appliedPerCycle(
+                (index, type, bytes, offset, length) -> nowNs += entryNs,
+                new ApplyAgent.Budget(maxEntries, budgetNs, () -> nowNs));
+    }
+
+    /** Returns the number of entries applied in each duty cycle. */
+    private List<Integer> appliedPerCycle(EntryApplier applier, ApplyAgent.Budget budget) {
         try (Journal journal =
                 Journal.open(JournalConfig.defaults(directory, 1, 0).withSizes(1 << 20, 1 << 16, 1 << 10))) {
             GroupLog log = journal.group(1);
@@ -47,15 +79,11 @@ class ApplyAgentTest {
                 log.append(index, 1, COMMAND, payload, 0, payload.capacity());
             }
             journal.flush();
-            ApplyAgent agent = new ApplyAgent(
-                    log,
-                    new Sequence(ENTRIES),
-                    new Sequence(0),
-                    (index, type, bytes, offset, length) -> nowNs += entryNs,
-                    new ApplyAgent.Budget(maxEntries, budgetNs, () -> nowNs));
+            Sequence applied = new Sequence(0);
+            ApplyAgent agent = new ApplyAgent(log, new Sequence(ENTRIES), applied, applier, budget);
             List<Integer> counts = new ArrayList<>();
-            for (int applied = agent.doWork(); applied > 0; applied = agent.doWork()) {
-                counts.add(applied);
+            for (long before = 0; agent.doWork() > 0; before = applied.get()) {
+                counts.add((int) (applied.get() - before));
             }
             return counts;
         }

@@ -41,6 +41,7 @@ final class CheckedApplier implements EntryApplier, Replies {
     private StateMachine state;
     private long clientId;
     private long sequence;
+    private Runnable pendingReport = () -> {};
 
     /**
      * Creates an applier.
@@ -83,6 +84,29 @@ final class CheckedApplier implements EntryApplier, Replies {
         } else {
             state.apply(index, entryType, payload, offset, length);
         }
+        if (state.isApplying()) {
+            UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
+            copy.putBytes(0, payload, offset, length);
+            pendingReport = () -> report(index, entryType, copy, 0, length);
+        } else {
+            report(index, entryType, payload, offset, length);
+        }
+    }
+
+    @Override
+    public boolean isApplying() {
+        return state.isApplying();
+    }
+
+    @Override
+    public void resume() {
+        state.resume();
+        if (!state.isApplying()) {
+            pendingReport.run();
+        }
+    }
+
+    private void report(long index, short entryType, DirectBuffer payload, int offset, int length) {
         if (!state.sample(sample)) {
             throw new IllegalStateException(
                     "cannot sample the state of node " + nodeId + ": entry " + index + " is still being applied");

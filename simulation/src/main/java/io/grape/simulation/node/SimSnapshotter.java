@@ -81,8 +81,21 @@ final class SimSnapshotter implements EntryApplier {
         delegate.apply(index, entryType, payload, offset, length);
     }
 
+    @Override
+    public boolean isApplying() {
+        return delegate.isApplying();
+    }
+
+    @Override
+    public void resume() {
+        delegate.resume();
+    }
+
     /** Replaces the replica's state with that of an installed snapshot. */
     void onInstalled(SimSnapshotStore.Snapshot snapshot) {
+        while (isApplying()) {
+            resume();
+        }
         SimSnapshotCodec.load(stateMachine, snapshot.index(), snapshot.bytes());
         members = snapshot.membership();
         applied.set(snapshot.index());
@@ -92,7 +105,7 @@ final class SimSnapshotter implements EntryApplier {
     void doWork(long nowNs) {
         maintenance.doWork();
         long index = applied.get();
-        if (index >= nextSnapshotIndex && raft.streamedSnapshotIndex(nowNs) == Long.MAX_VALUE) {
+        if (index >= nextSnapshotIndex && !isApplying() && raft.streamedSnapshotIndex(nowNs) == Long.MAX_VALUE) {
             snapshots.add(new SimSnapshotStore.Snapshot(
                     index, log.termAt(index), members, SimSnapshotCodec.save(stateMachine)));
             nextSnapshotIndex = index + randomInterval();

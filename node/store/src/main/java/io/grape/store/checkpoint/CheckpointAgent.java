@@ -15,7 +15,8 @@ import org.agrona.concurrent.NanoClock;
  * Wraps the apply agent. Between duty cycles it captures checkpoints, installs snapshots and advances store
  * compaction.
  *
- * <p>Runs on the apply thread, because these operations need a stable state.
+ * <p>Runs on the apply thread, because these operations need a stable state. For the same reason, they wait for an
+ * entry that takes several duty cycles.
  */
 final class CheckpointAgent implements Agent {
     private final Agent applyAgent;
@@ -75,14 +76,19 @@ final class CheckpointAgent implements Agent {
 
     @Override
     public int doWork() throws Exception {
-        if (barrier.shouldPause()) {
-            return 0;
+        if (!machine.isApplying()) {
+            if (barrier.shouldPause()) {
+                return 0;
+            }
+            installPendingSnapshot();
         }
-        installPendingSnapshot();
         // Stays set if applying throws, so that a partially applied entry is never checkpointed.
         applying = true;
         int work = applyEntries();
         applying = false;
+        if (machine.isApplying()) {
+            return work;
+        }
         if (retiredStores.poll() > 0) {
             // The files of a retired store are deleted by the next checkpoint, so request one to free the space.
             checkpointer.request();
@@ -175,6 +181,12 @@ final class CheckpointAgent implements Agent {
     public void onClose() {
         checkpointer.beginShutdown();
         compactions.abort();
+        if (!applying && machine.isApplying()) {
+            while (machine.isApplying()) {
+                machine.resume();
+            }
+            appliedIndex.incrementAndGet();
+        }
         if (applying || barrier.shouldPause()) {
             return;
         }

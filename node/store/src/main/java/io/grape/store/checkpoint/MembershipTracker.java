@@ -29,6 +29,16 @@ final class MembershipTracker implements EntryApplier {
         machine.apply(index, entryType, payload, offset, length);
     }
 
+    @Override
+    public boolean isApplying() {
+        return machine.isApplying();
+    }
+
+    @Override
+    public void resume() {
+        machine.resume();
+    }
+
     /** Replaces the membership, for example with that of a snapshot. */
     void reset(byte[] encoded) {
         membership = encoded;

@@ -4,6 +4,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import java.util.Set;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Extends the state machine with group-specific state: cluster metadata in the metadata group, and shard ownership in
@@ -51,6 +52,11 @@ public interface GroupCommands {
      * @return false if the command is unknown, which stops the state machine
      */
     boolean apply(int templateId, long index, DirectBuffer payload, int offset, int length);
+
+    /** Removes and returns the remaining work of the command just applied, or null if the command is finished. */
+    default @Nullable EntryTask takeTask() {
+        return null;
+    }
 
     /** Returns the shards gained or lost by the last command, for notifying change subscribers. */
     default Set<Integer> migratedShards() {

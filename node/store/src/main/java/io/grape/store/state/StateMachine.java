@@ -14,9 +14,11 @@ import io.grape.raft.pipeline.EntryApplier;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntFunction;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a group's committed commands. Each batch is atomic and is applied once per client and sequence number.
@@ -45,6 +47,11 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     /** Metadata log index of the last catalog change applied by this group. */
     private volatile long catalogRevision;
 
+    /** The state before the unfinished entry, which is what readers see. Null if no entry is unfinished. */
+    private volatile @Nullable StateSample visibleSample;
+
+    private final StateSample sampleBeforeEntry = new StateSample();
+    private @Nullable EntryTask task;
     private long index;
     private long timeAdvances;
     private StoreDisposal disposal = StoreDisposal.IMMEDIATE;
@@ -164,11 +171,55 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
                     && request.operation().kind() == Operation.Kind.WRITE;
             if (!isClientWrite) {
                 applyInternalCommand(payload, offset, length);
-            } else if (deduplicator.begin(index, request)) {
-                handlers.get(request.operation()).apply(request, index, this, deduplicator);
-                assert deduplicator.isFinished() : "the handler of " + request.operation() + " recorded no outcome";
+            } else {
+                applyWrite();
             }
         }
+        if (task == null) {
+            finishEntry();
+        } else {
+            resume();
+        }
+    }
+
+    @HotPath
+    private void applyWrite() {
+        WriteHandler handler = handlers.get(request.operation());
+        if (handler.isSliced()) {
+            sampleAt(version, sampleBeforeEntry);
+        }
+        if (deduplicator.begin(index, request)) {
+            handler.apply(request, index, this, deduplicator);
+        }
+    }
+
+    /** Makes a task the remaining work of the entry being applied. Its first slice runs in the same duty cycle. */
+    void continueWith(EntryTask remainingWork) {
+        task = remainingWork;
+        StateSample copy = new StateSample();
+        copy.copyFrom(sampleBeforeEntry);
+        visibleSample = copy;
+    }
+
+    @Override
+    @HotPath
+    public boolean isApplying() {
+        return task != null;
+    }
+
+    @Override
+    public void resume() {
+        if (Objects.requireNonNull(task, "no entry is being applied").runSlice()) {
+            task = null;
+            visibleSample = null;
+            finishEntry();
+        }
+    }
+
+    @HotPath
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
+    private void finishEntry() {
+        assert deduplicator.isFinished() : "entry " + index + " recorded no outcome";
         version++;
     }
 
@@ -185,9 +236,17 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     }
 
     private void applyGroupCommand(int templateId, DirectBuffer payload, int offset, int length) {
+        sampleAt(version, sampleBeforeEntry);
         if (commands.apply(templateId, index, payload, offset, length)) {
-            deduplicator.effects().recordMigration(index, commands.migratedShards());
             migrationEvents.record(templateId, index, payload, offset, length);
+            EntryTask remainingWork = commands.takeTask();
+            continueWith(() -> {
+                if (remainingWork != null && !remainingWork.runSlice()) {
+                    return false;
+                }
+                deduplicator.effects().recordMigration(index, commands.migratedShards());
+                return true;
+            });
             return;
         }
         // Skipping the command would make this replica diverge from replicas that support it.
@@ -278,16 +337,20 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     }
 
     /**
-     * Atomically reads the applied index and the state hash at that index.
+     * Atomically reads the applied index and the state hash at that index. Does not wait for a sliced entry.
      *
      * @return false if every attempt overlapped with an apply; the caller should retry
      */
     public boolean sample(StateSample sample) {
         for (int attempt = 0; attempt < 1_000; attempt++) {
+            StateSample visible = visibleSample;
+            if (visible != null) {
+                sample.copyFrom(visible);
+                return true;
+            }
             long before = version;
             if ((before & 1) == 0) {
-                long hash = commands.hash() * 31 + catalogRevision * 0xBF58_476D_1CE4_E5B9L + limits.hash();
-                sample.set(before / 2, catalog.hash() + deduplicator.clients().hash() + hash, catalog.points());
+                sampleAt(before, sample);
                 if (version == before) {
                     return true;
                 }
@@ -295,6 +358,11 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
             Thread.onSpinWait();
         }
         return false;
+    }
+
+    private void sampleAt(long seqlockVersion, StateSample sample) {
+        long hash = commands.hash() * 31 + catalogRevision * 0xBF58_476D_1CE4_E5B9L + limits.hash();
+        sample.set(seqlockVersion / 2, catalog.hash() + deduplicator.clients().hash() + hash, catalog.points());
     }
 
     /** Closes the stores. The apply agent must have stopped. */

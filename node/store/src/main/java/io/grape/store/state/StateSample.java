@@ -12,6 +12,10 @@ public final class StateSample {
         points = newPoints;
     }
 
+    void copyFrom(StateSample other) {
+        set(other.appliedIndex, other.hash, other.points);
+    }
+
     /** Returns the last applied index. */
     public long appliedIndex() {
         return appliedIndex;

@@ -28,4 +28,9 @@ interface WriteHandler {
      * @param outcome records the result and replies; call exactly one of its {@code finish} methods
      */
     void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome);
+
+    /** Returns whether {@link #apply} may leave the work and the outcome to {@link StateMachine#continueWith}. */
+    default boolean isSliced() {
+        return false;
+    }
 }

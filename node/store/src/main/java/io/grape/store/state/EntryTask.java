@@ -1,0 +1,13 @@
+package io.grape.store.state;
+
+/**
+ * The work of a log entry that may be too long for one duty cycle. The apply thread runs it in slices and serves other
+ * groups in between. The task finishes before its group's next entry, checkpoint, compaction step or snapshot load.
+ *
+ * <p>A task must not refer to the entry's buffer, and publishes its writes only in its last slice.
+ */
+@FunctionalInterface
+public interface EntryTask {
+    /** Does about a millisecond of work at most, and returns whether the entry is finished. */
+    boolean runSlice();
+}
