@@ -1,0 +1,21 @@
+package io.grape.codecs;
+
+/** Size limits that clients and nodes agree on. Lengths include the message header. */
+public final class MessageLimits {
+    /** The size at which a client splits a batch. A part of this size is sent and replicated without fragmentation. */
+    public static final int PART_BYTES = 256 << 10;
+
+    /** The maximum size of one write, and therefore of a log entry: a point of 8 MiB, and its headers. */
+    public static final int MAX_ENTRY_BYTES = (8 << 20) + (64 << 10);
+
+    /** The maximum size of a request. */
+    public static final int MAX_REQUEST_BYTES = 32 << 20;
+
+    /** The maximum size of one group's reply. */
+    public static final int MAX_REPLY_BYTES = 64 << 20;
+
+    /** The maximum number of results of one search. */
+    public static final int MAX_K = 1 << 14;
+
+    private MessageLimits() {}
+}
