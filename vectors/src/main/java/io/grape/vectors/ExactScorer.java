@@ -170,7 +170,7 @@ final class ExactScorer {
             switch (vectorParams.metric()) {
                 case DOT -> offerDot(segment, first, start, count, snapshot);
                 case COSINE -> offerCosine(segment, first, start, count, snapshot);
-                case EUCLIDEAN -> offerEuclidean(segment, first, start, count, snapshot);
+                case EUCLIDEAN, MANHATTAN -> offerEuclidean(segment, first, start, count, snapshot);
             }
         }
         scanned += Math.max(0, end - from);
@@ -283,7 +283,7 @@ final class ExactScorer {
         return switch (vectorParams.metric()) {
             case DOT -> -score;
             case COSINE -> -score * segment.inverseNorm(ordinal);
-            case EUCLIDEAN -> score;
+            case EUCLIDEAN, MANHATTAN -> score;
         };
     }
 

@@ -5,6 +5,7 @@ import io.grape.vectors.model.VectorParams;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Shared test fixtures: random vectors, small store configurations and a float64 reference scorer. */
@@ -65,6 +66,10 @@ final class TestVectors {
         return switch (metric) {
             case DOT -> dot;
             case COSINE -> dot / Math.sqrt(normA) / Math.sqrt(normB);
+            case MANHATTAN ->
+                IntStream.range(0, a.length)
+                        .mapToDouble(i -> Math.abs((double) a[i] - b[i]))
+                        .sum();
             case EUCLIDEAN -> Math.sqrt(distance);
         };
     }

@@ -11,7 +11,9 @@ public enum Metric {
     /** Cosine similarity, in [-1, 1] up to rounding; a larger score is nearer. Zero vectors are rejected. */
     COSINE(2, true),
     /** Euclidean distance, not squared; a smaller score is nearer. */
-    EUCLIDEAN(3, false);
+    EUCLIDEAN(3, false),
+    /** Sum of the absolute differences; a smaller score is nearer. */
+    MANHATTAN(4, false);
 
     private final int code;
     private final boolean largerIsNearer;

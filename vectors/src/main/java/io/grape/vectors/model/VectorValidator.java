@@ -28,10 +28,10 @@ public final class VectorValidator {
     /** Bytes per iteration of the unrolled loop: one float for each of the four accumulators. */
     private static final int STEP_BYTES = 4 * Float.BYTES;
 
-    private static final int CHUNK_BYTES = 64 * STEP_BYTES;
+    private static final double UNIT_TOLERANCE = 1e-6;
 
     /** Scratch space. A bulk copy is faster than a bounds-checked buffer read for each value. */
-    private final byte[] chunk = new byte[CHUNK_BYTES];
+    private byte[] scratch = {};
 
     /** The outcome of validation. */
     public enum Result {
@@ -54,37 +54,75 @@ public final class VectorValidator {
         return classify(squaredNorm(buffer, offset, dimension), metric);
     }
 
-    /**
-     * Returns the squared norm in float64, which is finite only if all values are. For instruction-level parallelism,
-     * four independent accumulators each sum every fourth value in index order.
-     */
+    /** Returns the squared norm in float64, which is finite only if all values are. */
     @HotPath
     public double squaredNorm(DirectBuffer buffer, int offset, int dimension) {
+        if (scratch.length < dimension * Float.BYTES) {
+            grow(dimension);
+        }
+        buffer.getBytes(offset, scratch, 0, dimension * Float.BYTES);
+        return squaredNorm(scratch, 0, dimension);
+    }
+
+    /** Sums in four independent accumulators, for instruction-level parallelism. */
+    @HotPath
+    static double squaredNorm(byte[] bytes, int offset, int dimension) {
         double sum0 = 0;
         double sum1 = 0;
         double sum2 = 0;
         double sum3 = 0;
-        int bytes = dimension * Float.BYTES;
-        for (int chunkStart = 0; chunkStart < bytes; chunkStart += CHUNK_BYTES) {
-            int length = Math.min(CHUNK_BYTES, bytes - chunkStart);
-            buffer.getBytes(offset + chunkStart, chunk, 0, length);
-            int unrolledBytes = length & -STEP_BYTES;
-            for (int position = 0; position < unrolledBytes; position += STEP_BYTES) {
-                sum0 += square(position);
-                sum1 += square(position + Float.BYTES);
-                sum2 += square(position + 2 * Float.BYTES);
-                sum3 += square(position + 3 * Float.BYTES);
-            }
-            for (int position = unrolledBytes; position < length; position += Float.BYTES) {
-                sum0 += square(position);
-            }
+        int length = dimension * Float.BYTES;
+        int unrolledEnd = offset + (length & -STEP_BYTES);
+        for (int position = offset; position < unrolledEnd; position += STEP_BYTES) {
+            sum0 += square(bytes, position);
+            sum1 += square(bytes, position + Float.BYTES);
+            sum2 += square(bytes, position + 2 * Float.BYTES);
+            sum3 += square(bytes, position + 3 * Float.BYTES);
+        }
+        for (int position = unrolledEnd; position < offset + length; position += Float.BYTES) {
+            sum0 += square(bytes, position);
         }
         return (sum0 + sum1) + (sum2 + sum3);
     }
 
+    private void grow(int dimension) {
+        scratch = new byte[dimension * Float.BYTES];
+    }
+
+    /**
+     * Returns the factor that scales a vector to unit length. It is 1 for a zero vector, and for a vector that is already
+     * normalized, so that writing back a vector that was read does not change it.
+     */
     @HotPath
-    private double square(int position) {
-        double value = (float) FLOATS.get(chunk, position);
+    public static float unitScale(double squaredNorm) {
+        return squaredNorm < MIN_SQUARED_NORM || Math.abs(squaredNorm - 1) <= UNIT_TOLERANCE
+                ? 1
+                : (float) (1 / Math.sqrt(squaredNorm));
+    }
+
+    /** Throws a {@link VectorsException} with INVALID_VECTOR unless the squared norm is within the maximum. */
+    public static void requireFinite(double squaredNorm) {
+        if (!(squaredNorm <= MAX_SQUARED_NORM)) {
+            throw new VectorsException(
+                    Reason.INVALID_VECTOR,
+                    "vector has squared length " + squaredNorm + ", but the maximum is " + MAX_SQUARED_NORM
+                            + "; remove NaN and infinite values, or scale it down");
+        }
+    }
+
+    /** Throws a {@link VectorsException} with INVALID_VECTOR unless the vector has the column's dimension. */
+    public static void requireDimension(Column column, float[] vector) {
+        if (vector.length != column.dimension()) {
+            throw new VectorsException(
+                    Reason.INVALID_VECTOR,
+                    "vector has " + vector.length + " dimensions, but column " + column.id() + " expects "
+                            + column.dimension());
+        }
+    }
+
+    @HotPath
+    private static double square(byte[] bytes, int position) {
+        double value = (float) FLOATS.get(bytes, position);
         return value * value;
     }
 

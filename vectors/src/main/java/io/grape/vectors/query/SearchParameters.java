@@ -27,6 +27,8 @@ public final class SearchParameters {
 
     private final IdSet ids = new IdSet();
     private IdFilterMode idFilterMode = IdFilterMode.NONE;
+    private @Nullable RowFilter filter;
+    private WorkMeter meter = WorkMeter.UNLIMITED;
     private int ef;
     private boolean exact;
     private float scoreLimit = Float.NaN;
@@ -41,6 +43,8 @@ public final class SearchParameters {
         idFilterMode = IdFilterMode.NONE;
         ef = DEFAULT_EF;
         exact = false;
+        filter = null;
+        meter = WorkMeter.UNLIMITED;
         scoreLimit = Float.NaN;
         rows = null;
         clock = null;
@@ -149,5 +153,29 @@ public final class SearchParameters {
     @HotPath
     public boolean isExpired() {
         return clock != null && clock.nanoTime() - deadlineNs >= 0;
+    }
+
+    /** Restricts the search to the rows that pass a filter, or to all rows if it is null. */
+    @HotPath
+    public SearchParameters filter(@Nullable RowFilter rowFilter) {
+        filter = rowFilter;
+        return this;
+    }
+
+    @HotPath
+    public @Nullable RowFilter filter() {
+        return filter;
+    }
+
+    /** Sets the meter that the search charges for its work. */
+    @HotPath
+    public SearchParameters meter(WorkMeter workMeter) {
+        meter = workMeter;
+        return this;
+    }
+
+    @HotPath
+    public WorkMeter meter() {
+        return meter;
     }
 }

@@ -43,6 +43,7 @@ final class LuceneIndex implements Index {
         this.similarity = switch (job.metric()) {
             case COSINE -> VectorSimilarityFunction.DOT_PRODUCT;
             case DOT -> VectorSimilarityFunction.MAXIMUM_INNER_PRODUCT;
+            case MANHATTAN -> throw new IllegalArgumentException("Lucene has no Manhattan distance");
             case EUCLIDEAN -> VectorSimilarityFunction.EUCLIDEAN;
         };
         this.directory = MMapDirectory.open(job.directory());

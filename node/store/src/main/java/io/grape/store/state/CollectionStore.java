@@ -3,6 +3,10 @@ package io.grape.store.state;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.vectors.ShardRowIndex;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
+import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
@@ -96,4 +100,40 @@ public interface CollectionStore extends AutoCloseable {
     /** Releases memory and files. Later searches and lookups fail. */
     @Override
     void close();
+
+    /** Inserts or replaces a point. Values of unknown columns are ignored. */
+    default void put(Row row) {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Gives an existing point the version and payload of {@code row}, and returns whether it exists. */
+    default boolean setPayload(Row row) {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Deletes a point and returns whether it existed. */
+    default boolean delete(long idHigh, long idLow) {
+        return delete(idHigh, idLow, 0);
+    }
+
+    /** Makes all writes visible to readers at once. */
+    default void publish() {}
+
+    /** Adds and drops columns to match the list. */
+    default void setColumns(List<Column> columns) {}
+
+    /** Returns the view of the writer, moved to include all writes so far. */
+    default StoreView writerView() {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Creates a view for one thread. */
+    default StoreView newView() {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Verifies about {@code maxBytes} more, and returns the bytes verified, or 0 once at the end of a pass. */
+    default long scrub(long maxBytes) {
+        return 0;
+    }
 }
