@@ -103,6 +103,7 @@
             <validValue name="DOT" description="Inner product; larger is nearer">0</validValue>
             <validValue name="COSINE" description="Cosine similarity; larger is nearer; zero vectors are rejected">1</validValue>
             <validValue name="EUCLIDEAN" description="Euclidean distance; smaller is nearer">2</validValue>
+            <validValue name="MANHATTAN" description="Sum of absolute differences; smaller is nearer">3</validValue>
         </enum>
         <enum name="ElementType" encodingType="uint8" description="Type of a vector component">
             <validValue name="FLOAT32" description="IEEE 754 binary32">0</validValue>
@@ -176,6 +177,11 @@
             <validValue name="UNSUPPORTED_VERSION" description="The schema id or version is not supported">40</validValue>
             <validValue name="MALFORMED_MESSAGE" description="The message is truncated or inconsistent">41</validValue>
             <validValue name="MESSAGE_TOO_LARGE" description="The message exceeds the node's size limit">42</validValue>
+            <validValue name="MALFORMED_REQUEST" description="The request body or a value in it does not parse">50</validValue>
+            <validValue name="VALIDATION_FAILED" description="A value is outside its permitted range">51</validValue>
+            <validValue name="BAD_REQUEST" description="Values contradict each other or the schema, or a feature is unsupported">52</validValue>
+            <validValue name="UNKNOWN_VECTOR" description="The collection has no vector with this name">53</validValue>
+            <validValue name="STALE_CATALOG" description="The collection's schema or aliases changed after the client looked it up">54</validValue>
             <validValue name="UNKNOWN_COLLECTION" description="No collection has this name or id">60</validValue>
             <validValue name="COLLECTION_EXISTS" description="A collection with this name exists with different parameters">61</validValue>
             <validValue name="INVALID_COLLECTION" description="The collection's name, dimension or metric is invalid">62</validValue>

@@ -1,6 +1,7 @@
 package io.grape.store.state;
 
 import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.CollectionSchema;
 
 /**
  * A collection's definition and the store that holds this replica's points.
@@ -12,6 +13,11 @@ import io.grape.codecs.sbe.Metric;
  * @param store the local store
  */
 public record Collection(int id, String name, int dimension, Metric metric, CollectionStore store) {
+    /** Returns the committed schema. */
+    public CollectionSchema schema() {
+        return CollectionSchema.of(dimension, metric);
+    }
+
     /** Returns a copy with the given name. */
     Collection withName(String newName) {
         return new Collection(id, newName, dimension, metric, store);

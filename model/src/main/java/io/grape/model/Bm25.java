@@ -1,0 +1,35 @@
+package io.grape.model;
+
+/**
+ * Parameters of BM25 term weighting; see Robertson and Zaragoza (2009).
+ *
+ * @param k term frequency saturation, from 0 to 1,000
+ * @param b strength of length normalisation, from 0 to 1
+ * @param averageLength assumed average number of tokens in a document; positive
+ * @param analysis how text is split into terms
+ */
+public record Bm25(double k, double b, double averageLength, TextAnalysis analysis) {
+    /** The usual parameters, with English stop words and stemming. */
+    public static final Bm25 DEFAULT = new Bm25(1.2, 0.75, 256, TextAnalysis.language("english"));
+
+    public Bm25 {
+        if (!(k >= 0
+                && k <= 1000
+                && b >= 0
+                && b <= 1
+                && averageLength >= Float.MIN_NORMAL
+                && Double.isFinite(averageLength))) {
+            throw ModelException.invalid("BM25 has k=" + k + ", b=" + b + " and avg_len=" + averageLength
+                    + ", but needs k from 0 to 1000, b from 0 to 1 and a positive avg_len");
+        }
+    }
+    /** Returns a copy with the given average document length, in tokens. */
+    public Bm25 averageLength(double averageLength) {
+        return new Bm25(k, b, averageLength, analysis);
+    }
+
+    /** Returns a copy with the given text analysis. */
+    public Bm25 analysis(TextAnalysis analysis) {
+        return new Bm25(k, b, averageLength, analysis);
+    }
+}

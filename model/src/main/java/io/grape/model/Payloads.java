@@ -1,0 +1,86 @@
+package io.grape.model;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Conversions of payloads, which are JSON objects. Integers stay distinct from floats, and nulls are kept. */
+public final class Payloads {
+    /** Maximum nesting of objects and arrays in a payload. */
+    public static final int MAX_DEPTH = 128;
+
+    private static final JsonMapper JSON = new JsonMapper();
+
+    private Payloads() {}
+
+    /** Returns a new empty payload. */
+    public static ObjectNode empty() {
+        return JsonNodeFactory.instance.objectNode();
+    }
+
+    /** Converts a map whose values {@link #value} accepts. */
+    public static ObjectNode of(Map<String, ?> members) {
+        return (ObjectNode) value(members);
+    }
+
+    /** Converts a string, number, boolean, collection, map, record, UUID or {@code java.time} value to JSON. */
+    public static JsonNode value(@Nullable Object value) {
+        try {
+            JsonNode tree = JSON.valueToTree(value);
+            check(tree);
+            // Reading the text back gives numbers the types that they have after storage, so that trees compare equal.
+            return JSON.readTree(JSON.writeValueAsBytes(tree));
+        } catch (JacksonException cause) {
+            throw ModelException.malformed("payload cannot be converted to JSON: " + cause.getOriginalMessage());
+        }
+    }
+
+    /** Parses JSON text. */
+    public static ObjectNode parse(String json) {
+        return parse(json.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Parses the stored form: UTF-8 JSON, or no bytes for an empty payload. */
+    public static ObjectNode parse(byte[] json) {
+        if (json.length == 0) {
+            return empty();
+        }
+        try {
+            if (JSON.readTree(json) instanceof ObjectNode payload) {
+                return payload;
+            }
+        } catch (JacksonException cause) {
+            throw ModelException.malformed("payload is not valid JSON: " + cause.getOriginalMessage());
+        }
+        throw ModelException.malformed("payload is not a JSON object; wrap the value, as in {\"value\": ...}");
+    }
+
+    /** Returns the stored form: UTF-8 JSON, or no bytes for an empty payload. */
+    public static byte[] toBytes(ObjectNode payload) {
+        return payload.isEmpty() ? new byte[0] : JSON.writeValueAsBytes(payload);
+    }
+
+    /** Checks that {@code value} holds only JSON types and finite numbers, nested at most {@link #MAX_DEPTH} deep. */
+    public static void check(JsonNode value) {
+        check(value, 1);
+    }
+
+    private static void check(JsonNode value, int depth) {
+        if (value.isContainer()) {
+            Checks.range("payload depth", depth, 1, MAX_DEPTH);
+            for (JsonNode child : value) {
+                check(child, depth + 1);
+            }
+        } else if (value.isNumber()) {
+            Checks.finite("payload number", value.numberValue());
+        } else if (!value.isString() && !value.isBoolean() && !value.isNull()) {
+            throw ModelException.malformed(
+                    "payload holds a " + value.getNodeType() + " value, which JSON lacks; convert it to a string");
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.grape.model;
+
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The id of a point: an unsigned 64-bit integer or a UUID. Integers sort before UUIDs, and both sort as unsigned.
+ *
+ * <p>The components are the stored form, in which a high half of zero marks an integer. To keep UUIDs apart from
+ * integers and in order, a UUID whose high half is below a reserved value is stored with that half incremented. The
+ * reserved value has version 0, so no UUID generator produces it. Applications use the {@code of} methods.
+ *
+ * @param high high 64 bits of the stored form
+ * @param low low 64 bits of the stored form; the value of an integer id
+ */
+public record PointId(long high, long low) implements VectorInput, Comparable<PointId> {
+    private static final long RESERVED_HIGH = 0x9E370B97L;
+    private static final Pattern UUID_SYNTAX =
+            Pattern.compile("(?i)(?:urn:uuid:)?([0-9a-f]{32}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})");
+
+    /** Returns the id for {@code number}, which is read as unsigned. */
+    public static PointId of(long number) {
+        return new PointId(0, number);
+    }
+
+    /** Returns the id for {@code uuid}. */
+    public static PointId of(UUID uuid) {
+        long high = uuid.getMostSignificantBits();
+        if (high == RESERVED_HIGH) {
+            throw ModelException.invalid("point id " + uuid + " is reserved; use a UUID with a valid version");
+        }
+        return new PointId(
+                Long.compareUnsigned(high, RESERVED_HIGH) < 0 ? high + 1 : high, uuid.getLeastSignificantBits());
+    }
+
+    /** Returns the ids for {@code numbers}, in order. */
+    public static List<PointId> list(long... numbers) {
+        return Arrays.stream(numbers).mapToObj(PointId::of).toList();
+    }
+
+    /** Parses an unsigned decimal number or a UUID. */
+    public static PointId parse(String text) {
+        UUID uuid = tryParseUuid(text);
+        try {
+            return uuid != null ? of(uuid) : of(Long.parseUnsignedLong(text));
+        } catch (NumberFormatException notANumber) {
+            throw ModelException.malformed(
+                    Checks.quote(text) + " is not a valid point id: expected a number from 0 to 2^64-1 or a UUID");
+        }
+    }
+
+    /** Parses a UUID in either case, with or without hyphens and {@code urn:uuid:}; returns null for other text. */
+    public static @Nullable UUID tryParseUuid(String text) {
+        Matcher matcher = UUID_SYNTAX.matcher(text);
+        if (!matcher.matches()) {
+            return null;
+        }
+        String digits = matcher.group(1).replace("-", "");
+        return new UUID(HexFormat.fromHexDigitsToLong(digits, 0, 16), HexFormat.fromHexDigitsToLong(digits, 16, 32));
+    }
+
+    /** Returns whether this id is a UUID. */
+    public boolean isUuid() {
+        return high != 0;
+    }
+
+    /** Returns the unsigned integer; throws {@link IllegalStateException} if this id is a UUID. */
+    public long number() {
+        if (isUuid()) {
+            throw new IllegalStateException("point id " + this + " is a UUID; call uuid()");
+        }
+        return low;
+    }
+
+    /** Returns the UUID; throws {@link IllegalStateException} if this id is an integer. */
+    public UUID uuid() {
+        if (!isUuid()) {
+            throw new IllegalStateException("point id " + this + " is an integer; call number()");
+        }
+        return new UUID(Long.compareUnsigned(high, RESERVED_HIGH) <= 0 ? high - 1 : high, low);
+    }
+
+    @Override
+    public int compareTo(PointId other) {
+        return high != other.high ? Long.compareUnsigned(high, other.high) : Long.compareUnsigned(low, other.low);
+    }
+
+    @Override
+    public String toString() {
+        return isUuid() ? uuid().toString() : Long.toUnsignedString(low);
+    }
+}

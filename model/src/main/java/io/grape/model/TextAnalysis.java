@@ -1,0 +1,192 @@
+package io.grape.model;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a text index or BM25 turns text into tokens.
+ *
+ * @param tokenizer where text is split
+ * @param lowercase whether tokens are converted to lower case
+ * @param asciiFolding whether accented letters are replaced with their ASCII equivalents
+ * @param minTokenLength shorter tokens are dropped; in characters
+ * @param maxTokenLength longer tokens are dropped; in characters, {@link Integer#MAX_VALUE} for no limit
+ * @param stopwordLanguages members of {@link #LANGUAGES} whose stop words are dropped
+ * @param stopwords further words to drop
+ * @param stemmer member of {@link #LANGUAGES} whose Snowball stemmer is applied, or null
+ */
+public record TextAnalysis(
+        Tokenizer tokenizer,
+        boolean lowercase,
+        boolean asciiFolding,
+        int minTokenLength,
+        int maxTokenLength,
+        List<String> stopwordLanguages,
+        List<String> stopwords,
+        @Nullable String stemmer) {
+    /** Languages that have both a stop word list and a stemmer. */
+    public static final List<String> LANGUAGES = List.of(
+            "arabic",
+            "armenian",
+            "basque",
+            "catalan",
+            "danish",
+            "dutch",
+            "english",
+            "finnish",
+            "french",
+            "german",
+            "greek",
+            "hungarian",
+            "indonesian",
+            "italian",
+            "nepali",
+            "norwegian",
+            "portuguese",
+            "romanian",
+            "russian",
+            "spanish",
+            "swedish",
+            "tamil",
+            "turkish");
+    /** Lower-case words, without stop words or stemming. */
+    public static final TextAnalysis DEFAULT =
+            new TextAnalysis(Tokenizer.WORD, true, false, 0, Integer.MAX_VALUE, List.of(), List.of(), null);
+
+    /** Where text is split. */
+    public enum Tokenizer {
+        /** At every character that is neither a letter nor a digit. */
+        WORD,
+        /** At white space. */
+        WHITESPACE,
+        /** Like {@link #WORD}, and every prefix of a stored word is a token. */
+        PREFIX
+    }
+
+    public TextAnalysis {
+        Checks.range("min_token_len", minTokenLength, 0, Integer.MAX_VALUE);
+        Checks.range("max_token_len", maxTokenLength, Math.max(1, minTokenLength), Integer.MAX_VALUE);
+        stopwordLanguages = List.copyOf(stopwordLanguages);
+        stopwords = List.copyOf(stopwords);
+        stopwordLanguages.forEach(TextAnalysis::checkLanguage);
+        if (stemmer != null) {
+            checkLanguage(stemmer);
+        }
+    }
+
+    /** Returns the default analysis with the stop words and stemmer of {@code language}. */
+    public static TextAnalysis language(String language) {
+        return DEFAULT.stopwordLanguages(List.of(language)).stemmer(language);
+    }
+
+    /** Returns a copy with the given tokenizer. */
+    public TextAnalysis tokenizer(Tokenizer tokenizer) {
+        return new TextAnalysis(
+                tokenizer,
+                lowercase,
+                asciiFolding,
+                minTokenLength,
+                maxTokenLength,
+                stopwordLanguages,
+                stopwords,
+                stemmer);
+    }
+
+    /** Returns a copy that does or does not convert to lower case. */
+    public TextAnalysis lowercase(boolean lowercase) {
+        return new TextAnalysis(
+                tokenizer,
+                lowercase,
+                asciiFolding,
+                minTokenLength,
+                maxTokenLength,
+                stopwordLanguages,
+                stopwords,
+                stemmer);
+    }
+
+    /** Returns a copy that does or does not remove accents. */
+    public TextAnalysis asciiFolding(boolean asciiFolding) {
+        return new TextAnalysis(
+                tokenizer,
+                lowercase,
+                asciiFolding,
+                minTokenLength,
+                maxTokenLength,
+                stopwordLanguages,
+                stopwords,
+                stemmer);
+    }
+
+    /** Returns a copy that drops tokens with fewer characters. */
+    public TextAnalysis minTokenLength(int minTokenLength) {
+        return new TextAnalysis(
+                tokenizer,
+                lowercase,
+                asciiFolding,
+                minTokenLength,
+                maxTokenLength,
+                stopwordLanguages,
+                stopwords,
+                stemmer);
+    }
+
+    /** Returns a copy that drops tokens with more characters. */
+    public TextAnalysis maxTokenLength(int maxTokenLength) {
+        return new TextAnalysis(
+                tokenizer,
+                lowercase,
+                asciiFolding,
+                minTokenLength,
+                maxTokenLength,
+                stopwordLanguages,
+                stopwords,
+                stemmer);
+    }
+
+    /** Returns a copy that drops the stop words of the given languages. */
+    public TextAnalysis stopwordLanguages(List<String> stopwordLanguages) {
+        return new TextAnalysis(
+                tokenizer,
+                lowercase,
+                asciiFolding,
+                minTokenLength,
+                maxTokenLength,
+                stopwordLanguages,
+                stopwords,
+                stemmer);
+    }
+
+    /** Returns a copy that drops the given words. */
+    public TextAnalysis stopwords(List<String> stopwords) {
+        return new TextAnalysis(
+                tokenizer,
+                lowercase,
+                asciiFolding,
+                minTokenLength,
+                maxTokenLength,
+                stopwordLanguages,
+                stopwords,
+                stemmer);
+    }
+
+    /** Returns a copy with the stemmer of the given language, or none. */
+    public TextAnalysis stemmer(@Nullable String stemmer) {
+        return new TextAnalysis(
+                tokenizer,
+                lowercase,
+                asciiFolding,
+                minTokenLength,
+                maxTokenLength,
+                stopwordLanguages,
+                stopwords,
+                stemmer);
+    }
+
+    private static void checkLanguage(String language) {
+        if (!LANGUAGES.contains(language)) {
+            throw ModelException.badRequest(
+                    "language " + Checks.quote(language) + " is not supported; use one of " + LANGUAGES);
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package io.grape.model.filter;
+
+import io.grape.model.Checks;
+import io.grape.model.Datetimes;
+import io.grape.model.GeoPoint;
+import io.grape.model.ModelException;
+import io.grape.model.PayloadPath;
+import io.grape.model.PointId;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * A condition on a point. Filters work with or without a payload index.
+ *
+ * {@snippet :
+ * Filter recent = field("year").gte(2020).and(field("lang").in("en", "fr"));
+ * }
+ *
+ * <p>Logic is two-valued: the negation of a match accepts points that lack the field. Match, range and geo conditions
+ * hold if any value at the path passes, or any element of an array at the path.
+ */
+public sealed interface Filter {
+    /** Maximum nesting depth. */
+    int MAX_DEPTH = 64;
+    /** Maximum number of conditions, including the logical ones. */
+    int MAX_CONDITIONS = 10_000;
+    /** Maximum total number of listed ids, listed values and polygon vertices. */
+    int MAX_VALUES = 1_000_000;
+
+    /** Starts a condition on the payload field at {@code path}; see {@link PayloadPath}. */
+    static Field field(String path) {
+        return new Field(PayloadPath.parse(path));
+    }
+    /** Returns the filter that matches every point. */
+    static Filter all() {
+        return new And(List.of());
+    }
+    /** Matches if all of {@code filters} do. */
+    static Filter allOf(Filter... filters) {
+        return allOf(List.of(filters));
+    }
+    /** Matches if all of {@code filters} do. Conjunctions among them are flattened. */
+    static Filter allOf(List<Filter> filters) {
+        List<Filter> flat = filters.stream()
+                .flatMap(filter -> filter instanceof And and ? and.filters().stream() : Stream.of(filter))
+                .toList();
+        return flat.size() == 1 ? flat.get(0) : new And(flat);
+    }
+    /** Matches if any of {@code filters} does. */
+    static Filter anyOf(Filter... filters) {
+        return anyOf(List.of(filters));
+    }
+    /** Matches if any of {@code filters} does. Disjunctions among them are flattened. */
+    static Filter anyOf(List<Filter> filters) {
+        List<Filter> flat = filters.stream()
+                .flatMap(filter -> filter instanceof Or or ? or.filters().stream() : Stream.of(filter))
+                .toList();
+        return flat.size() == 1 ? flat.get(0) : new Or(flat);
+    }
+    /** Matches if at least {@code count} of {@code filters} do. */
+    static Filter atLeast(int count, Filter... filters) {
+        return new AtLeast(count, List.of(filters));
+    }
+    /** Matches if {@code filter} does not. */
+    static Filter not(Filter filter) {
+        return new Not(filter);
+    }
+    /** Matches the points with the given ids. */
+    static Filter hasId(long... ids) {
+        return hasId(PointId.list(ids));
+    }
+    /** Matches the points with the given ids. */
+    static Filter hasId(Collection<PointId> ids) {
+        return new HasId(List.copyOf(ids));
+    }
+    /** Matches the points that have the named vector. */
+    static Filter hasVector(String name) {
+        return new HasVector(name);
+    }
+    /** Matches part {@code index}, counted from 0, of {@code total} disjoint parts; for parallel scans. */
+    static Filter slice(int total, int index) {
+        return new Slice(total, index);
+    }
+    /** Matches if both this filter and {@code other} do. */
+    default Filter and(Filter other) {
+        return allOf(this, other);
+    }
+    /** Matches if this filter or {@code other} does. */
+    default Filter or(Filter other) {
+        return anyOf(this, other);
+    }
+    /** Returns whether this is {@link #all()}, which stands for the absence of a filter. */
+    default boolean isAll() {
+        return this instanceof And and && and.filters().isEmpty();
+    }
+
+    /** All filters match; true if there are none. */
+    record And(List<Filter> filters) implements Filter {
+        public And {
+            filters = FilterLimits.checkChildren(filters);
+        }
+    }
+    /** Some filter matches; false if there are none. */
+    record Or(List<Filter> filters) implements Filter {
+        public Or {
+            filters = FilterLimits.checkChildren(filters);
+        }
+    }
+    /** The filter does not match. */
+    record Not(Filter filter) implements Filter {
+        public Not {
+            FilterLimits.checkChildren(List.of(filter));
+        }
+    }
+    /** At least {@code count} filters match. */
+    record AtLeast(int count, List<Filter> filters) implements Filter {
+        public AtLeast {
+            Checks.range("min_count", count, 1, Integer.MAX_VALUE);
+            filters = FilterLimits.checkChildren(filters);
+        }
+    }
+    /** The point's id is listed. */
+    record HasId(List<PointId> ids) implements Filter {
+        public HasId {
+            Checks.range("number of ids in a filter", ids.size(), 0, MAX_VALUES);
+            ids = List.copyOf(ids);
+        }
+    }
+    /** The point has the named vector; false for a name that the schema lacks. */
+    record HasVector(String name) implements Filter {}
+    /** SipHash-2-4 of the id, modulo {@code total}, equals {@code index}. */
+    record Slice(int total, int index) implements Filter {
+        public Slice {
+            Checks.range("slice total", total, 1, Integer.MAX_VALUE);
+            Checks.range("slice index", index, 0, total - 1L);
+        }
+    }
+
+    /** A condition on one payload field. */
+    sealed interface OnField extends Filter {
+        /** Returns the path of the field. */
+        PayloadPath path();
+    }
+    /** Some value equals {@code value}, which is a String, Long or Boolean. Types are not coerced. */
+    record Match(PayloadPath path, Object value) implements OnField {
+        public Match {
+            if (!(value instanceof Boolean)) {
+                value = operand(value);
+            }
+        }
+    }
+    /** Some value is in {@code values}, which are all Strings or all Longs. */
+    record MatchAny(PayloadPath path, List<Object> values) implements OnField {
+        public MatchAny {
+            values = operands(values);
+        }
+    }
+    /** Some non-null value is outside {@code values}, which are all Strings or all Longs. */
+    record MatchExcept(PayloadPath path, List<Object> values) implements OnField {
+        public MatchExcept {
+            values = operands(values);
+        }
+    }
+    /** Some string starts with {@code prefix}; case-sensitive. */
+    record MatchPrefix(PayloadPath path, String prefix) implements OnField {}
+    /** The field contains {@code text}, in the sense of {@code mode}. */
+    record MatchText(PayloadPath path, String text, TextMode mode) implements OnField {}
+    /** How text is matched. A text index on the field changes the meaning. */
+    enum TextMode {
+        /** All tokens occur; without an index, the text is a substring. */
+        ALL,
+        /** Some token occurs; without an index, some word is a substring. */
+        ANY,
+        /** The tokens are adjacent and in order; without an index, the text is a substring. */
+        PHRASE
+    }
+    /** Some number, compared as a double, is within the bounds. */
+    record Range(PayloadPath path, Bounds<Double> bounds) implements OnField {
+        public Range {
+            bounds.present().forEach(bound -> Checks.finite("range bound", bound));
+        }
+    }
+    /** Some datetime string is within the bounds, of which there is at least one. */
+    record DatetimeRange(PayloadPath path, Bounds<Instant> bounds) implements OnField {
+        public DatetimeRange {
+            Checks.notEmpty("datetime range", bounds.present()).forEach(Datetimes::check);
+        }
+    }
+    /** Some value's count is within the bounds: an array's length, 0 if null or missing, otherwise 1. */
+    record ValuesCount(PayloadPath path, Bounds<Long> bounds) implements OnField {}
+    /** Every value is null or an empty array, or there is none. */
+    record IsEmpty(PayloadPath path) implements OnField {}
+    /** Some value is null or, with {@code inArrays}, is an array that contains null. */
+    record IsNull(PayloadPath path, boolean inArrays) implements OnField {}
+    /** Some location is strictly inside the circle. */
+    record GeoRadius(PayloadPath path, GeoPoint center, double radiusMeters) implements OnField {
+        public GeoRadius {
+            if (!(radiusMeters >= 0 && Double.isFinite(radiusMeters))) {
+                throw ModelException.invalid("radius is " + radiusMeters + " m, but must be finite and not negative");
+            }
+        }
+    }
+    /** Some location is strictly inside the box, which crosses the antimeridian if left is greater than right. */
+    record GeoBox(PayloadPath path, GeoPoint topLeft, GeoPoint bottomRight) implements OnField {}
+    /** Some location is strictly inside the exterior ring and outside the holes. Rings end at their first point. */
+    record GeoPolygon(PayloadPath path, List<GeoPoint> exterior, List<List<GeoPoint>> interiors) implements OnField {
+        public GeoPolygon {
+            exterior = ring(exterior);
+            interiors = interiors.stream().map(GeoPolygon::ring).toList();
+            Checks.range("number of polygon vertices", FilterLimits.vertices(exterior, interiors), 0, MAX_VALUES);
+        }
+
+        private static List<GeoPoint> ring(List<GeoPoint> points) {
+            if (points.size() < 4 || !points.getFirst().equals(points.getLast())) {
+                throw ModelException.invalid("polygon ring has " + points.size()
+                        + " points, but needs at least 4, of which the last equals the first");
+            }
+            return List.copyOf(points);
+        }
+    }
+    /** One object in the array matches the whole filter, whose paths are relative to that object. */
+    record Nested(PayloadPath path, Filter filter) implements OnField {
+        public Nested {
+            FilterLimits.checkChildren(List.of(filter));
+        }
+    }
+
+    private static Object operand(Object value) {
+        if (value instanceof String || value instanceof UUID) {
+            return value.toString();
+        }
+        if (value instanceof Long || value instanceof Integer) {
+            return ((Number) value).longValue();
+        }
+        throw ModelException.malformed(
+                "cannot match " + value + ": expected a string or an integer; use a range for floats");
+    }
+
+    private static List<Object> operands(List<Object> values) {
+        Checks.range("number of values in a filter", values.size(), 0, MAX_VALUES);
+        List<Object> operands = values.stream().map(Filter::operand).toList();
+        if (operands.stream().map(Object::getClass).distinct().count() > 1) {
+            throw ModelException.malformed("match list mixes strings and integers; use one condition for each type");
+        }
+        return operands;
+    }
+}

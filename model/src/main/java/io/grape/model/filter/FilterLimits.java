@@ -1,0 +1,44 @@
+package io.grape.model.filter;
+
+import io.grape.model.Checks;
+import io.grape.model.GeoPoint;
+import java.util.List;
+
+/** Enforces the size and depth limits whenever filters are combined, so that no oversized filter can exist. */
+final class FilterLimits {
+    private int conditions = 1;
+    private long values;
+
+    private FilterLimits() {}
+
+    /** Checks a filter with the given children, and returns an immutable copy of them. */
+    static List<Filter> checkChildren(List<Filter> children) {
+        new FilterLimits().visit(children, 2);
+        return List.copyOf(children);
+    }
+
+    static long vertices(List<GeoPoint> exterior, List<List<GeoPoint>> interiors) {
+        return exterior.size() + interiors.stream().mapToLong(List::size).sum();
+    }
+
+    private void visit(List<Filter> filters, int depth) {
+        conditions += filters.size();
+        Checks.range("number of conditions in a filter", conditions, 1, Filter.MAX_CONDITIONS);
+        for (Filter filter : filters) {
+            Checks.range("filter depth", depth, 1, Filter.MAX_DEPTH);
+            switch (filter) {
+                case Filter.And and -> visit(and.filters(), depth + 1);
+                case Filter.Or or -> visit(or.filters(), depth + 1);
+                case Filter.AtLeast atLeast -> visit(atLeast.filters(), depth + 1);
+                case Filter.Not not -> visit(List.of(not.filter()), depth + 1);
+                case Filter.Nested nested -> visit(List.of(nested.filter()), depth + 1);
+                case Filter.HasId hasId -> values += hasId.ids().size();
+                case Filter.MatchAny any -> values += any.values().size();
+                case Filter.MatchExcept except -> values += except.values().size();
+                case Filter.GeoPolygon polygon -> values += vertices(polygon.exterior(), polygon.interiors());
+                default -> {}
+            }
+        }
+        Checks.range("number of values in a filter", values, 0, Filter.MAX_VALUES);
+    }
+}

@@ -1,0 +1,56 @@
+package io.grape.model.query;
+
+import io.grape.model.Checks;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * A point returned by a read.
+ *
+ * @param id the point's id
+ * @param version version of the point's last write, for compare-and-set
+ * @param score the query's score; 1 for reads that compute none
+ * @param payload the selected payload fields; empty if none were selected
+ * @param vectors the selected vectors, by name
+ * @param orderValue the Long or Double that the read is ordered by, in epoch microseconds for a datetime; or null
+ */
+public record Hit(
+        PointId id,
+        long version,
+        float score,
+        ObjectNode payload,
+        Map<String, Vector> vectors,
+        @Nullable Number orderValue) {
+    public Hit {
+        vectors = Checks.sorted(vectors);
+    }
+    /** Returns the default dense vector; throws {@link IllegalStateException} if the hit does not carry it. */
+    public float[] vector() {
+        return vector(Vector.DEFAULT_NAME);
+    }
+    /** Returns the named dense vector; throws {@link IllegalStateException} if the hit does not carry it. */
+    public float[] vector(String name) {
+        if (vectors.get(name) instanceof Vector.Dense dense) {
+            return dense.values();
+        }
+        throw new IllegalStateException(
+                "hit " + id + " carries no dense vector " + Checks.quote(name) + "; request it with withVectors");
+    }
+    /** Returns a copy with the given score. */
+    public Hit score(float score) {
+        return new Hit(id, version, score, payload, vectors, orderValue);
+    }
+
+    /** Returns a copy with the given payload. */
+    public Hit payload(ObjectNode payload) {
+        return new Hit(id, version, score, payload, vectors, orderValue);
+    }
+
+    /** Returns a copy with the given vectors. */
+    public Hit vectors(Map<String, Vector> vectors) {
+        return new Hit(id, version, score, payload, vectors, orderValue);
+    }
+}

@@ -1,0 +1,175 @@
+package io.grape.model.query;
+
+import io.grape.model.Checks;
+import io.grape.model.Datetimes;
+import io.grape.model.ModelException;
+import io.grape.model.PayloadPath;
+import io.grape.model.Payloads;
+import io.grape.model.VectorInput;
+import io.grape.model.filter.Filter;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** How a {@link QueryRequest} ranks points. */
+public sealed interface Query {
+    /** Maximum number of examples, or of context pairs. */
+    int MAX_EXAMPLES = 1024;
+
+    /** Returns the vectors and point ids that this query refers to. */
+    default List<VectorInput> inputs() {
+        return switch (this) {
+            case Nearest nearest -> List.of(nearest.vector());
+            case Recommend recommend ->
+                Stream.concat(recommend.positive().stream(), recommend.negative().stream())
+                        .toList();
+            case Discover discover ->
+                Stream.concat(Stream.of(discover.target()), examples(discover.context()))
+                        .toList();
+            case Context context -> examples(context.pairs()).toList();
+            default -> List.of();
+        };
+    }
+
+    private static Stream<VectorInput> examples(List<Pair> pairs) {
+        return pairs.stream().flatMap(pair -> Stream.of(pair.positive(), pair.negative()));
+    }
+
+    /** By ascending id. */
+    record IdOrder() implements Query {}
+    /** By distance to a vector; diversified if {@code mmr} is present. */
+    record Nearest(VectorInput vector, @Nullable Mmr mmr) implements Query {}
+    /**
+     * Maximal marginal relevance; see Carbonell and Goldstein (1998).
+     *
+     * @param diversity from 0 (relevance only) to 1 (diversity only)
+     * @param candidatesLimit number of nearest points to choose from, or null for the request's limit
+     */
+    record Mmr(float diversity, @Nullable Integer candidatesLimit) {
+        public Mmr {
+            if (!(diversity >= 0 && diversity <= 1)) {
+                throw ModelException.invalid("diversity is " + diversity + ", but must be from 0 to 1");
+            }
+            if (candidatesLimit != null) {
+                Checks.range("candidates_limit", candidatesLimit, 0, 16_384);
+            }
+        }
+    }
+    /** Near the positive examples and far from the negative ones. */
+    record Recommend(List<VectorInput> positive, List<VectorInput> negative, Strategy strategy) implements Query {
+        public Recommend {
+            positive = List.copyOf(positive);
+            negative = List.copyOf(negative);
+            Checks.range("number of examples", (long) positive.size() + negative.size(), 1, MAX_EXAMPLES);
+            if (strategy == Strategy.AVERAGE_VECTOR && positive.isEmpty()) {
+                throw ModelException.badRequest(
+                        "the average_vector strategy needs a positive example; add one or use best_score");
+            }
+        }
+    }
+    /** How a recommendation combines its examples. */
+    enum Strategy {
+        /** Searches for twice the mean of the positives minus the mean of the negatives. */
+        AVERAGE_VECTOR,
+        /** Scores by the nearest example, negated if that is a negative one. */
+        BEST_SCORE,
+        /** Adds the similarities to the positives and subtracts those to the negatives. */
+        SUM_SCORES
+    }
+    /** Prefers points that are nearer to {@code positive} than to {@code negative}. */
+    record Pair(VectorInput positive, VectorInput negative) {}
+    /** By the number of satisfied pairs, then by distance to the target. */
+    record Discover(VectorInput target, List<Pair> context) implements Query {
+        public Discover {
+            context = List.copyOf(context);
+            Checks.range("number of context pairs", context.size(), 0, MAX_EXAMPLES);
+        }
+    }
+    /** By how little the pairs are violated; the best score is 0. */
+    record Context(List<Pair> pairs) implements Query {
+        public Context {
+            pairs = List.copyOf(pairs);
+            Checks.range("number of context pairs", pairs.size(), 0, MAX_EXAMPLES);
+        }
+    }
+    /**
+     * By a payload field that has an integer, float or datetime index. Points without a value are skipped.
+     *
+     * @param key path of the field
+     * @param descending whether the largest value comes first
+     * @param startFrom inclusive first value as a Long or Double, in epoch microseconds for a datetime; or null
+     */
+    record OrderBy(
+            PayloadPath key, boolean descending, @Nullable Number startFrom) implements Query {
+        public OrderBy {
+            startFrom = startFrom == null ? null : Checks.longOrDouble("start_from", startFrom);
+        }
+        /** Orders by ascending value. */
+        public static OrderBy asc(String path) {
+            return new OrderBy(PayloadPath.parse(path), false, null);
+        }
+        /** Orders by descending value. */
+        public static OrderBy desc(String path) {
+            return new OrderBy(PayloadPath.parse(path), true, null);
+        }
+        /** Returns a copy that starts at the given datetime, inclusive. */
+        public OrderBy startFrom(Instant start) {
+            Datetimes.check(start);
+            return startFrom(Datetimes.toMicros(start));
+        }
+        /** Returns a copy that starts at the given value, inclusive. */
+        public OrderBy startFrom(@Nullable Number startFrom) {
+            return new OrderBy(key, descending, startFrom);
+        }
+    }
+    /**
+     * Reciprocal rank fusion of the prefetches; see Cormack, Clarke and Buettcher (2009).
+     *
+     * @param k added to each rank, which counts from 0
+     * @param weights one weight per prefetch, or none for equal weights
+     */
+    record Rrf(int k, List<Float> weights) implements Query {
+        /** Equal weights and k = 2, as in Qdrant. */
+        public static final Rrf DEFAULT = new Rrf(2, List.of());
+
+        public Rrf {
+            Checks.range("RRF k", k, 1, Integer.MAX_VALUE);
+            weights = List.copyOf(weights);
+            weights.forEach(weight -> Checks.finite("RRF weight", weight));
+        }
+    }
+    /** Distribution-based score fusion: the sum of each prefetch's standardised scores. */
+    record Dbsf() implements Query {}
+    /** In random order. */
+    record Sample() implements Query {}
+    /**
+     * The prefetched points by descending value of an expression.
+     *
+     * @param expression the score
+     * @param defaults values for missing variables; keys are normalised to {@code $score[i]} or a path's string form
+     */
+    record Formula(Expression expression, Map<String, JsonNode> defaults) implements Query {
+        public Formula {
+            Map<String, JsonNode> normalised = new HashMap<>();
+            defaults.forEach(
+                    (name, value) -> normalised.put(Expression.variable(name).toString(), value));
+            defaults = Checks.sorted(normalised);
+            defaults.values().forEach(Payloads::check);
+            count(expression, 1);
+        }
+
+        private static int count(Expression expression, int depth) {
+            Checks.range("formula depth", depth, 1, Filter.MAX_DEPTH);
+            int terms = 1;
+            for (Expression operand : expression.operands()) {
+                terms += count(operand, depth + 1);
+                Checks.range("number of formula terms", terms, 1, Filter.MAX_CONDITIONS);
+            }
+            return terms;
+        }
+    }
+}

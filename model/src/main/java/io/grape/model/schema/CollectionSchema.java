@@ -1,0 +1,168 @@
+package io.grape.model.schema;
+
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.Metric;
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import io.grape.model.PayloadPath;
+import io.grape.model.Payloads;
+import io.grape.model.Vector;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The vectors, payload indexes and settings of a collection.
+ *
+ * {@snippet :
+ * CollectionSchema.of(384, Metric.COSINE).withVector("words", VectorSpec.bm25()).withIndex("year", IndexType.INTEGER);
+ * }
+ *
+ * @param version assigned by the cluster and increased by every change; 0 before the collection is created
+ * @param columns the named vectors, by ascending column id
+ * @param nextColumnId id for the next vector that is added
+ * @param indexes payload indexes, ordered by path
+ * @param defaultEf search breadth of queries that specify none; 0 leaves the choice to the server
+ * @param metadata application data about the collection
+ * @param options Qdrant tuning options, which are stored and reported but have no effect
+ */
+public record CollectionSchema(
+        long version,
+        List<VectorColumn> columns,
+        int nextColumnId,
+        Map<PayloadPath, PayloadIndex> indexes,
+        int defaultEf,
+        ObjectNode metadata,
+        ObjectNode options) {
+    /** Maximum number of named vectors. */
+    public static final int MAX_VECTORS = 64;
+    /** Maximum number of payload indexes. */
+    public static final int MAX_INDEXES = 256;
+    /** Maximum search breadth. */
+    public static final int MAX_EF = 4096;
+
+    public CollectionSchema {
+        columns = List.copyOf(columns);
+        indexes = Collections.unmodifiableMap(new LinkedHashMap<>(Checks.sorted(indexes)));
+        Checks.range("number of named vectors", columns.size(), 0, MAX_VECTORS);
+        Checks.range("number of payload indexes", indexes.size(), 0, MAX_INDEXES);
+        Checks.range("default ef", defaultEf, 0, MAX_EF);
+        Checks.range("number of vectors ever added", nextColumnId, 0, Short.MAX_VALUE);
+        Set<String> names = new HashSet<>();
+        int minId = 0;
+        for (VectorColumn column : columns) {
+            Checks.range("column id", column.id(), minId, nextColumnId - 1L);
+            minId = column.id() + 1;
+            if (!names.add(column.name())) {
+                throw ModelException.badRequest("vector " + Checks.quote(column.name()) + " is defined twice");
+            }
+        }
+        Payloads.check(metadata);
+        Payloads.check(options);
+    }
+
+    /** Returns a schema without vectors or indexes. */
+    public static CollectionSchema empty() {
+        return new CollectionSchema(0, List.of(), 0, Map.of(), 0, Payloads.empty(), Payloads.empty());
+    }
+    /** Returns a schema with a dense float32 default vector. */
+    public static CollectionSchema of(int dimension, Metric metric) {
+        return empty().withVector(Vector.DEFAULT_NAME, VectorSpec.dense(dimension, metric));
+    }
+
+    /** Returns the named vector, or null if there is none. */
+    public @Nullable VectorColumn findColumn(String name) {
+        for (VectorColumn column : columns) {
+            if (column.name().equals(name)) {
+                return column;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the named vector; throws {@link ModelException} with {@code UNKNOWN_VECTOR} if there is none. */
+    public VectorColumn column(String name) {
+        VectorColumn column = findColumn(name);
+        if (column == null) {
+            throw new ModelException(
+                    ErrorCode.UNKNOWN_VECTOR,
+                    "the collection has no "
+                            + (name.isEmpty() ? "default vector" : "vector named " + Checks.quote(name))
+                            + "; use one of "
+                            + columns.stream()
+                                    .map(other -> Checks.quote(other.name()))
+                                    .toList());
+        }
+        return column;
+    }
+
+    /** Returns a copy with a vector added. Repeating a definition changes nothing; a different one is rejected. */
+    public CollectionSchema withVector(String name, VectorSpec spec) {
+        VectorColumn existing = findColumn(name);
+        if (existing != null) {
+            if (existing.spec().options(spec.options()).equals(spec)) {
+                return this;
+            }
+            throw ModelException.badRequest("vector " + Checks.quote(name)
+                    + " already exists with a different definition; drop it first or choose another name");
+        }
+        List<VectorColumn> changed = new ArrayList<>(columns);
+        changed.add(new VectorColumn(nextColumnId, name, spec));
+        return new CollectionSchema(version, changed, nextColumnId + 1, indexes, defaultEf, metadata, options);
+    }
+
+    /** Returns a copy without the named vector, which need not exist. */
+    public CollectionSchema withoutVector(String name) {
+        return withColumns(
+                columns.stream().filter(column -> !column.name().equals(name)).toList());
+    }
+
+    CollectionSchema withColumns(List<VectorColumn> changed) {
+        return new CollectionSchema(version, changed, nextColumnId, indexes, defaultEf, metadata, options);
+    }
+
+    /** Returns a copy with an index that replaces any other on the same path. */
+    public CollectionSchema withIndex(String path, IndexType type) {
+        return withIndex(path, PayloadIndex.of(type));
+    }
+
+    /** Returns a copy with an index that replaces any other on the same path. */
+    public CollectionSchema withIndex(String path, PayloadIndex index) {
+        Map<PayloadPath, PayloadIndex> changed = new HashMap<>(indexes);
+        changed.put(PayloadPath.parse(path), index);
+        return new CollectionSchema(version, columns, nextColumnId, changed, defaultEf, metadata, options);
+    }
+
+    /** Returns a copy without the index on {@code path}, which need not exist. */
+    public CollectionSchema withoutIndex(String path) {
+        Map<PayloadPath, PayloadIndex> changed = new HashMap<>(indexes);
+        changed.remove(PayloadPath.parse(path));
+        return new CollectionSchema(version, columns, nextColumnId, changed, defaultEf, metadata, options);
+    }
+    /** Returns a copy with the given version. */
+    public CollectionSchema version(long version) {
+        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options);
+    }
+
+    /** Returns a copy with the given default search breadth. */
+    public CollectionSchema defaultEf(int defaultEf) {
+        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options);
+    }
+
+    /** Returns a copy with the given metadata. */
+    public CollectionSchema metadata(ObjectNode metadata) {
+        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options);
+    }
+
+    /** Returns a copy with the given tuning options. */
+    public CollectionSchema options(ObjectNode options) {
+        return new CollectionSchema(version, columns, nextColumnId, indexes, defaultEf, metadata, options);
+    }
+}

@@ -1,0 +1,11 @@
+package io.grape.model.schema;
+
+/** How the components of a dense vector or multi-vector are stored. Input and output are always float32. */
+public enum Datatype {
+    /** Four bytes per component. */
+    FLOAT32,
+    /** Two bytes per component, in IEEE 754 half precision. */
+    FLOAT16,
+    /** One byte per component; values are truncated and clamped to 0-255. */
+    UINT8
+}

@@ -1,0 +1,44 @@
+package io.grape.model.schema;
+
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/** The rules for names of collections, aliases and vectors. */
+public final class Names {
+    /** Maximum length of a collection name or alias, in Unicode characters. */
+    public static final int MAX_COLLECTION_CHARS = 255;
+    /** Maximum length of a vector name, in UTF-8 bytes. */
+    public static final int MAX_VECTOR_BYTES = 200;
+
+    private static final Pattern FORBIDDEN = Pattern.compile("[<>:\"/\\\\|?*\\x00\\x1F\\p{Cs}]");
+
+    private Names() {}
+
+    /** Checks a collection name or alias. */
+    public static void checkCollection(String name) {
+        Checks.range(
+                "length of collection name " + Checks.quote(name),
+                name.codePointCount(0, name.length()),
+                1,
+                MAX_COLLECTION_CHARS);
+        checkCharacters(name);
+    }
+
+    static void checkVector(String name) {
+        Checks.range(
+                "length in bytes of vector name " + Checks.quote(name),
+                name.getBytes(StandardCharsets.UTF_8).length,
+                0,
+                MAX_VECTOR_BYTES);
+        checkCharacters(name);
+    }
+
+    private static void checkCharacters(String name) {
+        if (FORBIDDEN.matcher(name).find()) {
+            throw ModelException.invalid("name " + Checks.quote(name)
+                    + " must be valid Unicode without < > : \" / \\ | ? *, NUL and U+001F");
+        }
+    }
+}

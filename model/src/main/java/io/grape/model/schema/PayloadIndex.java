@@ -1,0 +1,35 @@
+package io.grape.model.schema;
+
+import io.grape.model.ModelException;
+import io.grape.model.Payloads;
+import io.grape.model.TextAnalysis;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The definition of an index on a payload field.
+ *
+ * @param type the type of the indexed values
+ * @param analysis how a text index splits strings; the default for other types
+ * @param phraseMatching whether a text index supports phrase conditions
+ * @param options Qdrant tuning options, which are stored and reported but have no effect
+ */
+public record PayloadIndex(IndexType type, TextAnalysis analysis, boolean phraseMatching, ObjectNode options) {
+    public PayloadIndex {
+        if (type != IndexType.TEXT && (phraseMatching || !analysis.equals(TextAnalysis.DEFAULT))) {
+            throw ModelException.badRequest("text options apply only to a TEXT index, not to " + type);
+        }
+        Payloads.check(options);
+    }
+    /** Defines an index with default options. */
+    public static PayloadIndex of(IndexType type) {
+        return new PayloadIndex(type, TextAnalysis.DEFAULT, false, Payloads.empty());
+    }
+    /** Defines a text index. */
+    public static PayloadIndex text(TextAnalysis analysis) {
+        return new PayloadIndex(IndexType.TEXT, analysis, false, Payloads.empty());
+    }
+    /** Returns a copy with or without support for phrase conditions. */
+    public PayloadIndex phraseMatching(boolean phraseMatching) {
+        return new PayloadIndex(type, analysis, phraseMatching, options);
+    }
+}
