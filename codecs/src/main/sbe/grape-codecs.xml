@@ -308,6 +308,10 @@
     <sbe:message name="SessionClose" id="4" description="Closes a session">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
     </sbe:message>
+    <sbe:message name="SessionCancel" id="10" sinceVersion="4" description="Stops a read that the client no longer needs; an unfinished read fails with BACK_PRESSURE">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Correlation id of the read"/>
+    </sbe:message>
 
     <!-- Requests and log commands. Write requests are also the commands stored in the Raft log. -->
     <sbe:message name="CreateCollection" id="20" description="Creates a collection; succeeds if an identical one exists">
@@ -373,6 +377,7 @@
         <field name="consistency" id="5" type="Consistency" description="Consistency level"/>
         <field name="withVectors" id="6" type="BooleanType" description="Whether to return vectors and payloads"/>
         <field name="groupId" id="9" type="int32" sinceVersion="3" description="Target group; null = owner of the first point"/>
+        <field name="timeoutMs" id="20" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
         <group name="points" id="7" dimensionType="groupSizeEncoding" description="Points to read">
             <field name="id" id="8" type="pointId" description="Point id"/>
         </group>
@@ -389,6 +394,7 @@
         <field name="filter" id="9" type="IdFilter" sinceVersion="3" description="How to apply filterIds"/>
         <field name="ef" id="10" type="int32" sinceVersion="3" description="Candidate list size; larger is slower with higher recall; 0 = default"/>
         <field name="scoreLimit" id="11" type="float" sinceVersion="3" description="Minimum similarity or maximum distance; NaN = no limit"/>
+        <field name="timeoutMs" id="20" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
         <data name="vector" id="7" type="varDataEncoding" description="Query: dimension float32 values"/>
         <data name="filterIds" id="12" type="varDataEncoding" sinceVersion="3" description="16 bytes per id: upper 64 bits, then lower"/>
     </sbe:message>
@@ -398,6 +404,7 @@
         <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
         <field name="consistency" id="4" type="Consistency" description="Consistency level"/>
         <field name="groupId" id="5" type="int32" sinceVersion="3" description="Target group; null = the metadata group, which stores no points"/>
+        <field name="timeoutMs" id="20" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
     </sbe:message>
     <sbe:message name="Status" id="27" description="Reads the local status of a node and one of its replicas">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -861,6 +868,7 @@
         <field name="ef" id="11" type="int32" description="Candidate list size; 0 = default"/>
         <field name="filter" id="12" type="IdFilter" description="How to apply filterIds to every query"/>
         <field name="scoreLimit" id="13" type="float" description="Minimum similarity or maximum distance; NaN = no limit"/>
+        <field name="timeoutMs" id="20" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
         <data name="vectors" id="9" type="varDataEncoding" description="dimension float32 values per query"/>
         <data name="filterIds" id="14" type="varDataEncoding" description="16 bytes per id: upper 64 bits, then lower"/>
     </sbe:message>

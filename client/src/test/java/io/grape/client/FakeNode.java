@@ -3,6 +3,7 @@ package io.grape.client;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.RouteQueryDecoder;
+import io.grape.codecs.sbe.SessionCancelDecoder;
 import io.grape.codecs.sbe.SessionCloseDecoder;
 import io.grape.codecs.sbe.SessionConnectDecoder;
 import io.grape.codecs.sbe.SessionKeepAliveDecoder;
@@ -128,7 +129,7 @@ final class FakeNode implements AutoCloseable {
         Request request = Request.of(nodeId, buffer, offset, length);
         switch (request.templateId()) {
             case SessionConnectDecoder.TEMPLATE_ID -> onConnect(request);
-            case SessionKeepAliveDecoder.TEMPLATE_ID -> {}
+            case SessionKeepAliveDecoder.TEMPLATE_ID, SessionCancelDecoder.TEMPLATE_ID -> {}
             case SessionCloseDecoder.TEMPLATE_ID -> {
                 cluster.requests.add(request);
                 EgressPublisher closedEgress = sessions.remove(request.sessionId());

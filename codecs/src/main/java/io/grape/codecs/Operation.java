@@ -219,7 +219,7 @@ public enum Operation {
         /** Validated by the leader, appended to the Raft log and applied exactly once by every replica. */
         WRITE,
         /**
-         * Executed on the query thread at the requested consistency level, or on local state if the message has none.
+         * Executed by a query worker at the requested consistency level, or on local state if the message has none.
          */
         READ,
         /** Handled on the ingress thread, which owns the Raft log and the cluster controllers. */

@@ -22,6 +22,8 @@ public enum RequestField {
     TABLE_EPOCH("tableEpoch"),
     /** The log index that an at-least read waits for. */
     MIN_POSITION("minPosition"),
+    /** The time after which the node stops the read. */
+    TIMEOUT_MS("timeoutMs"),
     /** The destination group. */
     GROUP_ID("groupId"),
     /** The target collection. */

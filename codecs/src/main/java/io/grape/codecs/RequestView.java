@@ -148,6 +148,12 @@ public final class RequestView {
         return getLong(RequestField.MIN_POSITION);
     }
 
+    /** Returns the time after which the node stops the read. Zero or less selects the default. */
+    @HotPath
+    public int timeoutMs() {
+        return getInt(RequestField.TIMEOUT_MS);
+    }
+
     /** Returns the destination group. */
     @HotPath
     public int groupId() {

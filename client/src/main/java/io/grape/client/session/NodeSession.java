@@ -155,6 +155,13 @@ final class NodeSession {
         }
     }
 
+    /** Asks the node to stop a read. If the message is lost, the read stops at its deadline. */
+    void cancel(long readSessionId, long correlationId) {
+        if (state == State.OPEN) {
+            link.offer(messages.buffer, 0, messages.cancel(readSessionId, correlationId));
+        }
+    }
+
     /** Requests the leader of each group, and the shard table if the node has a newer one. */
     void requestRoutes() {
         if (state == State.OPEN) {

@@ -149,10 +149,18 @@ final class RequestTracker implements SessionPool.Listener {
 
     /** Discards a cancelled read or unsent write. Any later reply is ignored. */
     private int cancel(RequestSlot slot) {
+        cancelAttempt(slot);
         ReplyHandler handler = slot.requireHandler();
         finish(slot);
         handler.onCancelled();
         return 1;
+    }
+
+    /** Stops the latest attempt of a read, if a node may still be executing it. */
+    private static void cancelAttempt(RequestSlot slot) {
+        if (!slot.isWrite && slot.session != null && (slot.state == RequestSlot.State.SENT || slot.isUncertain)) {
+            slot.session.cancel(slot.attemptSessionId, slot.correlationId);
+        }
     }
 
     private boolean isDue(RequestSlot slot) {
@@ -182,6 +190,8 @@ final class RequestTracker implements SessionPool.Listener {
         }
         RequestFields.putLong(slot.buffer, RequestField.SESSION_ID, session.sessionId());
         RequestFields.putInt(slot.buffer, RequestField.GROUP_ID, slot.groupId);
+        long remainingMs = TimeUnit.NANOSECONDS.toMillis(slot.deadlineNs - nowNs) + 1;
+        RequestFields.putInt(slot.buffer, RequestField.TIMEOUT_MS, Math.clamp(remainingMs, 1, Integer.MAX_VALUE));
         if (slot.isWrite) {
             RequestFields.putLong(slot.buffer, RequestField.ACKNOWLEDGED_THROUGH, window.reportedThrough());
             if (slot.isUncertain) {
@@ -226,6 +236,10 @@ final class RequestTracker implements SessionPool.Listener {
     }
 
     private void onSent(RequestSlot slot, NodeSession session) {
+        // A node recognizes a retry only within one session.
+        if (!session.equals(slot.session) || session.sessionId() != slot.attemptSessionId) {
+            cancelAttempt(slot);
+        }
         decrementReadyCount(slot);
         slot.state = RequestSlot.State.SENT;
         slot.session = session;
@@ -387,7 +401,8 @@ final class RequestTracker implements SessionPool.Listener {
         }
         NodeSession session = slot.session;
         if (slot.state == RequestSlot.State.SENT && session != null) {
-            if (nowNs - slot.sentNs >= PROBE_AFTER_NS && slot.target == RequestSlot.LEADER) {
+            // The replies also distinguish a slow read from an unresponsive node.
+            if (nowNs - slot.sentNs >= PROBE_AFTER_NS && slot.target < 0) {
                 sessions.probeLeaders(nowNs);
             }
             boolean isLost =

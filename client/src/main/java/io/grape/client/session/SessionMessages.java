@@ -3,6 +3,7 @@ package io.grape.client.session;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.RouteQueryEncoder;
+import io.grape.codecs.sbe.SessionCancelEncoder;
 import io.grape.codecs.sbe.SessionCloseEncoder;
 import io.grape.codecs.sbe.SessionConnectEncoder;
 import io.grape.codecs.sbe.SessionKeepAliveEncoder;
@@ -26,6 +27,7 @@ final class SessionMessages {
     private final SessionConnectEncoder connect = new SessionConnectEncoder();
     private final SessionKeepAliveEncoder keepAlive = new SessionKeepAliveEncoder();
     private final SessionCloseEncoder close = new SessionCloseEncoder();
+    private final SessionCancelEncoder cancel = new SessionCancelEncoder();
     private final StatusEncoder status = new StatusEncoder();
     private final RouteQueryEncoder routes = new RouteQueryEncoder();
 
@@ -66,6 +68,11 @@ final class SessionMessages {
                 .knownEpoch(knownEpoch)
                 .acceptsDelta(BooleanType.TRUE);
         return routes.limit();
+    }
+
+    int cancel(long sessionId, long correlationId) {
+        cancel.wrapAndApplyHeader(buffer, 0, header).sessionId(sessionId).correlationId(correlationId);
+        return cancel.limit();
     }
 
     int close(long sessionId) {

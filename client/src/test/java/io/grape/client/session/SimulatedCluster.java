@@ -5,6 +5,7 @@ import io.grape.client.Request;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.RouteQueryDecoder;
+import io.grape.codecs.sbe.SessionCancelDecoder;
 import io.grape.codecs.sbe.SessionCloseDecoder;
 import io.grape.codecs.sbe.SessionConnectDecoder;
 import io.grape.codecs.sbe.SessionKeepAliveDecoder;
@@ -31,6 +32,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * messages, breaks links, loses sessions, and changes leaders before or after a write commits.
  */
 final class SimulatedCluster implements ClientNetwork {
+    /** The node that received each cancellation. */
+    final List<Integer> cancellations = new ArrayList<>();
+
     /** Fault probabilities in parts per thousand. */
     record FaultRates(int drop, int duplicate, int delay, int backPressure, int disconnect) {
         static final FaultRates NONE = new FaultRates(0, 0, 0, 0, 0);
@@ -193,6 +197,7 @@ final class SimulatedCluster implements ClientNetwork {
         }
         switch (request.templateId()) {
             case SessionKeepAliveDecoder.TEMPLATE_ID -> {}
+            case SessionCancelDecoder.TEMPLATE_ID -> cancellations.add(nodeId);
             case SessionCloseDecoder.TEMPLATE_ID -> sessions.get(nodeId).remove(request.sessionId());
             case RouteQueryDecoder.TEMPLATE_ID -> {}
             case StatusDecoder.TEMPLATE_ID ->

@@ -58,6 +58,7 @@ import io.grape.server.metrics.GroupView;
 import io.grape.server.metrics.IngressMetrics;
 import io.grape.server.metrics.JournalView;
 import io.grape.server.metrics.ProgressTimer;
+import io.grape.server.metrics.QueryMetrics;
 import io.grape.server.metrics.ReplyRecorder;
 import io.grape.server.security.Authenticator;
 import io.grape.server.security.KeyAuthenticator;
@@ -82,8 +83,9 @@ import io.grape.store.digest.GroupDigests;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.query.NodeIdentity;
-import io.grape.store.query.QueryAgent;
 import io.grape.store.query.QueryContext;
+import io.grape.store.query.QueryPool;
+import io.grape.store.query.QueryWorker;
 import io.grape.store.state.NodeBudget;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateLimits;
@@ -94,8 +96,8 @@ import io.grape.transport.NodeTransport;
 import io.grape.transport.TransportConfig;
 import io.grape.transport.auth.ClusterSecret;
 import io.grape.transport.driver.DriverConfig;
+import io.grape.transport.driver.IdleMode;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -108,13 +110,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
-import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,7 +129,7 @@ final class NodeBuilder {
     private static final Logger LOG = LoggerFactory.getLogger(NodeBuilder.class);
     private static final int INBOUND_SLOTS = 4096;
     private static final int INBOUND_ARENA_BYTES = 16 << 20;
-    private static final int QUERY_RING_BYTES = 4 << 20;
+
     private static final int MAX_BATCH_BYTES = 3 << 20;
     private static final int MAX_ENTRY_BYTES = 512 * 1024;
 
@@ -211,7 +211,7 @@ final class NodeBuilder {
         transport.setClusterFilter(clusterFilter(rafts(replicas)));
         driverDirectory = transport.aeronDirectory();
         InboundRing inbound = new InboundRing(INBOUND_SLOTS, INBOUND_ARENA_BYTES);
-        OneToOneRingBuffer queries = newQueryRing();
+        QueryPool queries = newQueryPool(registry);
         register(stores).startBackgroundTasks(() -> groupCheckpoints.forEach(GroupCheckpoints::verifyInBackground));
         JournalSyncAgent syncAgent = new JournalSyncAgent(journal, clock::nanoTime, telemetry.syncListener());
         ClusterNodes nodes = clusterNodes(replicas.getFirst());
@@ -241,22 +241,20 @@ final class NodeBuilder {
         ProgressTimer progress =
                 telemetry.createProgressTimer(views(replicas, table), table.visited(), groups::isMember);
         NodeThreads nodeThreads = createThreads(transport, consensus, journal, syncAgent);
-        nodeThreads.wakeQueryWhen(() -> queries.size() > 0);
         startBackgroundThreads(stores, monitoring, replicas.size());
         startAgent(syncAgent, nodeThreads.sync());
         startAgent(Replica.applyAgent(replicas, table, clock), nodeThreads.apply());
-        QueryAgent query = new QueryAgent(queries, queryContext(groups), replies(registry));
-        startAgent(query, nodeThreads.query());
+        startQueryWorkers(queries, queryContext(groups), registry, nodeThreads);
         List<Agent> writeTriggered = List.of(
                 progress,
                 JournalMaintenance.of(journal, table),
                 telemetry.createCounters(journal, registry, transport, clock));
-        List<Agent> pipeline = new ArrayList<>(List.of(ingress, link, consensus));
+        List<Agent> pipeline = new ArrayList<>(List.of(ingress, link, consensus, queries));
         pipeline.add(nodeThreads.applyNotifier(table, ingress::reads, clock));
         pipeline.add(new WriteTriggeredAgent(writeTriggered, journal::writtenPosition, clock));
         pipeline.add(Replica.logCompactionAgent(replicas, clock));
         pipeline.addAll(placementAgents(rafts(replicas), groups.metadata(), cluster, local, consensus, link));
-        pipeline.add(new WorkloadSampler(workload, journal::writtenPosition, query::searchCount, clock));
+        pipeline.add(new WorkloadSampler(workload, journal::writtenPosition, queries.counters()::searches, clock));
         startAgent(NodeThreads.composite("pipeline", pipeline), nodeThreads.pipeline());
         resources.push(() -> transferLeadership(consensus.shutdownTransfer()));
         telemetry.onStarted(
@@ -296,9 +294,28 @@ final class NodeBuilder {
                 clusterId -> ClusterIdentity.of(clusterId).write(config.dataDirectory()));
     }
 
-    private static OneToOneRingBuffer newQueryRing() {
-        return new OneToOneRingBuffer(
-                new UnsafeBuffer(ByteBuffer.allocateDirect(QUERY_RING_BYTES + RingBufferDescriptor.TRAILER_LENGTH)));
+    private QueryPool newQueryPool(SessionRegistry registry) {
+        int workers = config.operation().effectiveQueryWorkers();
+        QueryPool pool = new QueryPool(workers, replies(registry), registry::isOpen, clock);
+        telemetry.register(new QueryMetrics(workers, pool.counters()));
+        return pool;
+    }
+
+    private void startQueryWorkers(
+            QueryPool pool, QueryContext context, SessionRegistry registry, NodeThreads nodeThreads) {
+        ErrorHandler errors = failure -> LOG.error("Read failed: node={}", config.nodeId(), failure);
+        for (int i = 0; i < config.operation().effectiveQueryWorkers(); i++) {
+            int index = i;
+            // Only the first worker may spin, or an idle pool would occupy every processor.
+            IdleMode mode = i == 0 ? config.aeron().idle() : IdleMode.BACKOFF;
+            IdleStrategy idle = nodeThreads.query(mode, () -> pool.needsWorker(index));
+            var setup = new QueryWorker.Setup(QueryWorker.name(i), false, () -> idle.idle(1), errors);
+            startAgent(new QueryWorker(pool, setup, context, replies(registry)), idle);
+        }
+        var control = new QueryWorker.Setup("control", true, () -> {}, errors);
+        startAgent(
+                new QueryWorker(pool, control, context, replies(registry)),
+                nodeThreads.query(IdleMode.BACKOFF, pool::needsControlWorker));
     }
 
     private void startBackgroundThreads(CollectionStores stores, MonitorComponents monitor, int groupCount) {

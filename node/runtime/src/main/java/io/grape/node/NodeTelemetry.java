@@ -21,6 +21,7 @@ import io.grape.server.metrics.LatencyRecorder;
 import io.grape.server.metrics.MetricRegistrar;
 import io.grape.server.metrics.NodeMetrics;
 import io.grape.server.metrics.ProgressTimer;
+import io.grape.server.metrics.QueryMetrics;
 import io.grape.server.metrics.RequestMetrics;
 import io.grape.server.metrics.ShardMetrics;
 import io.grape.server.metrics.ShardView;
@@ -84,6 +85,10 @@ final class NodeTelemetry implements AutoCloseable {
             CloseHelper.quietClose(authenticator);
             throw ex;
         }
+    }
+
+    void register(QueryMetrics queries) {
+        queries.register(registrar);
     }
 
     /** Returns the request metrics. */

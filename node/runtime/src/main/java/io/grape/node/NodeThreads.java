@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *   driver --&gt; pipeline --&gt; driver, sync, apply, query
  *   sync   --&gt; pipeline
  *   apply  --&gt; driver, pipeline
- *   query  --&gt; driver
+ *   query  --&gt; driver, pipeline
  * </pre>
  *
  * <p>If {@code aeron.driver-threads} places the driver on the pipeline thread, the two share one idle strategy.
@@ -62,7 +62,7 @@ final class NodeThreads {
     private final WakeableIdleStrategy pipeline;
     private final WakeableIdleStrategy sync;
     private final WakeableIdleStrategy apply;
-    private final WakeableIdleStrategy query;
+    private final WakeableIdleStrategy driver;
 
     NodeThreads(IdleMode mode, NodeTransport transport, SyncPolicy policy) {
         boolean syncsEveryBatch = policy == SyncPolicy.FORCE;
@@ -71,7 +71,7 @@ final class NodeThreads {
         this.sync = new WakeableIdleStrategy(
                 mode, policy == SyncPolicy.ASYNC ? WakeableIdleStrategy.SIGNALLED_PARK_NS : PARK_NS);
         this.apply = new WakeableIdleStrategy(mode, PARK_NS);
-        this.query = new WakeableIdleStrategy(mode, PARK_NS);
+        this.driver = transport.driverIdle();
         if (syncsEveryBatch) {
             sync.addWakeTarget(pipeline);
         }
@@ -79,13 +79,12 @@ final class NodeThreads {
         if (transport.driverIdle() != pipeline) {
             apply.addWakeTarget(transport.driverIdle());
         }
-        query.addWakeTarget(transport.driverIdle());
+
         long parkNs = transport.driverIdle().isWokenBySockets() ? PARK_NS : POLLING_PARK_NS;
         transport.driverIdle().enableDeepIdle(parkNs);
         pipeline.enableDeepIdle(parkNs);
         sync.enableDeepIdle(syncsEveryBatch ? MAX_PARK_NS : PARK_NS);
         apply.enableDeepIdle(PARK_NS);
-        query.enableDeepIdle(MAX_PARK_NS);
     }
 
     /** Lets the pipeline sleep for {@code sleepNs} between liveness heartbeats while all groups hibernate. */
@@ -109,9 +108,16 @@ final class NodeThreads {
         return notifier;
     }
 
-    /** Sets the condition under which the pipeline wakes the query thread. */
-    void wakeQueryWhen(BooleanSupplier hasWork) {
+    /** Creates the idle strategy of a query worker, which the pipeline wakes while {@code hasWork} holds. */
+    IdleStrategy query(IdleMode mode, BooleanSupplier hasWork) {
+        WakeableIdleStrategy query = new WakeableIdleStrategy(mode, PARK_NS);
+        query.enableDeepIdle(MAX_PARK_NS);
+        query.addWakeTarget(pipeline);
+        if (driver != pipeline) {
+            query.addWakeTarget(driver);
+        }
         pipeline.addWakeTarget(query, hasWork);
+        return query;
     }
 
     /**
@@ -158,10 +164,6 @@ final class NodeThreads {
 
     IdleStrategy apply() {
         return apply;
-    }
-
-    IdleStrategy query() {
-        return query;
     }
 
     /**

@@ -7,7 +7,7 @@
  *  pipeline   InboundAgent, ConsensusAgent   sessions, Raft state, journal writes
  *  sync       JournalSyncAgent               the durable position
  *  apply      ApplyAgent                     the state machines
- *  query      QueryAgent                     searchers and readers
+ *  query      QueryWorker                    searchers and readers
  *  driver     Aeron media driver             sockets and term buffers
  * </pre>
  *

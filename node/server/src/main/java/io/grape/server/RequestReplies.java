@@ -5,23 +5,22 @@ import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.RequestSink;
 import io.grape.server.session.ErrorMessages;
 import io.grape.server.session.ReplyPublisher;
-import io.grape.store.query.QueryAgent;
+import io.grape.store.query.QueryPool;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
- * Forwards rejections from the Raft pipeline to clients, and reads that are ready to the query agent. Confined to the
+ * Forwards rejections from the Raft pipeline to clients, and reads that are ready to the query pool. Confined to the
  * pipeline thread.
  */
 public final class RequestReplies implements RequestSink {
     private final ReplyPublisher replies;
-    private final RingBuffer queries;
+    private final QueryPool queries;
 
     /**
      * @param replies publisher owned by the pipeline thread
-     * @param queries the query agent's input ring
+     * @param queries executes the reads
      */
-    public RequestReplies(ReplyPublisher replies, RingBuffer queries) {
+    public RequestReplies(ReplyPublisher replies, QueryPool queries) {
         this.replies = replies;
         this.queries = queries;
     }
@@ -41,6 +40,7 @@ public final class RequestReplies implements RequestSink {
     @Override
     @HotPath
     public boolean onReadReady(int groupId, DirectBuffer body, int offset, int length) {
-        return queries.write(QueryAgent.messageTypeOf(groupId), body, offset, length);
+        queries.submit(groupId, body, offset, length);
+        return true;
     }
 }

@@ -4,7 +4,7 @@
  * <p>The apply thread is the only writer of a group's state. The query thread reads from snapshots, and background
  * threads write checkpoints and build indexes. This module does no network I/O.
  *
- * <p>Start with {@link io.grape.store.state.StateMachine} for writes, {@link io.grape.store.query.QueryAgent} for
+ * <p>Start with {@link io.grape.store.state.StateMachine} for writes, {@link io.grape.store.query.QueryPool} for
  * reads and {@link io.grape.store.checkpoint.GroupCheckpoints} for recovery.
  */
 @NullMarked

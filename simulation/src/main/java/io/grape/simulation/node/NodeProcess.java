@@ -41,21 +41,19 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.query.NodeIdentity;
-import io.grape.store.query.QueryAgent;
 import io.grape.store.query.QueryContext;
+import io.grape.store.query.QueryPool;
+import io.grape.store.query.QueryWorker;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
 import io.grape.transport.NodeStreams;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.agrona.LangUtil;
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
-import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
  * One incarnation of a simulated node, from opening the journal until a crash. The wiring mirrors that of a
@@ -83,7 +81,8 @@ final class NodeProcess {
     final SimJournalSync journalSync;
     final InboundRing ring;
     private final Agent inbound;
-    private final Agent query;
+    private final QueryPool queries;
+    private final List<QueryWorker> queryWorkers = new ArrayList<>();
     private final List<Agent> applyAgents = new ArrayList<>();
     private final List<Agent> placementAgents = new ArrayList<>();
     private final List<SimSnapshotter> snapshotters = new ArrayList<>();
@@ -122,8 +121,7 @@ final class NodeProcess {
             groups.add(createGroup(environment, groupId, registry, nodeIncarnation, random));
         }
         ring = new InboundRing(settings.ringSlots(), settings.ringBytes());
-        OneToOneRingBuffer queries = new OneToOneRingBuffer(new UnsafeBuffer(
-                ByteBuffer.allocateDirect(NodeSettings.QUERY_BYTES + RingBufferDescriptor.TRAILER_LENGTH)));
+        queries = new QueryPool(1, replies(registry), registry::isOpen, clock);
         PipelinePorts ports =
                 new PipelinePorts(streams, new RequestReplies(replies(registry), queries), environment.clock());
         GroupTable table = GroupTable.of(
@@ -144,7 +142,10 @@ final class NodeProcess {
                 hosted,
                 NodeSettings.LIMITS,
                 NodeSettings.LIMITS.maxMessageLength());
-        query = new QueryAgent(queries, context, replies(registry));
+        for (boolean isControl : List.of(false, true)) {
+            var setup = new QueryWorker.Setup("query", isControl, () -> {}, LangUtil::rethrowUnchecked);
+            queryWorkers.add(new QueryWorker(queries, setup, context, replies(registry)));
+        }
     }
 
     private SimGroup createGroup(
@@ -289,7 +290,13 @@ final class NodeProcess {
                     task.doWork();
                 }
             }
-            case 4 -> query.doWork();
+            case 4 -> {
+                for (QueryWorker worker : queryWorkers) {
+                    while (worker.doWork() > 0) {
+                        queries.doWork();
+                    }
+                }
+            }
             default -> snapshotters.forEach(snapshotter -> snapshotter.doWork(clock.nanoTime()));
         }
     }

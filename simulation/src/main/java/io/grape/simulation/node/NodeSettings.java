@@ -58,7 +58,7 @@ public record NodeSettings(
     private static final int RING_SLOTS = 256;
     private static final int RING_BYTES = 256 << 10;
     private static final long DISK_BYTES = 4 << 20;
-    static final int QUERY_BYTES = 32 << 10;
+
     static final int APPLY_BATCH = 32;
 
     private static final int SEGMENT_BYTES = 16 << 10;

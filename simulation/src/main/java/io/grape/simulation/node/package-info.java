@@ -3,7 +3,7 @@
  *
  * <p>The production components are {@code InboundAgent} with request dispatch and sessions, {@code ConsensusAgent},
  * {@code JournalSyncAgent}, {@code Journal} with recovery and segment recycling, {@code ApplyAgent},
- * {@code StateMachine} and {@code QueryAgent}.
+ * {@code StateMachine} and {@code QueryPool}.
  *
  * <p>{@link io.grape.simulation.world.VirtualNetwork} replaces Aeron, {@link io.grape.simulation.world.VirtualDisk}
  * replaces the file system, and seeded scheduling of duty cycles replaces threads. Points and snapshots are stored in

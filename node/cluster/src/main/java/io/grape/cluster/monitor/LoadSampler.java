@@ -22,10 +22,10 @@ final class LoadSampler {
     /**
      * The threads whose CPU time is apportioned to shards.
      *
-     * @param queryThread the thread that serves reads, or null before it starts
+     * @param queryThreads the started threads that read points
      * @param applyThread the thread that applies entries, or null before it starts
      */
-    record Workers(@Nullable Thread queryThread, @Nullable Thread applyThread) {}
+    record Workers(List<Thread> queryThreads, @Nullable Thread applyThread) {}
 
     LoadSampler(List<GroupLoads> groups, List<ShardRowCounter> rowCounters, int shardCount, Supplier<Workers> workers) {
         this.groups = List.copyOf(groups);
@@ -50,7 +50,8 @@ final class LoadSampler {
 
     void sample(long nowNs) {
         Workers threads = workers.get();
-        long readNs = ThreadTimes.cpuNs(threads.queryThread());
+        long readNs =
+                threads.queryThreads().stream().mapToLong(ThreadTimes::cpuNs).sum();
         long writeNs = ThreadTimes.cpuNs(threads.applyThread());
         groups.forEach(GroupLoads::collectCounters);
         double readWork = groups.stream().mapToDouble(GroupLoads::readWork).sum();

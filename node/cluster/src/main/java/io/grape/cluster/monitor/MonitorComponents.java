@@ -13,6 +13,7 @@ import io.grape.store.digest.ShardRowCounter;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.group.OwnedShards;
+import io.grape.store.query.QueryWorker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +68,7 @@ public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
                 rowCounters,
                 shards,
                 () -> new LoadSampler.Workers(
-                        sources.threads().apply("query"), sources.threads().apply("apply")));
+                        queryThreads(sources), sources.threads().apply("apply")));
         MigrationThrottle throttle = new MigrationThrottle((long) settings.mibPerSecond() << MIB_SHIFT, nowNs);
         FailureDetectorConfig defaults = FailureDetectorConfig.DEFAULT;
         FailureDetectorConfig detector = new FailureDetectorConfig(
@@ -89,6 +91,14 @@ public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
         MonitorAgent agent = new MonitorAgent(
                 sources.digests(), sampler, throttle, sources.latency(), () -> isMigrating(groups.metadata()), clock);
         return new MonitorComponents(monitor, agent);
+    }
+
+    private static List<Thread> queryThreads(Sources sources) {
+        return Stream.iterate(0, index -> index + 1)
+                .map(QueryWorker::name)
+                .map(sources.threads())
+                .takeWhile(Objects::nonNull)
+                .toList();
     }
 
     private static boolean isMigrating(HostedGroup metadata) {

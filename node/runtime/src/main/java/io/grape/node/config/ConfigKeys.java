@@ -224,9 +224,15 @@ public final class ConfigKeys {
                     "threads",
                     "processors",
                     "map of numbers",
-                    "Pins the pipeline, sync, apply or query thread to a Linux CPU number; "
+                    "Pins the pipeline, sync, apply or first query thread to a Linux CPU number; "
                             + "unlisted threads are not pinned",
                     config -> new TreeMap<>(config.aeron().processors())),
+            new ConfigKey(
+                    "threads",
+                    "query-workers",
+                    INTEGER,
+                    "Threads that read points; 0 uses one fewer than the available processors, from 1 to 32",
+                    config -> config.operation().queryWorkers()),
             new ConfigKey(
                     "limits",
                     "max-batch-points",

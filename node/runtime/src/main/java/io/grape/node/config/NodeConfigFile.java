@@ -194,7 +194,12 @@ public final class NodeConfigFile {
                         integer("cluster", "groups", GroupSettings.ONE_PER_NODE),
                         placement(PlacementSettings.defaults())),
                 index(IndexSettings.defaults()),
-                new OperationSettings(http(), security(), balance()));
+                new OperationSettings(
+                        http(),
+                        security(),
+                        balance(),
+                        integer("threads", "query-workers", 0),
+                        integer("scrub", "mib-per-s", OperationSettings.DEFAULT_SCRUB_MIB_PER_SECOND)));
     }
 
     private Map<String, Integer> processors() {

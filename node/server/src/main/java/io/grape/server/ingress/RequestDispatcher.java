@@ -9,6 +9,7 @@ import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.SessionCancelDecoder;
 import io.grape.codecs.sbe.SessionCloseDecoder;
 import io.grape.codecs.sbe.SessionConnectDecoder;
 import io.grape.codecs.sbe.SessionKeepAliveDecoder;
@@ -108,6 +109,9 @@ final class RequestDispatcher {
                 sessions.onClose(sessionId);
                 return;
             }
+            // Follows the path of a read, so that it reaches the query pool after the read that it cancels.
+            case SessionCancelDecoder.TEMPLATE_ID ->
+                ring.offerRead(HostedGroups.METADATA, sessionId, 0, ReadConsistency.LOCAL, 0, message, offset, length);
             default -> onRequest(templateId, sessionId, message, offset, length, nowNs);
         }
     }

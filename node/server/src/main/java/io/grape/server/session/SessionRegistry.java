@@ -32,6 +32,12 @@ public final class SessionRegistry {
         return sessions.get(sessionId);
     }
 
+    /** Returns whether a session is open. */
+    @HotPath
+    public boolean isOpen(long sessionId) {
+        return find(sessionId) != null;
+    }
+
     /** Returns the number of open sessions. */
     public int size() {
         return sessions.size();

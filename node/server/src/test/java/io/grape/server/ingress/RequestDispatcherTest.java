@@ -22,8 +22,9 @@ import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.query.NodeIdentity;
-import io.grape.store.query.QueryAgent;
 import io.grape.store.query.QueryContext;
+import io.grape.store.query.QueryPool;
+import io.grape.store.query.QueryWorker;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.WriteValidator;
@@ -31,12 +32,9 @@ import io.grape.transport.ClientEgress;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.NodeStreams;
 import io.grape.transport.SendOutcome;
-import java.nio.ByteBuffer;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
-import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.api.Test;
 
 class RequestDispatcherTest {
@@ -140,11 +138,12 @@ class RequestDispatcherTest {
     @Test
     void everyOperationHasAHandler() {
         QueryContext context = new QueryContext(new NodeIdentity(0, "", "", ""), groups, NodeLimits.defaults(), 4096);
-        OneToOneRingBuffer queries = new OneToOneRingBuffer(
-                new UnsafeBuffer(ByteBuffer.allocateDirect(1024 + RingBufferDescriptor.TRAILER_LENGTH)));
+        QueryPool pool = new QueryPool(1, replies, registry::isOpen, () -> 0);
 
         assertThatNoException().isThrownBy(() -> new WriteValidator(NodeLimits.defaults(), 0));
-        assertThatNoException().isThrownBy(() -> new QueryAgent(queries, context, replies));
+        assertThatNoException()
+                .isThrownBy(() -> new QueryWorker(
+                        pool, new QueryWorker.Setup("query", false, () -> {}, failure -> {}), context, replies));
         assertThatNoException()
                 .isThrownBy(() -> InlineHandlers.create(
                         groupId -> ChangeReader.NONE, RequestDispatcher.AdminHandlers.NONE, router, replies));

@@ -7,6 +7,7 @@ import io.grape.server.metrics.MetricRegistrar.MetricDescriptor;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ShardHealth;
+import io.grape.store.query.QueryCounters;
 import io.grape.store.state.NodeBudget;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -40,6 +41,7 @@ public class MetricsPageTest {
                         () -> 0,
                         new RoutingMetrics())
                 .register(registrar);
+        new QueryMetrics(1, new QueryCounters()).register(registrar);
         new GroupMetrics(List::of).register(registrar);
         new ProgressTimer(List.of(), new ReadySlots(0), () -> 0, (_, _, _, _) -> {}).register(registrar);
         new JournalMetrics(List.of(), "force").register(registrar);

@@ -21,8 +21,9 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.query.NodeIdentity;
-import io.grape.store.query.QueryAgent;
 import io.grape.store.query.QueryContext;
+import io.grape.store.query.QueryPool;
+import io.grape.store.query.QueryWorker;
 import io.grape.store.request.Requests;
 import io.grape.store.state.EmptyStore;
 import io.grape.store.state.PlaceholderStore;
@@ -32,8 +33,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
-import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.api.Test;
 
 /** Tests a count that races with a snapshot installation. Unlike a search, a count does not fail on a closed store. */
@@ -68,7 +67,7 @@ class CountDuringSnapshotInstallTest {
         return 9;
     }
 
-    private void count(QueryAgent agent, OneToOneRingBuffer ring) {
+    private void count(QueryWorker agent, QueryPool pool) {
         UnsafeBuffer request = new UnsafeBuffer(new byte[512]);
         CountEncoder count = new CountEncoder()
                 .wrapAndApplyHeader(request, 0, new MessageHeaderEncoder())
@@ -76,9 +75,9 @@ class CountDuringSnapshotInstallTest {
                 .correlationId(1)
                 .collectionId(1)
                 .consistency(Consistency.LOCAL);
-        ring.write(
-                QueryAgent.messageTypeOf(1), request, 0, MessageHeaderEncoder.ENCODED_LENGTH + count.encodedLength());
+        pool.submit(1, request, 0, MessageHeaderEncoder.ENCODED_LENGTH + count.encodedLength());
         assertThat(agent.doWork()).isEqualTo(1);
+        pool.doWork();
     }
 
     @Test
@@ -91,13 +90,15 @@ class CountDuringSnapshotInstallTest {
                         new HostedGroup(HostedGroups.METADATA, metadata, () -> 0, new GroupStatus()),
                         new HostedGroup(1, data, this::appliedIndex, new GroupStatus())),
                 router);
-        OneToOneRingBuffer ring =
-                new OneToOneRingBuffer(new UnsafeBuffer(new byte[(1 << 16) + RingBufferDescriptor.TRAILER_LENGTH]));
+        QueryPool pool = new QueryPool(1, replies, registry::isOpen, () -> 0);
         NodeIdentity identity = new NodeIdentity(0, "force", "", "");
-        QueryAgent agent =
-                new QueryAgent(ring, new QueryContext(identity, groups, NodeLimits.defaults(), 1 << 17), replies);
-        count(agent, ring);
-        count(agent, ring);
+        QueryWorker agent = new QueryWorker(
+                pool,
+                new QueryWorker.Setup("query", false, () -> {}, failure -> {}),
+                new QueryContext(identity, groups, NodeLimits.defaults(), 1 << 17),
+                replies);
+        count(agent, pool);
+        count(agent, pool);
         assertThat(responses).containsExactly("MIGRATING", "100 points");
     }
 

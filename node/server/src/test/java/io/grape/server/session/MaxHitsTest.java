@@ -21,8 +21,9 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.query.NodeIdentity;
-import io.grape.store.query.QueryAgent;
 import io.grape.store.query.QueryContext;
+import io.grape.store.query.QueryPool;
+import io.grape.store.query.QueryWorker;
 import io.grape.store.request.Requests;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.PlaceholderStore;
@@ -34,8 +35,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
-import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.api.Test;
 
 /** Tests a search whose k is within the configured limit but exceeds the number of hits that a reply can encode. */
@@ -96,10 +95,12 @@ class MaxHitsTest {
                         new HostedGroup(HostedGroups.METADATA, metadata, () -> 0, new GroupStatus()),
                         new HostedGroup(1, data, () -> 1, new GroupStatus())),
                 router);
-        OneToOneRingBuffer ring =
-                new OneToOneRingBuffer(new UnsafeBuffer(new byte[(1 << 16) + RingBufferDescriptor.TRAILER_LENGTH]));
-        QueryAgent agent = new QueryAgent(
-                ring, new QueryContext(new NodeIdentity(0, "force", "", ""), groups, limits(), 1 << 17), replies);
+        QueryPool pool = new QueryPool(1, replies, registry::isOpen, () -> 0);
+        QueryWorker agent = new QueryWorker(
+                pool,
+                new QueryWorker.Setup("query", false, () -> {}, failure -> {}),
+                new QueryContext(new NodeIdentity(0, "force", "", ""), groups, limits(), 1 << 17),
+                replies);
 
         UnsafeBuffer request = new UnsafeBuffer(new byte[512]);
         SearchEncoder search = new SearchEncoder()
@@ -111,9 +112,9 @@ class MaxHitsTest {
                 .consistency(Consistency.LOCAL)
                 .putVector(new byte[2 * Float.BYTES], 0, 2 * Float.BYTES)
                 .putFilterIds(new byte[0], 0, 0);
-        ring.write(
-                QueryAgent.messageTypeOf(1), request, 0, MessageHeaderEncoder.ENCODED_LENGTH + search.encodedLength());
+        pool.submit(1, request, 0, MessageHeaderEncoder.ENCODED_LENGTH + search.encodedLength());
         assertThat(agent.doWork()).isEqualTo(1);
+        pool.doWork();
         assertThat(errors).containsExactly(ErrorCode.INVALID_K);
     }
 

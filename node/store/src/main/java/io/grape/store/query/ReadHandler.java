@@ -6,7 +6,7 @@ import io.grape.store.group.HostedGroup;
 import io.grape.vectors.query.WorkMeter;
 
 /**
- * Implements one {@linkplain Operation.Kind#READ read operation}. Handlers are registered in {@link ReadHandlers}.
+ * Implements one read operation. Handlers are registered in {@link ReadHandlers}.
  *
  * <p>An instance belongs to one query thread and is never re-entered, so it may keep flyweights and buffers in fields.
  */

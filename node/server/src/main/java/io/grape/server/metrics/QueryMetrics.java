@@ -1,0 +1,28 @@
+package io.grape.server.metrics;
+
+import io.grape.store.query.QueryCounters;
+
+/**
+ * Metrics of the query workers.
+ *
+ * @param workers number of threads that read points
+ * @param counters the counters of their pool
+ */
+public record QueryMetrics(int workers, QueryCounters counters) {
+    /** Registers the query metrics. */
+    public void register(MetricRegistrar registrar) {
+        registrar.longGauge("grape_query_workers", "Threads that read points.", () -> workers);
+        registrar.longGauge("grape_queries_pending", "Reads of points that are queued or running.", counters::pending);
+        registrar.counter(
+                "grape_queries_rejected_total", "Reads rejected because the queue was full.", counters::rejected);
+        registrar.counter("grape_queries_expired_total", "Reads stopped at their deadline.", counters::expired);
+        registrar.counter(
+                "grape_queries_cancelled_total",
+                "Reads stopped because the client cancelled them or closed its session.",
+                counters::cancelled);
+        registrar.counter(
+                "grape_queries_restarted_total",
+                "Reads that exceeded a work budget and were queued again.",
+                counters::restarted);
+    }
+}

@@ -1,0 +1,43 @@
+package io.grape.store.query;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The counters of a {@link QueryPool}. Thread-safe. */
+public final class QueryCounters {
+    final AtomicLong pending = new AtomicLong();
+    final AtomicLong searches = new AtomicLong();
+    final AtomicLong rejected = new AtomicLong();
+    final AtomicLong expired = new AtomicLong();
+    final AtomicLong cancelled = new AtomicLong();
+    final AtomicLong restarted = new AtomicLong();
+
+    /** Returns the number of reads of points that are queued or running. */
+    public long pending() {
+        return pending.get();
+    }
+
+    /** Returns the number of searches started. */
+    public long searches() {
+        return searches.get();
+    }
+
+    /** Returns the number of reads rejected because the queue was full. */
+    public long rejected() {
+        return rejected.get();
+    }
+
+    /** Returns the number of reads stopped at their deadline. */
+    public long expired() {
+        return expired.get();
+    }
+
+    /** Returns the number of reads stopped because the client cancelled them or closed its session. */
+    public long cancelled() {
+        return cancelled.get();
+    }
+
+    /** Returns the number of reads that exceeded a work budget and were queued again. */
+    public long restarted() {
+        return restarted.get();
+    }
+}

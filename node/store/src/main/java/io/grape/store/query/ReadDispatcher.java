@@ -1,0 +1,47 @@
+package io.grape.store.query;
+
+import io.grape.codecs.HandlerRegistry;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.state.Rejections;
+import io.grape.store.state.ResponseSender;
+import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.query.WorkMeter;
+import java.util.Objects;
+
+/** Passes each read to the handler of its operation, and converts storage failures to errors. Not thread-safe. */
+final class ReadDispatcher implements ReadExecutor {
+    private final HostedGroups groups;
+    private final HandlerRegistry<ReadHandler> handlers;
+    private final QueryCounters counters;
+
+    ReadDispatcher(QueryContext context, ResponseSender replies, QueryCounters counters) {
+        this.groups = context.groups();
+        this.handlers = ReadHandlers.create(context, replies);
+        this.counters = counters;
+    }
+
+    @Override
+    @HotPath
+    public ErrorCode execute(RequestView request, int groupId, WorkMeter meter) {
+        HostedGroup group = Objects.requireNonNull(groups.get(groupId), "group");
+        ReadHandler handler = handlers.get(request.operation());
+        if (handler.isSearch()) {
+            counters.searches.incrementAndGet();
+        }
+        try {
+            return handler.execute(request, group, meter);
+        } catch (VectorsException e) {
+            if (e.reason() != Reason.STORE_CLOSED) {
+                throw e;
+            }
+            // The collection was dropped, or its store was replaced, after the handler looked it up.
+            boolean exists = group.state().catalog().byId(request.collectionId()) != null;
+            return exists ? ErrorCode.BACK_PRESSURE : Rejections.unknownCollection(request);
+        }
+    }
+}
