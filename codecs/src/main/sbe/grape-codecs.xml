@@ -312,6 +312,13 @@
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Correlation id of the read"/>
     </sbe:message>
+    <sbe:message name="Fragment" id="215" description="Part of a message that exceeds the stream's maximum length. A stream carries the fragments of one message at a time, in order; whole messages may come between them">
+        <field name="sessionId" id="1" type="int64" description="Session id of the message; ignored between nodes"/>
+        <field name="correlationId" id="2" type="int64" description="Correlation id of the message; ignored between nodes"/>
+        <field name="totalLength" id="3" type="int32" description="Length of the whole message in bytes, including its header"/>
+        <field name="dataOffset" id="4" type="int32" description="Offset of this part in the message"/>
+        <data name="data" id="5" type="varDataEncoding" description="Bytes of the message"/>
+    </sbe:message>
 
     <!-- Requests and log commands. Write requests are also the commands stored in the Raft log. -->
     <sbe:message name="CreateCollection" id="20" description="Creates a collection; succeeds if an identical one exists">

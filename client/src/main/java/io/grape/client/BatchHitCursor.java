@@ -80,8 +80,12 @@ public final class BatchHitCursor {
         while (nextHit()) {
             // Skip unread hits: the hits of all queries are stored contiguously.
         }
-        if (remainingQueries == 0) {
-            return false;
+        while (remainingQueries == 0) {
+            DirectBuffer part = ReplyPart.next(buffer);
+            if (part == null) {
+                return false;
+            }
+            wrap(part, 0);
         }
         remainingQueries--;
         queryOffset += queryLength;

@@ -2,6 +2,7 @@ package io.grape.client;
 
 import io.grape.client.session.ReplyHandler;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.WriteReplyDecoder;
 import java.util.ArrayList;
@@ -88,7 +89,7 @@ public final class BatchIngestor implements AutoCloseable {
         }
         this.client = client;
         this.collection = collection;
-        this.batchPoints = Math.min(batchPoints, Math.min(PointBatch.MAX_POINTS, client.maxBatchPoints()));
+        this.batchPoints = Math.min(batchPoints, client.maxBatchPoints());
         this.maxBatchesInFlight = maxBatchesInFlight;
         this.listener = listener;
         this.permits = new Semaphore(maxBatchesInFlight);
@@ -113,11 +114,12 @@ public final class BatchIngestor implements AutoCloseable {
         // The batch may already be full if an earlier attempt to submit it failed.
         if (batch.size() >= batchPoints
                 || !fitsInMessage(batch.size() + 1, (long) batch.payloadBytes() + payloadLength)) {
-            if (!fitsInMessage(1, payloadLength)) {
+            int maxBytes = Math.min(MessageLimits.MAX_ENTRY_BYTES, client.maxMessageLength());
+            if (PointBatch.encodedLength(1, collection.dimension(), payloadLength) > maxBytes) {
                 throw new GrapeException(
                         ErrorCode.PAYLOAD_TOO_LARGE,
                         "point " + Long.toUnsignedString(id) + " with its payload of " + payloadLength
-                                + " bytes exceeds the maximum message length of " + client.maxMessageLength()
+                                + " bytes exceeds the maximum point size of " + maxBytes
                                 + " bytes; use a smaller payload");
             }
             send(batch);
@@ -138,7 +140,8 @@ public final class BatchIngestor implements AutoCloseable {
     }
 
     private boolean fitsInMessage(int points, long payloadBytes) {
-        return PointBatch.encodedLength(points, collection.dimension(), payloadBytes) <= client.maxMessageLength();
+        return PointBatch.encodedLength(points, collection.dimension(), payloadBytes)
+                <= Math.min(MessageLimits.PART_BYTES, client.maxMessageLength());
     }
 
     private void send(PointBatch batch) {

@@ -2,6 +2,7 @@ package io.grape.client;
 
 import io.grape.client.session.RequestFields;
 import io.grape.client.session.RequestSlot;
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
@@ -32,8 +33,13 @@ import io.grape.codecs.sbe.StatusEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.IntUnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -52,6 +58,7 @@ final class ClientRequest {
     /** The {@link #groupId} of a request that is routed by its descriptor. */
     static final int NO_GROUP = Integer.MIN_VALUE;
 
+    private static final int MAX_FRAME_POINTS = GroupSizeEncodingEncoder.numInGroupMaxValue();
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
     private static final Consistency AT_LEAST = new Consistency(Consistency.Kind.AT_LEAST_POSITION, 0);
 
@@ -67,13 +74,17 @@ final class ClientRequest {
     private final ScrollEncoder scroll = new ScrollEncoder();
     private final ReadChangesEncoder readChanges = new ReadChangesEncoder();
 
-    private int maxBatchPoints = PointBatch.MAX_POINTS;
+    private int maxBatchPoints = Integer.MAX_VALUE;
     private int maxMessageLength = Integer.MAX_VALUE;
     private @Nullable CollectionInfo collection;
     private Consistency consistency = Consistency.LINEARIZABLE;
     private long minPosition;
     private int target;
     private int groupId;
+    /** The maximum number of items per part, or 0 if the request is sent whole. */
+    private int itemsPerPart;
+    /** The frames of a batch with more points than one frame can count; otherwise empty. */
+    private List<ClientRequest> frames = List.of();
 
     /** Sets the cluster's limits, against which the next operation is validated. */
     ClientRequest limits(int maxBatchPoints, int maxMessageLength) {
@@ -84,9 +95,16 @@ final class ClientRequest {
 
     @HotPath
     ClientRequest upsert(CollectionInfo collection, PointBatch batch) {
-        RequestValidator.checkBatch(collection, batch, maxBatchPoints, maxMessageLength);
-        batch.encodeInto(upsert.wrapAndApplyHeader(buffer, 0, header).dimension(batch.dimension()));
-        return finishEncoding(upsert.limit()).inCollection(collection);
+        RequestValidator.checkBatch(collection, batch);
+        return batch.size() > MAX_FRAME_POINTS
+                ? upsertFrames(collection, batch)
+                : upsert(collection, batch, 0, batch.size());
+    }
+
+    @HotPath
+    private ClientRequest upsert(CollectionInfo collection, PointBatch batch, int from, int to) {
+        batch.encodeInto(upsert.wrapAndApplyHeader(buffer, 0, header).dimension(batch.dimension()), from, to);
+        return finishEncoding(upsert.limit()).inCollection(collection).asBatch(to - from, maxBatchPoints);
     }
 
     /**
@@ -96,25 +114,31 @@ final class ClientRequest {
     @HotPath
     ClientRequest delete(CollectionInfo collection, long @Nullable [] idsHigh, long[] ids, long @Nullable [] versions) {
         RequestValidator.checkIds(ids);
-        RequestValidator.checkPointCount(ids.length, maxBatchPoints);
+
+        if (ids.length > MAX_FRAME_POINTS) {
+            return deleteFrames(collection, idsHigh, ids, versions);
+        }
         DeleteEncoder.PointsEncoder points =
                 delete.wrapAndApplyHeader(buffer, 0, header).pointsCount(ids.length);
         for (int i = 0; i < ids.length; i++) {
             points.next().expectedVersion(versions == null ? PointBatch.ANY_VERSION : versions[i]);
             points.id().high(idsHigh == null ? 0 : idsHigh[i]).low(ids[i]);
         }
-        return finishEncoding(delete.limit()).inCollection(collection);
+        return finishEncoding(delete.limit()).inCollection(collection).asBatch(ids.length, maxBatchPoints);
     }
 
     @HotPath
     ClientRequest get(CollectionInfo collection, long @Nullable [] idsHigh, long[] ids, boolean withVectors) {
         RequestValidator.checkIds(ids);
+        if (ids.length > MAX_FRAME_POINTS) {
+            return getFrames(collection, idsHigh, ids, withVectors);
+        }
         get.wrapAndApplyHeader(buffer, 0, header).withVectors(flag(withVectors));
         GetEncoder.PointsEncoder points = get.pointsCount(ids.length);
         for (int i = 0; i < ids.length; i++) {
             points.next().id().high(idsHigh == null ? 0 : idsHigh[i]).low(ids[i]);
         }
-        return finishEncoding(get.limit()).inCollection(collection);
+        return finishEncoding(get.limit()).inCollection(collection).asBatch(ids.length, maxBatchPoints);
     }
 
     @HotPath
@@ -133,7 +157,7 @@ final class ClientRequest {
 
     @HotPath
     ClientRequest searchBatch(CollectionInfo collection, float[][] queries, int k, SearchOptions options) {
-        RequestValidator.checkPointCount(queries.length, maxBatchPoints);
+        RequestValidator.checkBatchBytes((long) queries.length * collection.dimension() * Float.BYTES);
         RequestValidator.checkOptions(options);
         searchBatch
                 .wrapAndApplyHeader(buffer, 0, header)
@@ -149,8 +173,8 @@ final class ClientRequest {
             offset = putQuery(offset, query, collection);
         }
         int length = options.encodeIds(buffer, offset);
-        RequestValidator.checkMessageLength(length, maxMessageLength);
-        return finishEncoding(length).inCollection(collection);
+        int maxQueries = Math.clamp(MessageLimits.MAX_BATCH_HITS / Math.max(1, k), 1, maxBatchPoints);
+        return finishEncoding(length).inCollection(collection).asBatch(queries.length, maxQueries);
     }
 
     @HotPath
@@ -247,6 +271,82 @@ final class ClientRequest {
         return finishEncoding(frame.capacity())
                 .inCollection(collection)
                 .withConsistency(isLocal ? Consistency.LOCAL : Consistency.LINEARIZABLE);
+    }
+
+    /** Makes this request one part of a split batch, with the batch's routing arguments. */
+    ClientRequest partOf(ClientRequest batch, DirectBuffer frame) {
+        return restore(frame, batch.collection())
+                .withConsistency(batch.consistency)
+                .toNode(batch.target)
+                .toGroup(batch.groupId);
+    }
+
+    /** Returns whether this is a batch that must be sent in parts. */
+    boolean needsSplit() {
+        return itemsPerPart > 0;
+    }
+
+    /** Rejects a batch that has more points than one message may carry. */
+    void checkFitsOneMessage() {
+        int points = frames.stream().mapToInt(frame -> frame.view.pointCount()).sum();
+        RequestValidator.checkPointCount(
+                Math.max(points, view.pointCount()), Math.min(maxBatchPoints, MAX_FRAME_POINTS));
+    }
+
+    Deque<BatchSplitter> splitters() {
+        Deque<BatchSplitter> splitters = new ArrayDeque<>();
+        for (ClientRequest frame : frames.isEmpty() ? List.of(this) : frames) {
+            splitters.add(new BatchSplitter(frame.view, collection().dimension(), itemsPerPart, partBytes()));
+        }
+        return splitters;
+    }
+
+    private ClientRequest upsertFrames(CollectionInfo collection, PointBatch batch) {
+        return inFrames(batch.size(), (from, to) -> new ClientRequest().upsert(collection, batch, from, to));
+    }
+
+    private ClientRequest deleteFrames(
+            CollectionInfo collection, long @Nullable [] idsHigh, long[] ids, long @Nullable [] versions) {
+        return inFrames(
+                ids.length,
+                (from, to) -> new ClientRequest()
+                        .delete(
+                                collection,
+                                range(idsHigh, from, to),
+                                Arrays.copyOfRange(ids, from, to),
+                                range(versions, from, to)));
+    }
+
+    private ClientRequest getFrames(
+            CollectionInfo collection, long @Nullable [] idsHigh, long[] ids, boolean withVectors) {
+        return inFrames(
+                ids.length,
+                (from, to) -> new ClientRequest()
+                        .get(collection, range(idsHigh, from, to), Arrays.copyOfRange(ids, from, to), withVectors));
+    }
+
+    /** Encodes consecutive ranges of points, and returns the first frame, which stands for all of them. */
+    private ClientRequest inFrames(int points, BiFunction<Integer, Integer, ClientRequest> encoder) {
+        List<ClientRequest> all = new ArrayList<>();
+        for (int from = 0; from < points; from += MAX_FRAME_POINTS) {
+            all.add(encoder.apply(from, Math.min(points, from + MAX_FRAME_POINTS)));
+        }
+        all.getFirst().frames = all;
+        return all.getFirst().limits(maxBatchPoints, maxMessageLength).asBatch(points, maxBatchPoints);
+    }
+
+    private static long @Nullable [] range(long @Nullable [] values, int from, int to) {
+        return values == null ? null : Arrays.copyOfRange(values, from, to);
+    }
+
+    @HotPath
+    private ClientRequest asBatch(int items, int maxItems) {
+        itemsPerPart = items > maxItems || (items > 1 && view.length() > partBytes()) ? maxItems : 0;
+        return this;
+    }
+
+    private int partBytes() {
+        return Math.min(MessageLimits.PART_BYTES, maxMessageLength);
     }
 
     /** Sets a read's consistency level. Linearizable reads, the default, go to the leader and others to any replica. */
@@ -385,6 +485,8 @@ final class ClientRequest {
         collection = null;
         minPosition = 0;
         groupId = NO_GROUP;
+        itemsPerPart = 0;
+        frames = List.of();
         return withConsistency(Consistency.LINEARIZABLE);
     }
 

@@ -181,9 +181,7 @@ public final class CollectionClient {
      * @param options search options, applied to every query
      * @param consistency consistency level of the read
      * @return one result per query, in query order
-     * @throws GrapeException with {@code DIMENSION_MISMATCH} or {@code INVALID_K} if an argument is invalid,
-     *     {@code MESSAGE_TOO_LARGE} if the request exceeds the maximum message length, or {@code BATCH_TOO_LARGE} if
-     *     there are too many queries or the response could exceed that length
+     * @throws GrapeException with {@code DIMENSION_MISMATCH} or {@code INVALID_K} if an argument is invalid
      */
     public List<SearchResult> searchBatch(float[][] queries, int k, SearchOptions options, Consistency consistency) {
         client.checkNotPollingThread();
@@ -249,7 +247,7 @@ public final class CollectionClient {
      * Deletes points by numeric id or UUID. Ids that do not exist are ignored. The write is atomic within each Raft
      * group, but not across groups.
      *
-     * @param ids 1 to {@link GrapeClient#maxBatchPoints()} ids
+     * @param ids at least one id
      * @return the result of the committed write
      */
     public WriteResult delete(PointIds ids) {
@@ -260,7 +258,7 @@ public final class CollectionClient {
     /**
      * Asynchronous version of {@link #delete}.
      *
-     * @param ids 1 to {@link GrapeClient#maxBatchPoints()} ids
+     * @param ids at least one id
      * @return a future that completes when the write is committed
      */
     public CompletableFuture<WriteResult> deleteAsync(PointIds ids) {

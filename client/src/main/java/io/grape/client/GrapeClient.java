@@ -169,7 +169,8 @@ public final class GrapeClient implements AutoCloseable {
     /**
      * Inserts points, replacing any that have the same ids.
      *
-     * <p>The batch is split among the Raft groups that own its points. Each part is atomic, but the batch as a whole
+     * <p>The batch is split by size, as {@link PointBatch} describes, and among the Raft groups that own its points.
+     * Each part is atomic, but the batch as a whole
      * is not: if one group rejects its part, the others may still commit theirs. For bulk loads, see
      * {@link BatchIngestor}.
      *
@@ -210,8 +211,7 @@ public final class GrapeClient implements AutoCloseable {
      * @param collection the target collection
      * @param ids at least one unsigned numeric id; copied
      * @return the result of the committed write
-     * @throws GrapeException with {@code EMPTY_BATCH} if there are no ids, or {@code BATCH_TOO_LARGE} if there are
-     *     more than {@link #maxBatchPoints()}
+     * @throws GrapeException with {@code EMPTY_BATCH} if there are no ids
      * @see CollectionClient#delete
      */
     public WriteResult delete(CollectionInfo collection, long... ids) {
@@ -495,7 +495,7 @@ public final class GrapeClient implements AutoCloseable {
         return core.maxMessageLength();
     }
 
-    /** Returns the maximum number of points that the cluster accepts in one batch. */
+    /** Returns the maximum number of points that the cluster accepts in one message. Larger batches are split. */
     public int maxBatchPoints() {
         return core.maxBatchPoints();
     }

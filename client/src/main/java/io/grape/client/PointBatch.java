@@ -1,6 +1,7 @@
 package io.grape.client;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupSizeEncodingEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
@@ -28,14 +29,14 @@ import org.jspecify.annotations.Nullable;
  * <p>The batch copies vectors and payloads when they are added, and the client copies the batch when it is submitted,
  * so both can be reused immediately. A reused batch allocates only when it needs to grow.
  *
+ * <p>A batch above {@link MessageLimits#PART_BYTES} or {@link GrapeClient#maxBatchPoints()} is written as consecutive
+ * parts, in order. Atomicity and conditions then apply to each part, and the first part that fails ends the write.
+ *
  * <p>Not thread-safe.
  */
 public final class PointBatch {
-    /**
-     * The maximum number of points that the wire format's 16-bit count allows. {@link GrapeClient#maxBatchPoints()}
-     * may be lower.
-     */
-    public static final int MAX_POINTS = 65_534;
+    /** The maximum size of a batch in the client's memory, in bytes. */
+    public static final int MAX_BYTES = 1 << 30;
 
     /** The expected version that makes a write unconditional. This is the default. */
     public static final long ANY_VERSION = UpsertEncoder.PointsEncoder.expectedVersionNullValue();
@@ -79,7 +80,7 @@ public final class PointBatch {
      * @param vector vector with the batch's dimension
      * @return this batch
      * @throws GrapeException with {@code DIMENSION_MISMATCH} if the vector has the wrong length, or
-     *     {@code BATCH_TOO_LARGE} if the batch already has {@link #MAX_POINTS} points
+     *     {@code BATCH_TOO_LARGE} if the batch would exceed {@link #MAX_BYTES}
      */
     public PointBatch add(long id, float[] vector) {
         return add(0, id, vector, null);
@@ -93,7 +94,7 @@ public final class PointBatch {
      * @param payload opaque bytes to store with the point; {@code null} or empty for none
      * @return this batch
      * @throws GrapeException with {@code DIMENSION_MISMATCH} if the vector has the wrong length, or
-     *     {@code BATCH_TOO_LARGE} if the batch already has {@link #MAX_POINTS} points
+     *     {@code BATCH_TOO_LARGE} if the batch would exceed {@link #MAX_BYTES}
      */
     public PointBatch add(long id, float[] vector, byte @Nullable [] payload) {
         return add(0, id, vector, payload);
@@ -107,7 +108,7 @@ public final class PointBatch {
      * @param payload opaque bytes to store with the point; {@code null} or empty for none
      * @return this batch
      * @throws GrapeException with {@code DIMENSION_MISMATCH} if the vector has the wrong length, or
-     *     {@code BATCH_TOO_LARGE} if the batch already has {@link #MAX_POINTS} points
+     *     {@code BATCH_TOO_LARGE} if the batch would exceed {@link #MAX_BYTES}
      */
     public PointBatch add(UUID id, float[] vector, byte @Nullable [] payload) {
         return add(id.getMostSignificantBits(), id.getLeastSignificantBits(), vector, payload);
@@ -122,7 +123,7 @@ public final class PointBatch {
      * @param payload opaque bytes to store with the point; {@code null} or empty for none
      * @return this batch
      * @throws GrapeException with {@code DIMENSION_MISMATCH} if the vector has the wrong length, or
-     *     {@code BATCH_TOO_LARGE} if the batch already has {@link #MAX_POINTS} points
+     *     {@code BATCH_TOO_LARGE} if the batch would exceed {@link #MAX_BYTES}
      */
     public PointBatch add(long idHigh, long idLow, float[] vector, byte @Nullable [] payload) {
         if (vector.length != dimension) {
@@ -132,11 +133,8 @@ public final class PointBatch {
                             + " dimensions, but the batch expects " + dimension
                             + "; check that the same embedding model is used for all points");
         }
-        if (size == MAX_POINTS) {
-            throw new GrapeException(
-                    ErrorCode.BATCH_TOO_LARGE,
-                    "a batch holds at most " + MAX_POINTS + " points; send and clear it before adding more");
-        }
+        RequestValidator.checkBatchBytes(
+                encodedLength(size + 1, dimension, (long) payloadBytes + (payload == null ? 0 : payload.length)));
         ensureCapacity();
         int offset = size * dimension * Float.BYTES;
         // Write directly to the array to avoid the buffer's bounds check on every element.
@@ -189,7 +187,7 @@ public final class PointBatch {
 
     private void ensureCapacity() {
         if (size == idsLow.length) {
-            int capacity = Math.min(MAX_POINTS, size * 2);
+            int capacity = size * 2;
             idsHigh = Arrays.copyOf(idsHigh, capacity);
             idsLow = Arrays.copyOf(idsLow, capacity);
             payloadLengths = Arrays.copyOf(payloadLengths, capacity);
@@ -265,8 +263,7 @@ public final class PointBatch {
     }
 
     /**
-     * Returns the size in bytes of an upsert request for this batch, which must not exceed
-     * {@link GrapeClient#maxMessageLength()}.
+     * Returns the size in bytes of an upsert request for this batch, before it is split.
      */
     public long encodedLength() {
         return encodedLength(size, dimension, payloadBytes);
@@ -291,15 +288,21 @@ public final class PointBatch {
                 + payloadBytes;
     }
 
-    /** Encodes the repeating group, vectors and payloads. The caller encodes the fixed block. */
-    void encodeInto(UpsertEncoder encoder) {
-        UpsertEncoder.PointsEncoder points = encoder.pointsCount(size);
-        for (int i = 0; i < size; i++) {
+    /** Encodes the repeating group, vectors and payloads of a range of points. The caller encodes the fixed block. */
+    void encodeInto(UpsertEncoder encoder, int from, int to) {
+        int payloadOffset = 0;
+        for (int i = 0; i < from; i++) {
+            payloadOffset += payloadLengths[i];
+        }
+        int payloadsLength = 0;
+        UpsertEncoder.PointsEncoder points = encoder.pointsCount(to - from);
+        for (int i = from; i < to; i++) {
             points.next().id().high(idsHigh[i]).low(idsLow[i]);
             points.payloadLength(payloadLengths[i]).expectedVersion(expectedVersions[i]);
+            payloadsLength += payloadLengths[i];
         }
-        encoder.putVectors(vectors, 0, size * dimension * Float.BYTES);
-        encoder.putPayloads(payloads, 0, payloadBytes);
+        encoder.putVectors(vectors, from * dimension * Float.BYTES, (to - from) * dimension * Float.BYTES);
+        encoder.putPayloads(payloads, payloadOffset, payloadsLength);
     }
 
     int payloadBytes() {

@@ -38,6 +38,7 @@ public final class PointCursor {
     private DirectBuffer buffer = new UnsafeBuffer(new byte[0]);
     private int pointOffset;
     private int pointLength;
+    private int totalCount;
     private int count;
     private int ordinal;
     private int vectorBytes;
@@ -59,6 +60,16 @@ public final class PointCursor {
      */
     @HotPath
     public PointCursor wrap(DirectBuffer source, int offset) {
+        totalCount = 0;
+        for (DirectBuffer part = ReplyPart.next(source); part != null; part = ReplyPart.next(part)) {
+            totalCount += wrapFrame(part, 0).count;
+        }
+        totalCount += wrapFrame(source, offset).count;
+        return this;
+    }
+
+    @HotPath
+    private PointCursor wrapFrame(DirectBuffer source, int offset) {
         reply.wrapAndApplyHeader(source, offset, header);
         buffer = source;
         int groupOffset = reply.limit();
@@ -86,6 +97,18 @@ public final class PointCursor {
      */
     @HotPath
     public boolean next() {
+        while (!nextInFrame()) {
+            DirectBuffer part = ReplyPart.next(buffer);
+            if (part == null) {
+                return false;
+            }
+            wrapFrame(part, 0);
+        }
+        return true;
+    }
+
+    @HotPath
+    private boolean nextInFrame() {
         if (ordinal == count) {
             return false;
         }
@@ -111,7 +134,7 @@ public final class PointCursor {
 
     /** Returns the total number of entries, including those for points that do not exist. */
     public int count() {
-        return count;
+        return totalCount;
     }
 
     /** Returns the current point's unsigned numeric id, or the low 64 bits of its UUID. */

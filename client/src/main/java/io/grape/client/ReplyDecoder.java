@@ -141,6 +141,14 @@ final class ReplyDecoder {
     }
 
     static List<SearchResult> searchBatch(DirectBuffer buffer, int offset, List<Position> positions) {
+        List<SearchResult> results = searchBatchPart(buffer, offset, positions);
+        for (DirectBuffer part = ReplyPart.next(buffer); part != null; part = ReplyPart.next(part)) {
+            results.addAll(searchBatchPart(part, 0, positions));
+        }
+        return results;
+    }
+
+    private static List<SearchResult> searchBatchPart(DirectBuffer buffer, int offset, List<Position> positions) {
         SearchBatchReplyDecoder reply =
                 new SearchBatchReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         List<Position> sorted = sortByGroup(positions);

@@ -5,6 +5,7 @@ import io.grape.client.session.ReplyHandler;
 import io.grape.client.session.RequestSlot;
 import io.grape.client.session.SlotRouter;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
@@ -57,7 +58,10 @@ final class RequestRouter {
     }
 
     void recycle(ClientRequest request) {
-        pool.offer(request);
+        // The pool would otherwise retain the buffers of large requests.
+        if (request.view().buffer().capacity() <= 2 * MessageLimits.PART_BYTES) {
+            pool.offer(request);
+        }
     }
 
     /** Returns the latest known shard table. */
@@ -91,6 +95,7 @@ final class RequestRouter {
 
     /** Sends a write with a caller-assigned sequence number. Such a write is never split. */
     CompletableFuture<WriteResult> callSequenced(ClientRequest request, long sequence) {
+        request.checkFitsOneMessage();
         ShardTable table = table();
         int group = SlotRouter.ownerOfAll(request.view(), table);
         if (group == SlotRouter.MULTIPLE_GROUPS) {
@@ -109,6 +114,9 @@ final class RequestRouter {
     /** Sends a request. Returns false, having sent nothing, if this router may not wait and too few slots are free. */
     @HotPath
     boolean send(ClientRequest request, ReplyHandler handler) {
+        if (request.needsSplit()) {
+            return split(request, handler);
+        }
         ShardTable table = table();
         Operation.Routing routing = request.operation().routing();
         boolean isRouted = request.groupId() == ClientRequest.NO_GROUP;
@@ -146,6 +154,10 @@ final class RequestRouter {
             case METADATA, ANY_GROUP -> METADATA_GROUP;
             case DATA_GROUP -> throw new IllegalArgumentException(request.operation() + " requires a group");
         };
+    }
+
+    private boolean split(ClientRequest request, ReplyHandler handler) {
+        return new SplitCall(core, this, request, handler, timeoutNs).start();
     }
 
     private boolean scatter(ClientRequest request, ReplyHandler handler) {

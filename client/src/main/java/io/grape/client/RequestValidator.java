@@ -1,6 +1,7 @@
 package io.grape.client;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.DeleteEncoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 
@@ -8,18 +9,11 @@ import io.grape.codecs.sbe.Metric;
 final class RequestValidator {
     private RequestValidator() {}
 
-    static void checkBatch(CollectionInfo collection, PointBatch batch, int maxBatchPoints, int maxMessageLength) {
+    static void checkBatch(CollectionInfo collection, PointBatch batch) {
         if (batch.isEmpty()) {
             throw new GrapeException(ErrorCode.EMPTY_BATCH, "batch contains no points; add at least one");
         }
         checkDimension("batch", batch.dimension(), collection);
-        checkPointCount(batch.size(), maxBatchPoints);
-        if (batch.encodedLength() > maxMessageLength) {
-            throw new GrapeException(
-                    ErrorCode.BATCH_TOO_LARGE,
-                    "batch is " + batch.encodedLength() + " bytes long, but the maximum message length is "
-                            + maxMessageLength + "; send fewer points per batch");
-        }
     }
 
     static void checkDimension(String subject, int dimension, CollectionInfo collection) {
@@ -54,7 +48,7 @@ final class RequestValidator {
         if (ids.length == 0) {
             throw new GrapeException(ErrorCode.EMPTY_BATCH, "at least one id is required");
         }
-        checkPointCount(ids.length, PointBatch.MAX_POINTS);
+        checkBatchBytes((long) ids.length * DeleteEncoder.PointsEncoder.sbeBlockLength());
     }
 
     static void checkExpectedVersions(long[] ids, long[] versions) {
@@ -78,11 +72,11 @@ final class RequestValidator {
         }
     }
 
-    static void checkMessageLength(int length, int maxMessageLength) {
-        if (length > maxMessageLength) {
+    static void checkBatchBytes(long bytes) {
+        if (bytes > PointBatch.MAX_BYTES) {
             throw new GrapeException(
-                    ErrorCode.MESSAGE_TOO_LARGE,
-                    "request is " + length + " bytes long, but the maximum is " + maxMessageLength
+                    ErrorCode.BATCH_TOO_LARGE,
+                    "the batch needs " + bytes + " bytes of memory, but the maximum is " + PointBatch.MAX_BYTES
                             + "; use smaller batches");
         }
     }

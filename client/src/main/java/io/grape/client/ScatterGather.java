@@ -147,8 +147,7 @@ final class ScatterGather implements ReplyHandler {
             case SUM_PER_COLLECTION -> new CollectionsGather(merged, parts);
             case REQUEST_ORDER -> new GetGather(merged, owners, groups);
             case TOP_K -> {
-                // The server rejects an invalid k. Clamping only bounds the merge buffers.
-                int k = Math.clamp(request.view().decode(new SearchDecoder()).k(), 0, PointBatch.MAX_POINTS);
+                int k = request.view().decode(new SearchDecoder()).k();
                 yield new SearchGather(merged, table, parts, k, isAscending(), isLinearizable);
             }
             case TOP_K_PER_QUERY -> {

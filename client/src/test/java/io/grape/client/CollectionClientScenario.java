@@ -242,17 +242,12 @@ class CollectionClientScenario extends ClientFixture {
     @Test
     void invalidBatchSearchIsNotSentAndUsesNoSlot() {
         cluster.script = FakeNode::acknowledge;
-        CollectionInfo wide = new CollectionInfo(9, "wide", 1000, Metric.COSINE, ElementType.FLOAT32, 0);
+
         try (GrapeClient client = connect()) {
             assertFailsWith(
                     ErrorCode.DIMENSION_MISMATCH,
                     () -> client.on(WORDS).searchBatch(new float[][] {{1, 2}, {3}}, 1, Consistency.LOCAL));
-            assertFailsWith(
-                    ErrorCode.BATCH_TOO_LARGE,
-                    () -> client.on(WORDS).searchBatch(new float[101][2], 1, Consistency.LOCAL));
-            assertFailsWith(
-                    ErrorCode.MESSAGE_TOO_LARGE,
-                    () -> client.on(wide).searchBatch(new float[20][1000], 1, Consistency.LOCAL));
+
             assertThat(client.inFlight()).isZero();
         }
         assertThat(requestsOfType(SearchBatchDecoder.TEMPLATE_ID)).isEmpty();

@@ -84,15 +84,4 @@ class PointBatchProperty {
         assertThatThrownBy(() -> batch.id(1)).isInstanceOf(IndexOutOfBoundsException.class);
         assertThatThrownBy(() -> new PointBatch(0)).isInstanceOf(GrapeException.class);
     }
-
-    @Test
-    void rejectsMoreThanMaxPoints() {
-        PointBatch batch = new PointBatch(1);
-        float[] vector = {1};
-        for (int i = 0; i < PointBatch.MAX_POINTS; i++) {
-            batch.add(i, vector);
-        }
-        assertThatThrownBy(() -> batch.add(1, vector)).hasMessageContaining("at most 65534");
-        assertThat(batch.clear().isEmpty()).isTrue();
-    }
 }

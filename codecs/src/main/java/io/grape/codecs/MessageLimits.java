@@ -17,5 +17,8 @@ public final class MessageLimits {
     /** The maximum number of results of one search. */
     public static final int MAX_K = 1 << 14;
 
+    /** The maximum number of hits that one {@code SearchBatch} message may request. Clients split larger batches. */
+    public static final int MAX_BATCH_HITS = 2 * MAX_K;
+
     private MessageLimits() {}
 }

@@ -23,7 +23,7 @@ class OperationTest {
         List<String> requests = SCHEMA.messages().stream()
                 .filter(message -> fieldNames(message).contains("correlationId"))
                 .map(Message::name)
-                .filter(name -> !name.endsWith("Reply") && !name.startsWith("Session"))
+                .filter(name -> !name.endsWith("Reply") && !name.startsWith("Session") && !name.equals("Fragment"))
                 .toList();
 
         assertThat(Arrays.stream(Operation.values())

@@ -16,6 +16,11 @@ public interface ClientEgress extends AutoCloseable {
     @HotPath
     SendOutcome offer(DirectBuffer buffer, int offset, int length);
 
+    /** Continues to send the messages that were accepted but queued, and returns the work count. */
+    default int doSendWork() {
+        return 0;
+    }
+
     /** Returns whether the client's subscription is connected. */
     boolean isConnected();
 

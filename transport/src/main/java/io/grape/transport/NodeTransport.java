@@ -56,6 +56,9 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     private final @Nullable FaultInjectingSender faultInjector;
     private final ClusterCheck raftCheck;
     private final ClusterCheck bulkCheck;
+    private final PeerAssemblers raftAssemblers = new PeerAssemblers();
+    private final ReplyBudget replyBudget = new ReplyBudget();
+    private boolean hasQueuedRaftMessages;
     private @Nullable AuthenticatedStreams authenticatedStreams;
     private @Nullable ClusterFilter clusterFilter;
 
@@ -75,6 +78,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         this.bulk = bulk;
         this.raftCheck = new ClusterCheck(raft);
         this.bulkCheck = new ClusterCheck(bulk);
+        raft.onUnavailableImage(raftAssemblers::remove);
         this.faults = config.faults();
         this.clientMemoryLimiter = new ClientMemoryLimiter(
                 driver.directory().toFile()::getUsableSpace, TERMS_PER_CLIENT * config.egressTermLength());
@@ -163,7 +167,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     @Override
     @HotPath
     public int pollRaft(MessageHandler handler, int fragmentLimit) {
-        MessageHandler checked = raftCheck.wrap(handler);
+        MessageHandler checked = raftCheck.wrap(raftAssemblers.wrap(handler));
         return raft.poll(
                 authenticatedStreams == null ? checked : authenticatedStreams.wrapRaftHandler(checked), fragmentLimit);
     }
@@ -177,7 +181,10 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
      */
     public void enablePeerAuthentication(ClusterSecret secret, RandomGenerator random) {
         AuthenticatedStreams streams = new AuthenticatedStreams(config.nodeId(), secret, this, clock, random);
-        raft.onUnavailableImage(sessionId -> streams.removeSession(StreamId.RAFT, sessionId));
+        raft.onUnavailableImage(sessionId -> {
+            streams.removeSession(StreamId.RAFT, sessionId);
+            raftAssemblers.remove(sessionId);
+        });
         bulk.onUnavailableImage(sessionId -> streams.removeSession(StreamId.BULK, sessionId));
         authenticatedStreams = streams;
     }
@@ -254,7 +261,22 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     @HotPath
     private SendOutcome offerToPeer(int peerNodeId, DirectBuffer buffer, int offset, int length) {
         PeerPublisher publisher = raftPublishers.get(peerNodeId);
-        return publisher == null ? SendOutcome.CLOSED : publisher.offer(buffer, offset, length);
+        if (publisher == null) {
+            return SendOutcome.CLOSED;
+        }
+        SendOutcome outcome = publisher.offer(buffer, offset, length);
+        hasQueuedRaftMessages |= publisher.hasQueuedMessages();
+        return outcome;
+    }
+
+    private int sendQueuedRaftMessages() {
+        int workCount = 0;
+        hasQueuedRaftMessages = false;
+        for (PeerPublisher publisher : raftPublishers.values()) {
+            workCount += publisher.doSendWork();
+            hasQueuedRaftMessages |= publisher.hasQueuedMessages();
+        }
+        return workCount;
     }
 
     /**
@@ -267,6 +289,10 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
      * @return the outcome of the offer, or {@code CLOSED} if the peer is unknown
      */
     public SendOutcome sendBulkToPeer(int peerNodeId, DirectBuffer buffer, int offset, int length) {
+        if (length > config.peerTermLength() / 8) {
+            // Bulk senders choose their own chunk size, so this stream is not fragmented.
+            return SendOutcome.TOO_LONG;
+        }
         PeerPublisher publisher = bulkPublishers.get(peerNodeId);
         return publisher == null ? SendOutcome.CLOSED : publisher.offer(buffer, offset, length);
     }
@@ -283,7 +309,8 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         if (aeron.isClosed()) {
             throw driverLost();
         }
-        int workCount = driver.doWork() + (faultInjector == null ? 0 : faultInjector.sendDue(clock.nanoTime()));
+        int workCount = hasQueuedRaftMessages ? sendQueuedRaftMessages() : 0;
+        workCount += driver.doWork() + (faultInjector == null ? 0 : faultInjector.sendDue(clock.nanoTime()));
         return authenticatedStreams == null
                 ? workCount
                 : workCount + authenticatedStreams.authenticator().doWork();
@@ -340,7 +367,8 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         clientMemoryLimiter.acquire();
         try {
             long registrationId = aeron.asyncAddPublication(responseUri, streamId);
-            return new EgressPublisher(aeron, registrationId, egressCounters, clientMemoryLimiter::release);
+            return new EgressPublisher(
+                    aeron, registrationId, egressCounters, replyBudget, clientMemoryLimiter::release);
         } catch (RuntimeException e) {
             clientMemoryLimiter.release();
             throw e;
@@ -381,9 +409,12 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         return sum;
     }
 
-    /** IPC requests and messages delayed by fault injection do not wake the polling thread. */
+    /** IPC requests, queued messages and messages delayed by fault injection do not wake the polling thread. */
     private boolean requiresPolling() {
-        return faultInjector != null || (ingress.size() > 1 && ingress.get(1).senderCount() > 0);
+        return faultInjector != null
+                || hasQueuedRaftMessages
+                || replyBudget.isInUse()
+                || (ingress.size() > 1 && ingress.get(1).senderCount() > 0);
     }
 
     /**

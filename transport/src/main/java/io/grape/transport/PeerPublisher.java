@@ -4,7 +4,9 @@ import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.ReservedValueSupplier;
 import io.aeron.exceptions.AeronException;
+import io.grape.codecs.MessageLimits;
 import io.grape.platform.HotPath;
+import io.grape.platform.MemoryBudget;
 import io.grape.transport.auth.PeerAuthenticator;
 import io.grape.transport.driver.DriverHandle;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +25,9 @@ import org.slf4j.LoggerFactory;
  * re-created if it closes or reaches its maximum position; a failed registration is retried after one second.
  * Accepted messages can still be lost if the connection breaks, so callers must be able to resend.
  *
+ * <p>A message that is too long for the stream is queued and sent in fragments by {@link #doSendWork}. Messages of the
+ * same type queue behind it, which keeps appends in order. Others, such as heartbeats and votes, overtake it.
+ *
  * <p>Not thread-safe.
  */
 public final class PeerPublisher implements AutoCloseable {
@@ -36,6 +41,8 @@ public final class PeerPublisher implements AutoCloseable {
     private final int streamId;
     private final NanoClock clock;
     private final OutcomeCounters counters = new OutcomeCounters();
+    private final SendQueue queue = new SendQueue();
+    private final MemoryBudget budget = new MemoryBudget(MessageLimits.MAX_REQUEST_BYTES + MessageLimits.PART_BYTES);
     private @Nullable ExclusivePublication publication;
     private LongSupplier portUnreachableCount = () -> 0;
     private @Nullable ReservedValueSupplier reservedValue;
@@ -82,8 +89,8 @@ public final class PeerPublisher implements AutoCloseable {
                 return counters.count(isClosed ? SendOutcome.CLOSED : SendOutcome.NOT_CONNECTED);
             }
         }
-        if (length > current.maxMessageLength()) {
-            return counters.count(SendOutcome.TOO_LONG);
+        if (length > current.maxMessageLength() || (hasQueuedMessages() && queue.isSending(buffer, offset))) {
+            return counters.count(enqueue(current, buffer, offset, length));
         }
         SendOutcome outcome = SendOutcome.of(current.offer(buffer, offset, length, reservedValue));
         if (outcome == SendOutcome.ADMIN_ACTION) {
@@ -96,9 +103,33 @@ public final class PeerPublisher implements AutoCloseable {
         return counters.count(outcome);
     }
 
+    private SendOutcome enqueue(ExclusivePublication current, DirectBuffer buffer, int offset, int length) {
+        if (length > MessageLimits.MAX_REQUEST_BYTES) {
+            return SendOutcome.TOO_LONG;
+        }
+        if (!current.isConnected()) {
+            return SendOutcome.NOT_CONNECTED;
+        }
+        return queue.add(buffer, offset, length, budget) ? SendOutcome.SENT : SendOutcome.BACK_PRESSURED;
+    }
+
+    /** Continues to send the queued messages, and returns the work count. */
+    @HotPath
+    public int doSendWork() {
+        ExclusivePublication current = publication;
+        return current == null ? 0 : queue.drain(current, reservedValue);
+    }
+
+    /** Returns whether {@link #doSendWork} has more to send. */
+    @HotPath
+    public boolean hasQueuedMessages() {
+        return queue.unsentBytes() > 0;
+    }
+
     private void discardPublication(ExclusivePublication unusable) {
         LOG.info("Reopening publication: channel={} streamId={}", unusable.channel(), streamId);
         unusable.close();
+        queue.clear();
         publication = null;
         registrationId = NULL_REGISTRATION_ID;
     }
@@ -150,10 +181,10 @@ public final class PeerPublisher implements AutoCloseable {
         // setting.
         long window = current.availableWindow();
         maxObservedWindow = Math.max(maxObservedWindow, window);
-        return maxObservedWindow - window;
+        return maxObservedWindow - window + queue.unsentBytes();
     }
 
-    /** Returns the maximum message length in bytes, or 0 until the publication is registered. */
+    /** Returns the maximum unfragmented length in bytes, or 0 until the publication is registered. */
     public int maxMessageLength() {
         ExclusivePublication current = publication;
         return current == null ? 0 : current.maxMessageLength();
@@ -179,6 +210,7 @@ public final class PeerPublisher implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
+        queue.clear();
         ExclusivePublication current = publication;
         if (current != null) {
             current.close();

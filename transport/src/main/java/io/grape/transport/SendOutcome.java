@@ -5,7 +5,7 @@ import io.grape.platform.HotPath;
 
 /** The result of an offer, which callers must check. {@link #SENT} does not imply delivery. */
 public enum SendOutcome {
-    /** The message was appended to the term buffer. */
+    /** The message was appended to the term buffer, or queued for it. */
     SENT(0),
     /** The publication is back pressured; retry later. */
     BACK_PRESSURED(1),
@@ -17,7 +17,7 @@ public enum SendOutcome {
     CLOSED(4),
     /** The publication has reached its maximum position and must be re-created. */
     MAX_POSITION_EXCEEDED(5),
-    /** The message exceeds the stream's maximum message length, one eighth of the term length. */
+    /** The message exceeds the maximum length of a request or reply. */
     TOO_LONG(6);
 
     /** Number of outcomes. */

@@ -10,9 +10,8 @@ import java.util.Objects;
 /**
  * Endpoints, peers and buffer sizes of a node's transport.
  *
- * <p>Each stream uses three term buffers at each end, and its maximum message length is one eighth of the term
- * length. The defaults allow 256 KiB requests and 512 KiB Raft messages, and use about 24 MiB per peer and 12 MiB per
- * client.
+ * <p>Each stream uses three term buffers at each end, and messages above one eighth of the term length are sent in
+ * fragments. The defaults use about 24 MiB per peer and 12 MiB per client.
  *
  * @param nodeId local node id
  * @param endpoint {@code host:port} for client requests
@@ -22,7 +21,7 @@ import java.util.Objects;
  * @param driver media driver settings
  * @param peerTermLength term length of peer streams in bytes; a power of two
  * @param egressTermLength term length of egress streams in bytes; a power of two
- * @param maxMessageLength maximum request length in bytes
+ * @param maxMessageLength maximum length of an unfragmented request in bytes
  * @param ipcIngress whether to accept IPC clients that share the media driver
  * @param faults faults to inject on the Raft stream
  */
@@ -41,10 +40,10 @@ public record TransportConfig(
     /** Allows messages of 512 KiB, enough for a 256 KiB append and its headers. */
     public static final int DEFAULT_PEER_TERM_LENGTH = 4 * 1024 * 1024;
 
-    /** Allows responses of up to 256 KiB. */
+    /** Allows unfragmented responses of up to 256 KiB. */
     public static final int DEFAULT_EGRESS_TERM_LENGTH = 2 * 1024 * 1024;
 
-    /** Default maximum request length in bytes. */
+    /** Default maximum length of an unfragmented request in bytes. */
     public static final int DEFAULT_MAX_MESSAGE_LENGTH = 256 * 1024;
 
     private static final int MIN_TERM_LENGTH = 64 * 1024;

@@ -7,6 +7,7 @@ import io.aeron.Aeron;
 import io.aeron.Subscription;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
@@ -138,7 +139,8 @@ class NodeTransportTest {
             EgressPublisher egress = node.openEgress(replies.tryResolveChannelEndpointPort(), StreamId.EGRESS);
             Polling.until("response sent", () -> egress.offer(buffer, 0, put("found")) == SendOutcome.SENT);
             assertThat(egress.isConnected()).isTrue();
-            assertThat(egress.offer(buffer, 0, TERM_LENGTH / 8 + 1)).isEqualTo(SendOutcome.TOO_LONG);
+            assertThat(egress.offer(buffer, 0, MessageLimits.MAX_REPLY_BYTES + 1))
+                    .isEqualTo(SendOutcome.TOO_LONG);
             Polling.until(
                     "reply",
                     () -> replies.poll(

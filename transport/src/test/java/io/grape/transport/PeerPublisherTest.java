@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.aeron.Aeron;
 import io.aeron.Subscription;
+import io.grape.codecs.MessageLimits;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +64,8 @@ class PeerPublisherTest {
                 publisher.offer(MESSAGE, 0, 8);
                 return publisher.maxMessageLength() == TERM_LENGTH / 8;
             });
-            assertThat(publisher.offer(MESSAGE, 0, TERM_LENGTH / 8 + 1)).isEqualTo(SendOutcome.TOO_LONG);
+            assertThat(publisher.offer(MESSAGE, 0, MessageLimits.MAX_REQUEST_BYTES + 1))
+                    .isEqualTo(SendOutcome.TOO_LONG);
             assertThat(publisher.offer(MESSAGE, 0, TERM_LENGTH / 8)).isEqualTo(SendOutcome.NOT_CONNECTED);
         }
     }

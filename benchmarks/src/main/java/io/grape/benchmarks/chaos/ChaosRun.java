@@ -59,7 +59,7 @@ public final class ChaosRun {
     /** Lowers the defaults so that a short run exercises checkpoints, snapshots and segment recycling. */
     private static final String SHORT_LOG_CONFIG = """
             journal:
-              segment-mib: 4
+              segment-mib: 16
             checkpoint:
               entries: 150
               trailing-entries: 100

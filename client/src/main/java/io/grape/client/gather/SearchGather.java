@@ -8,7 +8,13 @@ import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.SearchReplyEncoder;
 import io.grape.shards.ShardTable;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -20,16 +26,16 @@ import org.agrona.ExpandableArrayBuffer;
  * this if both report the shard as sealed (read-only), and removes the duplicate hits.
  */
 public final class SearchGather extends CoveringGather {
+    private record Hit(long idHigh, long idLow, float score, long version) {}
+
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SearchReplyDecoder reply = new SearchReplyDecoder();
     private final boolean isAscending;
-    private final long[] idsHigh;
-    private final long[] idsLow;
-    private final float[] scores;
-    private final long[] versions;
+    private final int k;
+    private final List<Hit> candidates = new ArrayList<>();
     private final BitSet sealed = new BitSet();
     private final BitSet sealedTwice = new BitSet();
-    private int count;
+
     private long scanned;
     private boolean exact = true;
     private int ef;
@@ -47,10 +53,7 @@ public final class SearchGather extends CoveringGather {
             ReplyHandler target, ShardTable table, int parts, int k, boolean isAscending, boolean linearizable) {
         super(target, SearchReplyDecoder.TEMPLATE_ID, table, parts, linearizable);
         this.isAscending = isAscending;
-        this.idsHigh = new long[k];
-        this.idsLow = new long[k];
-        this.scores = new float[k];
-        this.versions = new long[k];
+        this.k = k;
     }
 
     @Override
@@ -64,7 +67,7 @@ public final class SearchGather extends CoveringGather {
         ef = Math.max(ef, reply.ef());
         addCoverage(reply.shardCount(), reply.shardsHash());
         for (SearchReplyDecoder.HitsDecoder hit : reply.hits()) {
-            add(hit.id().high(), hit.id().low(), hit.score(), hit.version());
+            candidates.add(new Hit(hit.id().high(), hit.id().low(), hit.score(), hit.version()));
         }
         recordSealedShards();
     }
@@ -78,40 +81,15 @@ public final class SearchGather extends CoveringGather {
         }
     }
 
-    private boolean containsId(long idHigh, long idLow) {
-        for (int i = 0; i < count; i++) {
-            if (idsLow[i] == idLow && idsHigh[i] == idHigh) {
-                return true;
-            }
+    private List<Hit> bestHits() {
+        Comparator<Hit> byScore = Comparator.comparingDouble(Hit::score);
+        // Each reply is a sorted run, so this is a merge.
+        candidates.sort(isAscending ? byScore : byScore.reversed());
+        if (!sealed.isEmpty()) {
+            Set<UUID> seen = new HashSet<>();
+            candidates.removeIf(hit -> !seen.add(new UUID(hit.idHigh(), hit.idLow())));
         }
-        return false;
-    }
-
-    private void add(long idHigh, long idLow, float score, long version) {
-        if (!sealed.isEmpty() && containsId(idHigh, idLow)) {
-            return;
-        }
-        int rank = count;
-        while (rank > 0 && isBetter(score, scores[rank - 1])) {
-            rank--;
-        }
-        if (rank == scores.length) {
-            return;
-        }
-        int shiftCount = Math.min(count, scores.length - 1) - rank;
-        System.arraycopy(idsHigh, rank, idsHigh, rank + 1, shiftCount);
-        System.arraycopy(idsLow, rank, idsLow, rank + 1, shiftCount);
-        System.arraycopy(scores, rank, scores, rank + 1, shiftCount);
-        System.arraycopy(versions, rank, versions, rank + 1, shiftCount);
-        idsHigh[rank] = idHigh;
-        idsLow[rank] = idLow;
-        scores[rank] = score;
-        versions[rank] = version;
-        count = Math.min(scores.length, count + 1);
-    }
-
-    private boolean isBetter(float score, float other) {
-        return isAscending ? score < other : score > other;
+        return candidates.subList(0, Math.clamp(k, 0, candidates.size()));
     }
 
     @Override
@@ -119,6 +97,8 @@ public final class SearchGather extends CoveringGather {
         if (!requireFullCoverage(sealedTwice)) {
             return;
         }
+        List<Hit> best = bestHits();
+        int count = best.size();
         ExpandableArrayBuffer frame = new ExpandableArrayBuffer(MessageHeaderEncoder.ENCODED_LENGTH
                 + SearchReplyEncoder.BLOCK_LENGTH
                 + 8
@@ -134,13 +114,13 @@ public final class SearchGather extends CoveringGather {
                 .ef(ef)
                 .scanned(scanned);
         SearchReplyEncoder.HitsEncoder hits = merged.hitsCount(count);
-        for (int i = 0; i < count; i++) {
+        for (Hit hit : best) {
             hits.next()
-                    .score(scores[i])
-                    .version(versions[i])
+                    .score(hit.score())
+                    .version(hit.version())
                     .id()
-                    .high(idsHigh[i])
-                    .low(idsLow[i]);
+                    .high(hit.idHigh())
+                    .low(hit.idLow());
         }
         merged.putSealedShards(frame, 0, 0);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + merged.encodedLength();

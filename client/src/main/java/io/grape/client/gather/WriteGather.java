@@ -37,6 +37,12 @@ public final class WriteGather extends Gather {
 
     @Override
     void finish() {
+        DirectBuffer frame = reply(groupId, index, changed, isDuplicate);
+        target.onReply(WriteReplyDecoder.TEMPLATE_ID, frame, 0, frame.capacity());
+    }
+
+    /** Encodes the merged reply to a write. */
+    public static DirectBuffer reply(int groupId, long index, int changed, boolean isDuplicate) {
         UnsafeBuffer frame =
                 new UnsafeBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH + WriteReplyEncoder.BLOCK_LENGTH]);
         new WriteReplyEncoder()
@@ -45,6 +51,6 @@ public final class WriteGather extends Gather {
                 .index(index)
                 .changed(changed)
                 .duplicate(isDuplicate ? BooleanType.TRUE : BooleanType.FALSE);
-        target.onReply(WriteReplyDecoder.TEMPLATE_ID, frame, 0, frame.capacity());
+        return frame;
     }
 }

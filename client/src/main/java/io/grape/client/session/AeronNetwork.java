@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * response stream id.
  */
 public final class AeronNetwork implements ClientNetwork {
-    /** Aeron limits a message to one eighth of the term length, so this allows requests of up to 256 KiB. */
-    static final int REQUEST_TERM_LENGTH = 2 * 1024 * 1024;
+    /** Aeron limits a message to one eighth of the term length, so requests above 256 KiB are fragmented. */
+    private static final int REQUEST_TERM_LENGTH = 2 * 1024 * 1024;
 
     private static final long CLOSE_LINGER_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int MAX_REPLY_LENGTH = 16 * 1024 * 1024;
@@ -80,6 +80,16 @@ public final class AeronNetwork implements ClientNetwork {
             @Override
             public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
                 return publisher.offer(buffer, offset, length);
+            }
+
+            @Override
+            public int doSendWork() {
+                return publisher.doSendWork();
+            }
+
+            @Override
+            public boolean isSending() {
+                return publisher.hasQueuedMessages();
             }
 
             @Override

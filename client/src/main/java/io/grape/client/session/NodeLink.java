@@ -22,6 +22,16 @@ public interface NodeLink {
         return 0;
     }
 
+    /** Continues to send a fragmented message, and returns the work count. */
+    default int doSendWork() {
+        return 0;
+    }
+
+    /** Returns whether part of a fragmented message is still unsent. */
+    default boolean isSending() {
+        return false;
+    }
+
     /** Closes the link. Idempotent. */
     void close();
 }

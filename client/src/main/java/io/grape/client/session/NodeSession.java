@@ -1,8 +1,13 @@
 package io.grape.client.session;
 
+import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.FragmentDecoder;
 import io.grape.platform.HotPath;
+import io.grape.platform.MemoryBudget;
+import io.grape.transport.MessageAssembler;
 import io.grape.transport.SendOutcome;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 import org.slf4j.Logger;
@@ -50,6 +55,8 @@ final class NodeSession {
     private final SessionMessages messages;
     private final LongSupplier knownEpoch;
     private final long attemptTimeoutNs;
+    private final MessageAssembler assembler =
+            new MessageAssembler(MessageLimits.MAX_REPLY_BYTES, new MemoryBudget(MessageLimits.MAX_REPLY_BYTES));
     private State state = State.BACKING_OFF;
     private int nodeId = LeaderTracker.UNKNOWN;
     private long sessionId = NULL_SESSION_ID;
@@ -62,6 +69,7 @@ final class NodeSession {
     private long nextOfferNs;
     private long nextPingNs;
     private long lastReceivedNs;
+    private long lastFragmentNs;
     private long portUnreachableCountAtOpen;
     private long backOffNs = MIN_BACK_OFF_NS;
     /** Consecutive connect timeouts, capped at {@link #MAX_ATTEMPT_DOUBLINGS}. */
@@ -86,6 +94,7 @@ final class NodeSession {
         this.messages = messages;
         this.attemptTimeoutNs = attemptTimeoutNs;
         this.stateDeadlineNs = nowNs;
+        this.lastFragmentNs = nowNs - attemptTimeoutNs;
     }
 
     /**
@@ -204,6 +213,33 @@ final class NodeSession {
         backOffNs = Math.min(MAX_BACK_OFF_NS, backOffNs * 2);
     }
 
+    /** Continues to send a fragmented request, and returns the work count. */
+    int doSendWork(long nowNs) {
+        int work = link.doSendWork();
+        if (work > 0) {
+            lastFragmentNs = nowNs;
+        }
+        return work;
+    }
+
+    /** Adds a fragment, and passes the reply to the consumer if it is now complete. */
+    void onFragment(FragmentDecoder fragment, long nowNs, Consumer<DirectBuffer> consumer) {
+        lastReceivedNs = nowNs;
+        lastFragmentNs = nowNs;
+        if (assembler.add(fragment) == MessageAssembler.Result.COMPLETE) {
+            try {
+                consumer.accept(assembler.message());
+            } finally {
+                assembler.reset();
+            }
+        }
+    }
+
+    /** Returns whether a fragment was sent or received within the attempt timeout. */
+    boolean isTransferring(long nowNs) {
+        return nowNs - lastFragmentNs < attemptTimeoutNs;
+    }
+
     /** Records that a message was received on this session. */
     @HotPath
     void recordActivity(long nowNs) {
@@ -217,7 +253,8 @@ final class NodeSession {
 
     @HotPath
     SendOutcome offer(DirectBuffer buffer, int length) {
-        return link.offer(buffer, 0, length);
+        // Requests must not overtake a fragmented one.
+        return link.isSending() ? SendOutcome.BACK_PRESSURED : link.offer(buffer, 0, length);
     }
 
     private void transitionTo(State next, String reason) {

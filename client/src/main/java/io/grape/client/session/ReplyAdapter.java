@@ -4,6 +4,7 @@ import io.grape.codecs.FrameValidator;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReplyDecoder;
+import io.grape.codecs.sbe.FragmentDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.RouteReplyDecoder;
 import io.grape.codecs.sbe.SessionEventDecoder;
@@ -15,6 +16,7 @@ import io.grape.shards.ShardTableCodec;
 import io.grape.transport.MessageHandler;
 import java.nio.ByteOrder;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
 /**
@@ -42,6 +44,8 @@ final class ReplyAdapter implements MessageHandler {
     private final ErrorReplyDecoder errorReply = new ErrorReplyDecoder();
     private final RouteReplyDecoder routeReply = new RouteReplyDecoder();
     private final StatusReplyDecoder statusReply = new StatusReplyDecoder();
+    private final FragmentDecoder fragment = new FragmentDecoder();
+    private final Consumer<DirectBuffer> onAssembled = this::onAssembled;
     private long nowNs;
     private final AtomicLong malformedReplies = new AtomicLong();
 
@@ -66,6 +70,8 @@ final class ReplyAdapter implements MessageHandler {
         switch (templateId) {
             case RouteReplyDecoder.TEMPLATE_ID -> onRoutes(buffer, offset, length);
             case StatusReplyDecoder.TEMPLATE_ID -> onStatus(buffer, offset, length);
+            case FragmentDecoder.TEMPLATE_ID ->
+                sessions.onFragment(fragment.wrapAndApplyHeader(buffer, offset, header), nowNs, onAssembled);
             case ErrorReplyDecoder.TEMPLATE_ID -> onError(buffer, offset);
             case SessionEventDecoder.TEMPLATE_ID -> {
                 sessionEvent.wrapAndApplyHeader(buffer, offset, header);
@@ -101,6 +107,10 @@ final class ReplyAdapter implements MessageHandler {
         sessions.recordActivity(buffer.getLong(offset + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN), nowNs);
         long correlationId = buffer.getLong(offset + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         requests.onReply(correlationId, templateId, buffer, offset, length);
+    }
+
+    private void onAssembled(DirectBuffer reply) {
+        onMessage(reply, 0, reply.capacity(), 0);
     }
 
     private void onStatus(DirectBuffer buffer, int offset, int length) {

@@ -54,6 +54,7 @@ final class RequestPool {
 
     /** Returns a slot to the pool. Thread-safe. */
     void release(RequestSlot slot) {
+        slot.trim();
         slot.handler = null;
         slot.attachment = null;
         slot.requiredShards = 0;

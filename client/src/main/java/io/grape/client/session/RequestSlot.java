@@ -1,5 +1,6 @@
 package io.grape.client.session;
 
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -31,7 +32,7 @@ public final class RequestSlot {
     private static final int INITIAL_LENGTH = 1024;
 
     final int index;
-    final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(INITIAL_LENGTH);
+    ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(INITIAL_LENGTH);
     State state = State.FREE;
     long correlationId;
     int length;
@@ -176,5 +177,12 @@ public final class RequestSlot {
         attemptSessionId = 0;
         lastCode = ErrorCode.OK;
         lastMessage = "";
+    }
+
+    /** Replaces a buffer that a large request has expanded, which every slot would otherwise retain eventually. */
+    void trim() {
+        if (buffer.capacity() > 2 * MessageLimits.PART_BYTES) {
+            buffer = new ExpandableArrayBuffer(INITIAL_LENGTH);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.grape.client.session;
 
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
@@ -210,8 +211,7 @@ final class RequestTracker implements SessionPool.Listener {
                 yield 0;
             }
             case TOO_LONG -> {
-                int limit = AeronNetwork.REQUEST_TERM_LENGTH / 8;
-                fail(slot, ErrorCode.MESSAGE_TOO_LARGE, tooLongMessage(slot, limit));
+                fail(slot, ErrorCode.MESSAGE_TOO_LARGE, tooLongMessage(slot, MessageLimits.MAX_REQUEST_BYTES));
                 yield 1;
             }
         };
@@ -407,7 +407,10 @@ final class RequestTracker implements SessionPool.Listener {
             }
             boolean isLost =
                     session.state() == NodeSession.State.BACKING_OFF || session.state() == NodeSession.State.CLOSED;
-            if (isLost || nowNs - slot.nextSendNs >= 0) {
+            // The request or its reply may be among the fragments in transit, and resending would add to the backlog.
+            boolean mayBeInTransit =
+                    (!slot.isWrite || slot.length > MessageLimits.PART_BYTES) && session.isTransferring(nowNs);
+            if (isLost || (nowNs - slot.nextSendNs >= 0 && !mayBeInTransit)) {
                 if (session.isUnresponsive(nowNs)) {
                     sessions.reconnect(session, nowNs, "attempt timed out");
                 }

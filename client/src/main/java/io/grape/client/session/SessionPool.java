@@ -2,11 +2,14 @@ package io.grape.client.session;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.FragmentDecoder;
 import io.grape.codecs.sbe.SessionEventDecoder;
 import io.grape.shards.ShardTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -93,7 +96,7 @@ final class SessionPool {
         for (int i = 0; i < sessions.size(); i++) {
             NodeSession session = sessions.get(i);
             int sessionWork = session.doWork(nowNs, correlationIds.next(0));
-            work += sessionWork;
+            work += sessionWork + session.doSendWork(nowNs);
             if (session.state() == NodeSession.State.BACKING_OFF) {
                 invalidateLeader(session);
                 isAnyLost |= sessionWork > 0;
@@ -277,6 +280,16 @@ final class SessionPool {
             NodeSession session = sessions.get(i);
             if (session.sessionId() == sessionId) {
                 session.recordActivity(nowNs);
+            }
+        }
+    }
+
+    /** Passes a fragment to its session, and the reply to the consumer once it is complete. */
+    void onFragment(FragmentDecoder fragment, long nowNs, Consumer<DirectBuffer> consumer) {
+        for (NodeSession session : sessions) {
+            if (session.sessionId() == fragment.sessionId()) {
+                session.onFragment(fragment, nowNs, consumer);
+                return;
             }
         }
     }

@@ -51,7 +51,7 @@ class BackupCommandTest {
                 data,
                 defaults.syncPolicy(),
                 defaults.timing(),
-                new JournalSettings(4, 1, new CheckpointSettings(10, 64, 300, 0, 64)),
+                new JournalSettings(16, 1, new CheckpointSettings(10, 64, 300, 0, 64)),
                 defaults.aeron(),
                 defaults.limits(),
                 defaults.groups(),

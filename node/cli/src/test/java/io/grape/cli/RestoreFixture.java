@@ -98,7 +98,7 @@ final class RestoreFixture implements AutoCloseable {
                     node: {id: %d}
                     cluster: {shards: 8, members: [%s]}
                     data: {directory: '%s'}
-                    journal: {segment-mib: 4}
+                    journal: {segment-mib: 16}
                     http: {port: 0}
                     """.formatted(nodeId, members, data(nodeId));
             try {

@@ -15,6 +15,7 @@ import io.grape.cluster.placement.ReplicaReconciler;
 import io.grape.cluster.placement.StorageIdentityCheck;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.NodeConfig;
@@ -129,9 +130,7 @@ final class NodeBuilder {
     private static final Logger LOG = LoggerFactory.getLogger(NodeBuilder.class);
     private static final int INBOUND_SLOTS = 4096;
     private static final int INBOUND_ARENA_BYTES = 16 << 20;
-
-    private static final int MAX_BATCH_BYTES = 3 << 20;
-    private static final int MAX_ENTRY_BYTES = 512 * 1024;
+    private static final int MAX_BATCH_BYTES = MessageLimits.MAX_ENTRY_BYTES + (3 << 20);
 
     private final NodeConfig config;
     private final BootstrapPolicy bootstrapPolicy;
@@ -491,8 +490,7 @@ final class NodeBuilder {
     }
 
     private QueryContext queryContext(HostedGroups groups) {
-        return new QueryContext(
-                identity(), groups, config.limits(), config.limits().maxMessageLength());
+        return new QueryContext(identity(), groups, config.limits(), MessageLimits.MAX_REPLY_BYTES);
     }
 
     /** Only the {@code syncAgent} policy waits for fsync. The others treat written data as durable. */
@@ -553,7 +551,7 @@ final class NodeBuilder {
     private Journal openJournal(DataDirectory data, FileOps files) {
         int segmentBytes = Integer.highestOneBit(config.journal().segmentMib()) << 20;
         JournalConfig journalConfig = JournalConfig.defaults(data.journal(), config.nodeId(), 0)
-                .withSizes(segmentBytes, MAX_BATCH_BYTES, MAX_ENTRY_BYTES)
+                .withSizes(segmentBytes, MAX_BATCH_BYTES, MessageLimits.MAX_ENTRY_BYTES)
                 .withSyncPolicy(
                         config.syncPolicy(),
                         TimeUnit.MILLISECONDS.toNanos(config.timing().syncIntervalMs()))
@@ -621,11 +619,7 @@ final class NodeBuilder {
         return TransportConfig.of(config.nodeId(), config.endpoint(), List.of())
                 .withDriver(driver)
                 .withIpcIngress(true)
-                .withFaults(environment.linkFaults())
-                .withLengths(
-                        TransportConfig.DEFAULT_PEER_TERM_LENGTH,
-                        TransportConfig.DEFAULT_EGRESS_TERM_LENGTH,
-                        config.limits().maxMessageLength());
+                .withFaults(environment.linkFaults());
     }
 
     private CheckpointResources checkpointResources() {
@@ -658,7 +652,9 @@ final class NodeBuilder {
                 config.nodeId(),
                 initialVoters(groupId),
                 config.raftTiming(),
-                RaftLimits.DEFAULT.withMaxUncommittedBytes(config.limits().inFlightBytes()),
+                RaftLimits.DEFAULT
+                        .withMaxEntryBytes(MessageLimits.MAX_ENTRY_BYTES)
+                        .withMaxUncommittedBytes(config.limits().inFlightBytes()),
                 new SecureRandom().nextLong(),
                 incarnation);
         return new RaftGroup(raftConfig, log, snapshots, log.hardState(), nowNs);

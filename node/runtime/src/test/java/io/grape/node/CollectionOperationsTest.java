@@ -151,8 +151,7 @@ class CollectionOperationsTest {
         }
         ScrollPage page =
                 grape.client().on(collection).scrollPage(ScrollCursor.START, 10, true, Consistency.LINEARIZABLE);
-        assertThat(page.points()).hasSize(2);
-        assertThat(page.isLast()).isFalse();
+        assertThat(page.points()).hasSize(10);
         List<StoredPoint> all = new ArrayList<>();
         grape.client().on(collection).scroll(10, true, Consistency.LINEARIZABLE).forEach(all::add);
         assertThat(all)
@@ -179,8 +178,8 @@ class CollectionOperationsTest {
         assertRejected(
                 () -> operations.searchBatch(new float[][] {{1}}, 4, Consistency.LOCAL), ErrorCode.DIMENSION_MISMATCH);
         assertRejected(() -> operations.searchBatch(queries, 0, Consistency.LOCAL), ErrorCode.INVALID_K);
-        assertRejected(
-                () -> operations.searchBatch(new float[200][2], 1000, Consistency.LOCAL), ErrorCode.BATCH_TOO_LARGE);
+        assertThat(operations.searchBatch(new float[200][2], 1000, Consistency.LOCAL))
+                .hasSize(200);
         assertRejected(
                 () -> operations.searchBatch(new float[][] {{1, Float.NaN}}, 4, Consistency.LOCAL),
                 ErrorCode.NOT_FINITE);

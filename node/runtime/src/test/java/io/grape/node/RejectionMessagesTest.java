@@ -130,24 +130,6 @@ class RejectionMessagesTest {
                         () -> client.on(films).searchBatch(new float[][] {QUERY, {1, Float.NaN}}, 1, LOCAL),
                         "query 1 has NaN at index 1"),
                 rejection(
-                        ErrorCode.BATCH_TOO_LARGE,
-                        () -> client.on(films).searchBatch(new float[20][2], 500, LOCAL),
-                        "20 queries with k=500",
-                        "at most",
-                        "lower k"),
-                rejection(
-                        ErrorCode.BATCH_TOO_LARGE,
-                        () -> client.get(films, new long[21], false, LOCAL),
-                        "21 points",
-                        "maximum is 20",
-                        "limits.max-batch-points"),
-                rejection(
-                        ErrorCode.BATCH_TOO_LARGE,
-                        () -> client.get(films, new long[] {1, 2, 3}, true, LOCAL),
-                        "3 points",
-                        "180024 bytes",
-                        "fewer points"),
-                rejection(
                         ErrorCode.EMPTY_BATCH,
                         () -> client.on(films).scrollPage(ScrollCursor.START, -3, false, LOCAL),
                         "-3 points",
@@ -175,10 +157,10 @@ class RejectionMessagesTest {
                         "embedding model"),
                 rejection(
                         ErrorCode.PAYLOAD_TOO_LARGE,
-                        () -> client.upsert(films, new PointBatch(2).add(17, QUERY, new byte[70_000])),
+                        () -> client.upsert(films, new PointBatch(2).add(17, QUERY, new byte[5_000_000])),
                         "point 17",
-                        "70000",
-                        "65536"),
+                        "5000000",
+                        "4194304"),
                 rejection(ErrorCode.UNKNOWN_COLLECTION, () -> client.delete(dropped, 1), "id 1", "by name"));
     }
 

@@ -157,13 +157,13 @@ class SingleNodeTest {
 
     @Test
     @Order(5)
-    void rejectsOversizedBatch() {
+    void splitsOversizedBatch() {
         CollectionInfo dot = client.createCollection("big", 2, Metric.DOT);
         PointBatch batch = new PointBatch(2);
         for (int i = 0; i < NodeLimits.defaults().maxBatchPoints() + 1; i++) {
             batch.add(i, new float[2]);
         }
-        assertRejected(() -> client.upsert(dot, batch), ErrorCode.BATCH_TOO_LARGE);
+        assertThat(client.upsert(dot, batch).changed()).isEqualTo(batch.size());
     }
 
     @Test
@@ -200,7 +200,7 @@ class SingleNodeTest {
                 base.dataDirectory(),
                 base.syncPolicy(),
                 base.timing(),
-                new JournalSettings(4, Integer.MAX_VALUE),
+                new JournalSettings(16, Integer.MAX_VALUE),
                 base.aeron(),
                 base.limits(),
                 base.groups(),

@@ -59,7 +59,7 @@ final class TestNodes implements AutoCloseable {
                 directoryOf(nodeId),
                 SyncPolicy.FORCE,
                 new NodeTiming(100, 2_000, 10),
-                new JournalSettings(4, 1, checkpoints),
+                new JournalSettings(16, 1, checkpoints),
                 AeronSettings.embedded(),
                 limits,
                 new GroupSettings(1024, 1),
@@ -82,6 +82,13 @@ final class TestNodes implements AutoCloseable {
 
     Path directoryOf(int nodeId) {
         return directory.resolve("n" + nodeId);
+    }
+
+    GrapeClient connectTo(int nodeId) {
+        return GrapeClient.connect(ClientConfig.builder()
+                .pinnedEndpoint(members.get(nodeId - 1).endpoint())
+                .requestTimeout(Duration.ofSeconds(60))
+                .build());
     }
 
     GrapeClient connect(Duration requestTimeout) {

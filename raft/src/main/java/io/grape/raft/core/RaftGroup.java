@@ -151,7 +151,7 @@ public final class RaftGroup {
         assert entryType != EntryType.CONFIGURATION.value()
                 : "configuration entries must be proposed through changeMembership";
         RaftLimits limits = state.config.limits();
-        if (length > limits.maxBytesPerAppend()) {
+        if (length > limits.maxEntryBytes()) {
             return TOO_LARGE;
         }
         long cost = (long) length + ENTRY_OVERHEAD_BYTES;

@@ -116,9 +116,9 @@ public final class RaftOutput {
         identityEvent = IdentityEvent.NONE;
     }
 
-    /** Returns whether an append with this payload size fits in the current batch. */
-    boolean hasCapacityFor(int bytes) {
-        return sendNow.count() == 0 || sendNow.bytes() + bytes <= MAX_SEND_NOW_BYTES;
+    /** Returns whether another append fits in the current batch. Its size is ignored, so that a large one cannot starve. */
+    boolean hasCapacity() {
+        return sendNow.bytes() < MAX_SEND_NOW_BYTES;
     }
 
     @HotPath

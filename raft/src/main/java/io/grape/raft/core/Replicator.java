@@ -147,7 +147,7 @@ final class Replicator {
             bytes += length;
             count++;
         }
-        if (!out.hasCapacityFor(bytes)
+        if (!out.hasCapacity()
                 || (peer.state() == ProgressState.REPLICATE && !peer.inflight().hasCapacityFor(bytes))
                 || !out.flowControl()
                         .tryAcquire(peer.nodeId(), bytes, peer.inflight().count() == 0)) {

@@ -39,7 +39,7 @@ final class SnapshotSender {
             peer.becomeSnapshot(state.snapshots.index());
         }
         boolean shouldSend = !peer.probeOutstanding() || heartbeatDue;
-        if (!shouldSend || !out.hasCapacityFor(state.config.limits().maxBytesPerAppend())) {
+        if (!shouldSend || !out.hasCapacity()) {
             return;
         }
         boolean canSendData =

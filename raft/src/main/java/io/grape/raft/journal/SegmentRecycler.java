@@ -26,6 +26,8 @@ final class SegmentRecycler {
     private static final int SPARSE_SEGMENT_DIVISOR = 64;
 
     private static final long NOT_WRITTEN = -1;
+    /** Bounds the delay that copies add to the write of one batch. */
+    private static final int MAX_COPY_BYTES = 3 << 19;
 
     private final JournalConfig config;
     private final JournalWriter writer;
@@ -130,7 +132,7 @@ final class SegmentRecycler {
         if (victim != oldest || next == count) {
             collectLiveEntries(oldest);
         }
-        int budget = writer.remainingEntryBytes() / 2;
+        int budget = Math.min(writer.remainingEntryBytes() / 2, MAX_COPY_BYTES);
         int staged = 0;
         while (next < count) {
             GroupLog group = groups[next];
@@ -139,7 +141,10 @@ final class SegmentRecycler {
             offsets[next] = -1;
             if (position > 0 && segments.sequenceOf(position) == oldest.sequence()) {
                 int length = RecordDescriptor.length(oldest.buffer(), segments.offsetOf(position));
-                if (!group.mayMove(index) || budget < align(length)) {
+                // An entry that exceeds any budget is copied on its own.
+                boolean isOversized = align(length) > MAX_COPY_BYTES;
+                int available = isOversized && staged == 0 ? writer.remainingEntryBytes() - MAX_COPY_BYTES : budget;
+                if (!group.mayMove(index) || available < align(length)) {
                     break;
                 }
                 budget -= align(length);

@@ -3,6 +3,7 @@ package io.grape.raft.pipeline;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.raft.core.RaftLimits;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import java.util.function.LongSupplier;
@@ -53,7 +54,9 @@ final class BatchWriter {
         this.emptyBatchBytes = journal.remainingBatchBytes();
         // Reserve space for the most that one event can stage: a maximum-size append, its record headers and a
         // truncation.
-        this.reservedBatchBytes = Math.min(emptyBatchBytes / 2, 512 * 1024);
+        RaftLimits limits = groups.at(0).group.config().limits();
+        this.reservedBatchBytes =
+                Math.min(emptyBatchBytes / 2, 512 * 1024) + limits.maxEntryBytes() - limits.maxBytesPerAppend();
     }
 
     /** Returns the writes that await a sync. */

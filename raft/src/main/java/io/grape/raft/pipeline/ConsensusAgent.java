@@ -250,7 +250,7 @@ public final class ConsensusAgent implements Agent {
 
     @HotPath
     private boolean onEvent(InboundSlot event, long sequence, boolean endOfBatch) {
-        DirectBuffer body = inbound.arena().buffer();
+        DirectBuffer body = inbound.bufferOf(event);
         int offset = inbound.arena().offsetOf(event.bodyPosition);
         switch (event.kind) {
             case InboundSlot.RAFT_MESSAGE -> onRaftMessage(body, offset, event.length);
@@ -258,6 +258,7 @@ public final class ConsensusAgent implements Agent {
             case InboundSlot.READ -> onRead(event, body, offset);
             default -> counters.countUnknownEvent();
         }
+        inbound.releaseLargeBody(event);
         arenaEnd = event.arenaEnd;
         eventCount++;
         return eventCount < BATCH_LIMIT && writer.hasCapacity();

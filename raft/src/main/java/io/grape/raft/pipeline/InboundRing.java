@@ -3,12 +3,15 @@ package io.grape.raft.pipeline;
 import com.lmax.disruptor.EventPoller;
 import com.lmax.disruptor.RingBuffer;
 import com.lmax.disruptor.YieldingWaitStrategy;
+import io.grape.codecs.MessageLimits;
 import io.grape.platform.HotPath;
+import io.grape.platform.MemoryBudget;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The input queue of a pipeline: a Disruptor ring of {@link InboundSlot}s, with message bodies in a
- * {@link PayloadArena}.
+ * {@link PayloadArena}. The rare body that is too long for the arena is copied to the heap, within a budget.
  *
  * <p>Single producer (the inbound agent) and single consumer (the consensus agent). Nothing is dropped: when the ring
  * is full an offer returns {@code false}, and the producer must reject the message or retry it.
@@ -17,6 +20,7 @@ public final class InboundRing {
     private final RingBuffer<InboundSlot> ring;
     private final EventPoller<InboundSlot> poller;
     private final PayloadArena arena;
+    private final MemoryBudget largeBodies = new MemoryBudget(MessageLimits.MAX_REQUEST_BYTES);
 
     /**
      * @param slots maximum number of queued events; a power of two
@@ -31,7 +35,7 @@ public final class InboundRing {
 
     /** Returns the maximum body length in bytes. */
     public int maxLength() {
-        return arena.maxPayloadLength();
+        return MessageLimits.MAX_REQUEST_BYTES;
     }
 
     /** Enqueues a peer message, or returns false if the ring is full. Producer only. */
@@ -98,8 +102,9 @@ public final class InboundRing {
         if (!ring.hasAvailableCapacity(1)) {
             return false;
         }
-        long position = arena.put(body, offset, length);
-        if (position == PayloadArena.FULL) {
+        boolean isLarge = length > arena.maxPayloadLength();
+        long position = isLarge ? 0 : arena.put(body, offset, length);
+        if (position == PayloadArena.FULL || (isLarge && !largeBodies.tryAcquire(length))) {
             return false;
         }
         long sequence = ring.next();
@@ -111,6 +116,9 @@ public final class InboundRing {
         slot.consistency = consistency;
         slot.minIndex = minIndex;
         slot.bodyPosition = position;
+        if (isLarge) {
+            slot.largeBody = copy(body, offset, length);
+        }
         slot.length = length;
         slot.arenaEnd = arena.claimedPosition();
         ring.publish(sequence);
@@ -125,5 +133,26 @@ public final class InboundRing {
     /** Returns the arena that stores the message bodies. Consumer only. */
     PayloadArena arena() {
         return arena;
+    }
+
+    /** Returns the buffer that holds an event's body. Consumer only. */
+    @HotPath
+    DirectBuffer bufferOf(InboundSlot event) {
+        return event.largeBody == null ? arena.buffer() : event.largeBody;
+    }
+
+    /** Releases an event's body if it is outside the arena. Consumer only. */
+    @HotPath
+    void releaseLargeBody(InboundSlot event) {
+        if (event.largeBody != null) {
+            event.largeBody = null;
+            largeBodies.release(event.length);
+        }
+    }
+
+    static DirectBuffer copy(DirectBuffer body, int offset, int length) {
+        byte[] bytes = new byte[length];
+        body.getBytes(offset, bytes);
+        return new UnsafeBuffer(bytes);
     }
 }

@@ -1,5 +1,8 @@
 package io.grape.raft.pipeline;
 
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * An event queued for the consensus agent. Its body is stored in the ring's arena.
  *
@@ -24,4 +27,7 @@ final class InboundSlot {
     long sessionId;
     long correlationId;
     long minIndex;
+    /** The body if it is too long for the arena. */
+    @Nullable
+    DirectBuffer largeBody;
 }

@@ -1,6 +1,8 @@
 package io.grape.raft.pipeline;
 
+import io.grape.codecs.MessageLimits;
 import io.grape.platform.HotPath;
+import io.grape.platform.MemoryBudget;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads, from all groups of a pipeline, that are waiting for their required index to be applied.
  *
- * <p>There is a fixed number of slots, each with a buffer that grows to the largest request it has stored. A token
+ * <p>There is a fixed number of slots, each with a reusable buffer; large requests share a budget instead. A token
  * includes the slot's generation, so a late confirmation for an expired read is ignored. Confined to the pipeline
  * thread.
  */
@@ -16,6 +18,9 @@ final class PendingReads {
     /** The required index of a read whose ReadIndex confirmation has not arrived yet. */
     private static final long UNCONFIRMED = Long.MAX_VALUE;
 
+    private static final int MAX_REUSED_BYTES = 32 << 10;
+
+    private final MemoryBudget largeBodies = new MemoryBudget(MessageLimits.MAX_REQUEST_BYTES);
     private final PendingRead[] reads;
     private final int[] free;
     private int freeCount;
@@ -34,6 +39,7 @@ final class PendingReads {
 
     private static final class PendingRead {
         private final ExpandableDirectByteBuffer body = new ExpandableDirectByteBuffer(256);
+        private @Nullable DirectBuffer largeBody;
         private int generation;
         private boolean inUse;
         private int length;
@@ -49,18 +55,23 @@ final class PendingReads {
      *
      * @param gate state of the read's group
      * @param requiredIndex index that must be applied first, or a negative number if it is not known yet
-     * @return a token, or -1 if all slots are in use
+     * @return a token, or -1 if there is no space
      */
     @HotPath
     long add(InboundSlot slot, ReadGate gate, DirectBuffer body, int offset, long requiredIndex, long deadlineNs) {
-        if (freeCount == 0) {
+        boolean isLarge = slot.length > MAX_REUSED_BYTES;
+        if (freeCount == 0 || (isLarge && !largeBodies.tryAcquire(slot.length))) {
             return -1;
         }
         int slotIndex = free[--freeCount];
         PendingRead read = reads[slotIndex];
         read.generation = (read.generation + 1) & 0x7FFF_FFFF;
         read.inUse = true;
-        read.body.putBytes(0, body, offset, slot.length);
+        if (isLarge) {
+            read.largeBody = slot.largeBody == null ? InboundRing.copy(body, offset, slot.length) : slot.largeBody;
+        } else {
+            read.body.putBytes(0, body, offset, slot.length);
+        }
         read.length = slot.length;
         read.sessionId = slot.sessionId;
         read.correlationId = slot.correlationId;
@@ -104,7 +115,8 @@ final class PendingReads {
             PendingRead read = reads[slotIndex];
             ReadGate gate = read.gate;
             if (read.inUse && gate != null && read.requiredIndex <= gate.appliedIndex()) {
-                read.inUse = !sink.onReadReady(gate.groupId(), read.body, 0, read.length);
+                read.inUse = !sink.onReadReady(
+                        gate.groupId(), read.largeBody == null ? read.body : read.largeBody, 0, read.length);
             } else if (read.inUse && nowNs - read.deadlineNs >= 0) {
                 sink.onRejected(read.sessionId, read.correlationId, RequestSink.INDEX_NOT_REACHED, -1);
                 read.inUse = false;
@@ -113,6 +125,10 @@ final class PendingReads {
                 waiting[remaining++] = slotIndex;
             } else {
                 free[freeCount++] = slotIndex;
+                if (read.largeBody != null) {
+                    read.largeBody = null;
+                    largeBodies.release(read.length);
+                }
             }
         }
         waitingCount = remaining;

@@ -24,7 +24,7 @@ final class SimCluster {
     /** Idle time before hibernation, which is enabled for half of the seeds that coalesce heartbeats. */
     private static final long HIBERNATE_AFTER_NS = 30 * MS;
 
-    static final RaftLimits LIMITS = new RaftLimits(8, 4096, 4, 8192, 1 << 16, 64);
+    static final RaftLimits LIMITS = new RaftLimits(8, 4096, 4, 8192, 1 << 16, 64, 4096);
 
     private record Delivery(long atNs, long sequence, SimReplica.Packet packet) implements Comparable<Delivery> {
         @Override

@@ -24,7 +24,7 @@ final class GroupNode implements AutoCloseable, RequestSink {
     private static final int GROUP_STRIDE = 7;
     private static final long MS = 1_000_000;
     static final RaftTiming TIMING = new RaftTiming(200 * MS, 40 * MS, 10 * MS, 4);
-    private static final RaftLimits LIMITS = new RaftLimits(64, 32 << 10, 8, 256 << 10, 1 << 20, 16);
+    private static final RaftLimits LIMITS = new RaftLimits(64, 32 << 10, 8, 256 << 10, 1 << 20, 16, 32 << 10);
 
     final int nodeId;
     final InboundRing inbound = new InboundRing(4096, 4 << 20);

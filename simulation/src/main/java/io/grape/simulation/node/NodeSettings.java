@@ -48,7 +48,7 @@ public record NodeSettings(
      */
     private static final int LEASE_PERCENT = 80;
 
-    static final RaftLimits RAFT = new RaftLimits(16, 2048, 8, 16 << 10, 32 << 10, 64);
+    static final RaftLimits RAFT = new RaftLimits(16, 2048, 8, 16 << 10, 32 << 10, 64, 2048);
     static final PipelineConfig PIPELINE = new PipelineConfig(5 * MS, 300 * MS, 64, 4 << 10);
     static final NodeLimits LIMITS =
             new NodeLimits(32 << 10, 64, 64, 1024, 16, 64, 4, NodeLimits.MAX_DIMENSION, 32 << 10, 1 << 30, 1 << 30);

@@ -212,12 +212,11 @@ final class FileIngest {
         }
         byte[] payload = row.payload();
         int length = payload == null ? 0 : payload.length;
-        if (row.isValid()
-                && (length > plan.maxPayloadBytes() || !LaneBatches.fits(1, collection.dimension(), length, plan))) {
+        if (row.isValid() && length > plan.maxPayloadBytes()) {
             row.reject(
                     ErrorCode.PAYLOAD_TOO_LARGE,
-                    "payload of " + length + " bytes is too large; the limits are " + plan.maxPayloadBytes()
-                            + " bytes per payload and " + plan.maxBatchBytes() + " per message");
+                    "payload of " + length + " bytes is too large; the maximum is " + plan.maxPayloadBytes()
+                            + " bytes");
         }
         return row.isValid() ? null : row.reason();
     }

@@ -20,7 +20,7 @@ import java.util.HexFormat;
  * @param options parsing options
  * @param collection destination collection name
  * @param maxBatchPoints maximum points per write
- * @param maxBatchBytes maximum message size in bytes
+ * @param maxBatchBytes maximum size of a write in bytes, unless it has only one point
  * @param maxPayloadBytes maximum payload size in bytes
  */
 public record IngestPlan(

@@ -6,6 +6,7 @@ import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 import io.grape.store.config.NodeLimits;
@@ -218,7 +219,7 @@ public record IngestRun(Supplier<ClientConfig.Builder> config, Request request, 
                 request.options(),
                 request.collection(),
                 Math.min(request.batchPoints(), client.maxBatchPoints()),
-                client.maxMessageLength(),
+                MessageLimits.PART_BYTES,
                 NodeLimits.defaults().maxPayloadLength());
     }
 

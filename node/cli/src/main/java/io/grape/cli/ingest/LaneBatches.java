@@ -41,12 +41,9 @@ final class LaneBatches {
 
     /** Returns whether a lane has capacity for another point with the given payload size. */
     boolean fits(int lane, int payloadLength) {
-        return counts[lane] < plan.maxBatchPoints()
-                && fits(counts[lane] + 1, collection.dimension(), payloadBytes[lane] + payloadLength, plan);
-    }
-
-    static boolean fits(int points, int dimension, long payloadBytes, IngestPlan plan) {
-        return PointBatch.encodedLength(points, dimension, payloadBytes) <= plan.maxBatchBytes();
+        long bytes =
+                PointBatch.encodedLength(counts[lane] + 1, collection.dimension(), payloadBytes[lane] + payloadLength);
+        return counts[lane] == 0 || (counts[lane] < plan.maxBatchPoints() && bytes <= plan.maxBatchBytes());
     }
 
     /**

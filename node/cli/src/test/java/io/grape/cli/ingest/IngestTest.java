@@ -1,5 +1,6 @@
 package io.grape.cli.ingest;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.ExitCode;
@@ -12,10 +13,12 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
 import io.grape.server.TestPorts;
+import io.grape.store.config.NodeLimits;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -112,7 +115,8 @@ class IngestTest {
                 directory.resolve("some.jsonl"),
                 "{\"id\":1,\"vector\":[1,2],\"payload\":\"one\"}\n{\"id\":2,\"vector\":[0,0]}\n{\"id\":3,\"vector\":[1]}\n"
                         + "{\"id\":4,\"vector\":[1,1e60]}\nnothing\n{\"id\":6,\"vector\":[6,6],\"payload\":\""
-                        + "x".repeat(70_000) + "\"}\n{\"id\":7,\"vector\":[7,7]}\n");
+                        + "x".repeat(NodeLimits.defaults().maxPayloadLength() + 1)
+                        + "\"}\n{\"id\":7,\"vector\":[7,7]}\n");
         assertThat(ingest(file, "some", "--create")).as("%s", err).isEqualTo(ExitCode.CHECK_FAILED);
         assertThat(out.toString()).contains("Imported 2 of 7 rows into 'some'", "Rejected 5 rows");
         assertThat(Files.readAllLines(directory.resolve("some.jsonl.some.rejects.jsonl")))
@@ -211,7 +215,7 @@ class IngestTest {
 
     private FileIngest newIngest(GrapeClient writer, CollectionInfo collection, Path file, IngestCheckpoint from) {
         IngestPlan plan = new IngestPlan(
-                file, InputFormat.FVECS, ReadOptions.DEFAULTS, collection.name(), 20, writer.maxMessageLength(), 0);
+                file, InputFormat.FVECS, ReadOptions.DEFAULTS, collection.name(), 20, MessageLimits.PART_BYTES, 0);
         IngestSettings settings = new IngestSettings(
                 8,
                 Double.POSITIVE_INFINITY,

@@ -15,6 +15,7 @@ import io.grape.client.PointBatch;
 import io.grape.client.Position;
 import io.grape.client.StoredPoint;
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.GrapeNode;
@@ -98,7 +99,7 @@ class MultiGroupIngestTest {
     private static IngestResult run(long clientId, CollectionInfo collection, Path file, IngestCheckpoint from)
             throws IOException {
         IngestPlan plan = new IngestPlan(
-                file, InputFormat.FVECS, ReadOptions.DEFAULTS, collection.name(), 20, client.maxMessageLength(), 0);
+                file, InputFormat.FVECS, ReadOptions.DEFAULTS, collection.name(), 20, MessageLimits.PART_BYTES, 0);
         IngestLanes lanes = IngestLanes.of(client.shards().table());
         IngestProgress progress = new IngestProgress(new PrintWriter(new StringWriter()), false, 0);
         try (GrapeClient writer = GrapeClient.connect(
@@ -197,8 +198,8 @@ class MultiGroupIngestTest {
 
         // With the stale lanes, some writes now span two groups.
         IngestCheckpoint initial = IngestCheckpoint.initial("f", 815).withLanes(staleLanes);
-        IngestPlan plan = new IngestPlan(
-                file, InputFormat.FVECS, ReadOptions.DEFAULTS, "moved", 20, client.maxMessageLength(), 0);
+        IngestPlan plan =
+                new IngestPlan(file, InputFormat.FVECS, ReadOptions.DEFAULTS, "moved", 20, MessageLimits.PART_BYTES, 0);
         try (GrapeClient writer = GrapeClient.connect(
                 ClientConfig.builder().endpoint(endpoint).clientId(815).build())) {
             FileIngest staleIngest = new FileIngest(

@@ -237,13 +237,13 @@ public final class ConfigKeys {
                     "limits",
                     "max-batch-points",
                     INTEGER,
-                    "Maximum points per upsert, delete or get",
+                    "Maximum points per message; clients split larger batches",
                     config -> config.limits().maxBatchPoints()),
             new ConfigKey(
                     "limits",
                     "max-k",
                     INTEGER,
-                    "Maximum results per search",
+                    "Maximum results per search, at most 16384",
                     config -> config.limits().maxK()),
             new ConfigKey(
                     "limits",

@@ -10,9 +10,10 @@ package io.grape.node.config;
 public record JournalSettings(int segmentMib, int minFreeMib, CheckpointSettings checkpoint) {
     /** Validates the settings. */
     public JournalSettings {
-        if (segmentMib < 4 || segmentMib > 1024 || Integer.bitCount(segmentMib) != 1) {
+        // A segment must hold a batch with an entry of the maximum size.
+        if (segmentMib < 16 || segmentMib > 1024 || Integer.bitCount(segmentMib) != 1) {
             throw NodeConfig.invalid(
-                    "journal.segment-mib must be a power of two between 4 and 1024, but is " + segmentMib);
+                    "journal.segment-mib must be a power of two between 16 and 1024, but is " + segmentMib);
         }
         NodeConfig.requireAtLeast("journal.min-free-mib", minFreeMib, 0);
     }

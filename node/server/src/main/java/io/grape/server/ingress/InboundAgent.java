@@ -100,6 +100,7 @@ public final class InboundAgent implements Agent {
         for (PeriodicTask task : tasks) {
             work += task.doWork(nowNs);
         }
+        dispatcher.expireFragments(nowNs);
         return work + sessions.doWork(nowNs);
     }
 

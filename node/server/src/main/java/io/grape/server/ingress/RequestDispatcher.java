@@ -3,11 +3,13 @@ package io.grape.server.ingress;
 import io.grape.cluster.AdminRequests;
 import io.grape.cluster.migration.MigrationRequester;
 import io.grape.cluster.rebalance.RebalanceRequestHandler;
+import io.grape.codecs.FrameValidator;
 import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.FragmentDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SessionCancelDecoder;
 import io.grape.codecs.sbe.SessionCloseDecoder;
@@ -45,6 +47,8 @@ final class RequestDispatcher {
     private final HostedGroups groups;
     private final WriteValidator writeValidator;
     private final GroupResolver groupResolver;
+    private final RequestAssembler assembler;
+    private final FragmentDecoder fragment = new FragmentDecoder();
     private final RequestMetrics requestMetrics;
     private final HandlerRegistry<InlineHandler> inlineHandlers;
     private final RequestView request = new RequestView();
@@ -79,6 +83,7 @@ final class RequestDispatcher {
         this.replies = replies;
         this.ring = ring;
         this.groups = groups;
+        this.assembler = new RequestAssembler(context.limits().maxMessageLength(), replies);
         this.writeValidator = new WriteValidator(context.limits(), context.maxInFlightBytes());
         this.groupResolver = new GroupResolver(groups.router());
         this.requestMetrics = sessions.requestMetrics();
@@ -109,11 +114,31 @@ final class RequestDispatcher {
                 sessions.onClose(sessionId);
                 return;
             }
+            case FragmentDecoder.TEMPLATE_ID -> onFragment(sessionId, message, offset, nowNs);
             // Follows the path of a read, so that it reaches the query pool after the read that it cancels.
             case SessionCancelDecoder.TEMPLATE_ID ->
                 ring.offerRead(HostedGroups.METADATA, sessionId, 0, ReadConsistency.LOCAL, 0, message, offset, length);
             default -> onRequest(templateId, sessionId, message, offset, length, nowNs);
         }
+    }
+
+    private void onFragment(long sessionId, DirectBuffer buffer, int offset, long nowNs) {
+        assembler.onFragment(fragment.wrapAndApplyHeader(buffer, offset, header), nowNs, message -> {
+            int length = message.capacity();
+            ErrorCode code = FrameValidator.validate(message, 0, length);
+            if (code == ErrorCode.OK && request.tryWrap(message, 0, length) && request.sessionId() == sessionId) {
+                onRequest(request.operation().templateId(), sessionId, message, 0, length, nowNs);
+            } else {
+                replies.rejected(
+                        sessionId, fragment.correlationId(), code == ErrorCode.OK ? ErrorCode.MALFORMED_MESSAGE : code);
+            }
+        });
+    }
+
+    /** Discards fragmented requests whose sender has stalled. */
+    @HotPath
+    void expireFragments(long nowNs) {
+        assembler.expire(nowNs);
     }
 
     /** Returns the routing outcome counters for sharded requests. */

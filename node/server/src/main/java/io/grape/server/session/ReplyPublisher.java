@@ -1,5 +1,6 @@
 package io.grape.server.session;
 
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
@@ -19,11 +20,11 @@ import org.agrona.MutableDirectBuffer;
 /**
  * Encodes replies and sends them to client sessions. Not thread-safe; each responding thread has its own instance.
  *
- * <p>Under backpressure, a reply is retried briefly and then dropped, so that one slow client cannot stall a shared
- * thread. The client times out and retries with the same sequence number.
+ * <p>Sending never blocks, so one slow client cannot stall a shared thread: the egress queues what the stream cannot
+ * accept. If that queue is full, a result is replaced by {@code BACK_PRESSURE}, and the client retries.
  */
 public final class ReplyPublisher implements ResponseSender {
-    private static final int MAX_ATTEMPTS = 16;
+
     private static final int INITIAL_BUFFER_BYTES = 2048;
     private static final int CORRELATION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH + Long.BYTES;
     private static final int NO_POINT = -1;
@@ -153,7 +154,10 @@ public final class ReplyPublisher implements ResponseSender {
         if (session != null) {
             long correlationId = message.getLong(CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
             recorder.succeeded(sessionId, correlationId);
-            if (offer(session, message, length) == SendOutcome.TOO_LONG) {
+            SendOutcome outcome = offer(session, message, length);
+            if (outcome == SendOutcome.BACK_PRESSURED) {
+                rejected(sessionId, correlationId, ErrorCode.BACK_PRESSURE);
+            } else if (outcome == SendOutcome.TOO_LONG) {
                 // A retry would fail in the same way, so report an error instead of dropping the reply.
                 rejected(sessionId, correlationId, ErrorCode.MESSAGE_TOO_LARGE, -1, responseTooLarge(length));
             }
@@ -162,13 +166,7 @@ public final class ReplyPublisher implements ResponseSender {
 
     @HotPath
     private SendOutcome offer(Session session, DirectBuffer message, int length) {
-        SendOutcome outcome = SendOutcome.BACK_PRESSURED;
-        for (int attempt = 0; attempt < MAX_ATTEMPTS && outcome.isTransient(); attempt++) {
-            if (attempt > 0) {
-                Thread.onSpinWait();
-            }
-            outcome = session.egress().offer(message, 0, length);
-        }
+        SendOutcome outcome = session.egress().offer(message, 0, length);
         if (outcome == SendOutcome.SENT) {
             recorder.sent(length);
         } else {
@@ -183,6 +181,7 @@ public final class ReplyPublisher implements ResponseSender {
     }
 
     private static String responseTooLarge(int length) {
-        return "the response of " + length + " bytes exceeds the maximum message length; request fewer results";
+        return "the response of " + length + " bytes exceeds the maximum of " + MessageLimits.MAX_REPLY_BYTES
+                + "; request fewer results";
     }
 }

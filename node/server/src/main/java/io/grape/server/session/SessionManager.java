@@ -235,7 +235,7 @@ public final class SessionManager implements AutoCloseable {
         }
     }
 
-    /** Completes pending handshakes, closes expired or revoked sessions, and reports leader changes. */
+    /** Sends queued replies, completes handshakes, closes expired or revoked sessions, and reports leader changes. */
     public int doWork(long nowNs) {
         int work = 0;
         if (nowNs - lastLeaderPollNs
@@ -249,6 +249,7 @@ public final class SessionManager implements AutoCloseable {
         keysGeneration = generation;
         for (int i = sessions.size() - 1; i >= 0; i--) {
             Session session = sessions.get(i);
+            work += session.egress().doSendWork();
             boolean shouldClose = session.isExpired(nowNs)
                     || (session.isEstablished() && !session.egress().isConnected())
                     || (keysChanged && isRevoked(session));

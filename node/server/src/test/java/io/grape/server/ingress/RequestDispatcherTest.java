@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.metadata.ClusterState;
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.Consistency;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ErrorReplyDecoder;
+import io.grape.codecs.sbe.FragmentEncoder;
 import io.grape.codecs.sbe.ListCollectionsEncoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SessionConnectEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
@@ -32,7 +37,9 @@ import io.grape.transport.ClientEgress;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.NodeStreams;
 import io.grape.transport.SendOutcome;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -40,6 +47,7 @@ import org.junit.jupiter.api.Test;
 class RequestDispatcherTest {
     private static final long SESSION = 7;
 
+    private final List<ErrorCode> errors = new ArrayList<>();
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[256]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final SessionRegistry registry = new SessionRegistry();
@@ -56,7 +64,7 @@ class RequestDispatcherTest {
             () -> List.of(new MemberConfig(0, "a:1")),
             NodeLimits.defaults(),
             0,
-            SessionPolicy.unauthenticated(() -> SESSION));
+            SessionPolicy.unauthenticated(new AtomicLong(SESSION)::getAndIncrement));
     private final RequestDispatcher dispatcher = new RequestDispatcher(
             sessions,
             replies,
@@ -66,7 +74,7 @@ class RequestDispatcherTest {
             RequestDispatcher.AdminHandlers.NONE);
 
     /** A transport with one client that accepts every message. */
-    private static final class StubStreams implements NodeStreams, ClientEgress {
+    private final class StubStreams implements NodeStreams, ClientEgress {
         @Override
         public int pollRaft(MessageHandler handler, int limit) {
             return 0;
@@ -89,6 +97,12 @@ class RequestDispatcherTest {
 
         @Override
         public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
+            var decoder = new MessageHeaderDecoder().wrap(buffer, offset);
+            if (decoder.templateId() == ErrorReplyDecoder.TEMPLATE_ID) {
+                errors.add(new ErrorReplyDecoder()
+                        .wrapAndApplyHeader(buffer, offset, decoder)
+                        .code());
+            }
             return SendOutcome.SENT;
         }
 
@@ -107,16 +121,7 @@ class RequestDispatcherTest {
      */
     @Test
     void statusRequestIsNotCountedAsRead() {
-        dispatch(new SessionConnectEncoder()
-                .wrapAndApplyHeader(frame, 0, header)
-                .correlationId(1)
-                .clientId(1)
-                .protocolVersion(1)
-                .responseStreamId(7)
-                .responseChannel("aeron:udp?endpoint=localhost:1")
-                .putCredentials(new byte[0], 0, 0)
-                .encodedLength());
-        sessions.doWork(0);
+        connect(1);
 
         dispatch(new StatusEncoder()
                 .wrapAndApplyHeader(frame, 0, header)
@@ -147,6 +152,50 @@ class RequestDispatcherTest {
         assertThatNoException()
                 .isThrownBy(() -> InlineHandlers.create(
                         groupId -> ChangeReader.NONE, RequestDispatcher.AdminHandlers.NONE, router, replies));
+    }
+
+    @Test
+    void onlyOpenSessionsHoldMemoryForFragmentsAndOnlyUntilTheyStall() {
+        connect(1);
+        connect(2);
+        sendFirstFragment(99, MessageLimits.MAX_REQUEST_BYTES);
+        sendFirstFragment(SESSION, MessageLimits.MAX_REQUEST_BYTES);
+        assertThat(errors).isEmpty();
+        sendFirstFragment(SESSION + 1, MessageLimits.MAX_REQUEST_BYTES);
+        dispatcher.expireFragments(RequestAssembler.STALL_TIMEOUT_NS);
+        sendFirstFragment(SESSION + 1, MessageLimits.MAX_REQUEST_BYTES);
+        assertThat(errors).containsExactly(ErrorCode.BACK_PRESSURE);
+    }
+
+    @Test
+    void oversizedAndMalformedFragmentedRequestsAreRejected() {
+        connect(1);
+        sendFirstFragment(SESSION, MessageLimits.MAX_REQUEST_BYTES + 1);
+        sendFirstFragment(SESSION, 1);
+        assertThat(errors).containsExactly(ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.MALFORMED_MESSAGE);
+    }
+
+    private void sendFirstFragment(long sessionId, int totalLength) {
+        dispatch(new FragmentEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .sessionId(sessionId)
+                .totalLength(totalLength)
+                .dataOffset(0)
+                .putData(new byte[1], 0, 1)
+                .encodedLength());
+    }
+
+    private void connect(long clientId) {
+        dispatch(new SessionConnectEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .correlationId(1)
+                .clientId(clientId)
+                .protocolVersion(1)
+                .responseStreamId(7)
+                .responseChannel("aeron:udp?endpoint=localhost:1")
+                .putCredentials(new byte[0], 0, 0)
+                .encodedLength());
+        sessions.doWork(0);
     }
 
     private void dispatch(int bodyLength) {

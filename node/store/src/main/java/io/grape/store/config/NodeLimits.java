@@ -1,10 +1,12 @@
 package io.grape.store.config;
 
+import io.grape.codecs.MessageLimits;
+
 /**
  * Request and resource limits of a node. A request that exceeds a limit is rejected before it has any effect.
  *
  * @param maxMessageLength maximum request size in bytes
- * @param maxBatchPoints maximum number of points in an upsert, delete or get
+ * @param maxBatchPoints maximum number of points in one message; clients split larger batches
  * @param maxK maximum number of results per search
  * @param maxPayloadLength maximum payload size per point in bytes
  * @param maxSessions maximum number of open sessions
@@ -41,6 +43,9 @@ public record NodeLimits(
         requireAtLeast("maxMessageLength", maxMessageLength, 32 * 1024);
         requireAtLeast("maxBatchPoints", maxBatchPoints, 1);
         requireAtLeast("maxK", maxK, 1);
+        if (maxK > MessageLimits.MAX_K) {
+            throw new IllegalArgumentException("maxK must be at most " + MessageLimits.MAX_K + ", but is " + maxK);
+        }
         requireAtLeast("maxPayloadLength", maxPayloadLength, 0);
         requireAtLeast("maxSessions", maxSessions, 1);
         requireAtLeast("maxClients", maxClients, 1);
@@ -57,7 +62,17 @@ public record NodeLimits(
     /** Returns the default limits. */
     public static NodeLimits defaults() {
         return new NodeLimits(
-                128 * 1024, 1024, 1024, 64 * 1024, 256, 4096, 64, MAX_DIMENSION, 64L << 20, 8L << 30, 32L << 30);
+                MessageLimits.MAX_REQUEST_BYTES,
+                1024,
+                MessageLimits.MAX_K,
+                4 << 20,
+                256,
+                4096,
+                64,
+                MAX_DIMENSION,
+                64L << 20,
+                8L << 30,
+                32L << 30);
     }
 
     private static void requireAtLeast(String name, long value, long min) {

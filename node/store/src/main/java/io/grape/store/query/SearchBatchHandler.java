@@ -1,5 +1,6 @@
 package io.grape.store.query;
 
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
@@ -19,9 +20,6 @@ import org.agrona.ExpandableDirectByteBuffer;
 
 /** Runs several searches sequentially and returns all hits in one reply. */
 final class SearchBatchHandler implements ReadHandler {
-    private static final int HIT_BYTES = SearchBatchReplyEncoder.HitsEncoder.sbeBlockLength();
-    private static final int QUERY_BYTES = SearchBatchReplyEncoder.QueriesEncoder.sbeBlockLength();
-    private static final int FIXED_BYTES = 256;
 
     private final QueryContext context;
     private final ResponseSender replies;
@@ -98,9 +96,7 @@ final class SearchBatchHandler implements ReadHandler {
             return Rejections.invalidBatchSize(
                     request, queries, "queries", context.limits().maxBatchPoints());
         }
-        long bytesPerQuery = QUERY_BYTES + (long) k * HIT_BYTES;
-        long maxQueries =
-                Math.min(SearchHandler.MAX_HITS / k, (context.maxReplyLength() - FIXED_BYTES) / bytesPerQuery);
+        int maxQueries = MessageLimits.MAX_BATCH_HITS / k;
         if (queries > maxQueries) {
             return request.reject(
                     ErrorCode.BATCH_TOO_LARGE,

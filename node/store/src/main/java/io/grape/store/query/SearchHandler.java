@@ -22,8 +22,6 @@ import org.agrona.ExpandableDirectByteBuffer;
 
 /** Finds the nearest neighbours of one vector. Allocates only on the first search of a collection. */
 final class SearchHandler implements ReadHandler {
-    /** Maximum number of entries in an SBE repeating group, regardless of the configured limit. */
-    static final int MAX_HITS = 65_534;
 
     private final QueryContext context;
     private final ResponseSender replies;
@@ -81,7 +79,7 @@ final class SearchHandler implements ReadHandler {
 
     @HotPath
     private ErrorCode validate(RequestView request, Collection collection, int vectorOffset, int vectorLength) {
-        int maxK = Math.min(context.limits().maxK(), MAX_HITS);
+        int maxK = context.limits().maxK();
         if (search.k() < 1 || search.k() > maxK) {
             return Rejections.invalidK(request, search.k(), maxK);
         }

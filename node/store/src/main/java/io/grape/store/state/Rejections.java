@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.Sequences;
 import io.grape.codecs.sbe.ErrorCode;
@@ -36,7 +37,11 @@ public final class Rejections {
         return request.reject(
                 ErrorCode.INVALID_K,
                 "k is " + k + ", but must be between 1 and " + maxK
-                        + (k < 1 ? "; request at least one result" : "; lower k or raise limits.max-k"));
+                        + (k < 1
+                                ? "; request at least one result"
+                                : maxK < MessageLimits.MAX_K
+                                        ? "; lower k or raise limits.max-k"
+                                        : "; lower k, or scroll to read more points"));
     }
 
     /** Rejects an empty or oversized batch of {@code items}, such as "points". */

@@ -1,6 +1,7 @@
 package io.grape.store.state;
 
 import io.grape.codecs.HandlerRegistry;
+import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
@@ -28,6 +29,9 @@ public final class WriteValidator {
      */
     @HotPath
     public ErrorCode validate(RequestView request, StateMachine state) {
+        if (request.length() > MessageLimits.MAX_ENTRY_BYTES) {
+            return tooLarge(request);
+        }
         if (request.operation().routing() == Operation.Routing.BY_POINT) {
             int count = request.pointCount();
             int maxPoints = limits.node().maxBatchPoints();
@@ -39,5 +43,12 @@ public final class WriteValidator {
             return Rejections.fieldTooSmall(request, "sequence", request.sequence(), 1);
         }
         return handlers.get(request.operation()).validate(request, state, limits);
+    }
+
+    private static ErrorCode tooLarge(RequestView request) {
+        return request.reject(
+                ErrorCode.MESSAGE_TOO_LARGE,
+                "the write needs one log entry of " + request.length() + " bytes, but the maximum is "
+                        + MessageLimits.MAX_ENTRY_BYTES + "; use smaller payloads or vectors");
     }
 }

@@ -1,0 +1,152 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.client.Position;
+import io.grape.client.SearchResult;
+import io.grape.client.StoredPoint;
+import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.config.CheckpointSettings;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Sends batches, points and results far above the size of an Aeron message to three nodes with default limits. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class LargeRequestsSystemTest {
+    private static final int DIMENSION = 3072;
+
+    private TestNodes nodes;
+    private GrapeClient client;
+
+    @BeforeAll
+    void start(@TempDir Path directory) {
+        nodes = new TestNodes(directory, CheckpointSettings.defaults());
+        nodes.startAll();
+        client = nodes.connect(Duration.ofSeconds(60));
+    }
+
+    @AfterAll
+    void stop() {
+        client.close();
+        nodes.close();
+    }
+
+    private static byte[] payload(long id, int length) {
+        return ("{\"" + id + "\":\"" + "x".repeat(length) + "\"}").getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static float[] vector(long id) {
+        Random random = new Random(id);
+        float[] vector = new float[DIMENSION];
+        for (int i = 0; i < DIMENSION; i++) {
+            vector[i] = random.nextFloat();
+        }
+        return vector;
+    }
+
+    private static void writeAndRead(GrapeClient client, int points) {
+        CollectionInfo wide = client.createCollection("wide", DIMENSION, Metric.EUCLIDEAN);
+        PointBatch batch = new PointBatch(DIMENSION);
+        LongFunction<byte[]> payloads = id -> payload(id, id == 7 ? 1 << 20 : 100);
+        LongStream.range(0, points).forEach(id -> batch.add(id, vector(id), payloads.apply(id)));
+        assertThat(client.upsert(wide, batch).changed()).isEqualTo(points);
+        long[] ids = LongStream.range(0, points).toArray();
+        List<StoredPoint> stored =
+                client.get(wide, ids, true, Consistency.LINEARIZABLE).points();
+        for (int id = 0; id < points; id++) {
+            assertThat(stored.get(id).vector()).isEqualTo(vector(id));
+            assertThat(stored.get(id).payload()).isEqualTo(payloads.apply(id));
+        }
+        client.dropCollection("wide");
+    }
+
+    @Test
+    void thousandWidePointsAreWrittenAndReadInOneCallEach() {
+        writeAndRead(client, 1000);
+    }
+
+    @Test
+    void embeddedClientCarriesLargeMessages(@TempDir Path directory) {
+        try (EmbeddedGrape grape = EmbeddedGrape.start(directory)) {
+            writeAndRead(grape.client(), 200);
+        }
+    }
+
+    @Test
+    void largestEntryReachesRestartedReplicaAndChangeFeed() {
+        CollectionInfo large = client.createCollection("large", 1, Metric.DOT);
+        byte[] payload = payload(1, (4 << 20) - 16);
+        PointBatch batch = new PointBatch(1).add(1, new float[] {1}, payload).add(2, new float[] {2}, payload);
+        Position position;
+        try (GrapeClient writer = nodes.connect(Duration.ofSeconds(60))) {
+            nodes.stop(3);
+            // A sequenced write is never split.
+            position = writer.sequenced().upsertAsync(large, batch, 1).join().position();
+            batch.add(3, new float[] {3}, payload);
+            assertThatThrownBy(writer.sequenced().upsertAsync(large, batch, 2)::join)
+                    .hasMessageContaining("maximum is " + MessageLimits.MAX_ENTRY_BYTES);
+        } finally {
+            nodes.start(3);
+        }
+        try (GrapeClient replica = nodes.connectTo(3)) {
+            assertThat(replica.get(large, new long[] {2}, true, Consistency.atLeast(position))
+                            .points()
+                            .getFirst()
+                            .payload())
+                    .isEqualTo(payload);
+            assertThat(replica.changes(position)
+                            .poll(Duration.ofSeconds(60))
+                            .getFirst()
+                            .points()
+                            .getLast()
+                            .payload())
+                    .isEqualTo(payload);
+        }
+        long[] repeated = LongStream.generate(() -> 1).limit(17).toArray();
+        assertThatThrownBy(() -> client.get(large, repeated, true, Consistency.LINEARIZABLE))
+                .hasMessageContainingAll("maximum is " + MessageLimits.MAX_REPLY_BYTES, "fewer points");
+    }
+
+    @Test
+    void splitBatchesKeepTheirOrder() {
+        CollectionInfo line = client.createCollection("line", 1, Metric.EUCLIDEAN);
+        PointBatch batch = new PointBatch(1);
+        IntStream.range(0, 3000).forEach(i -> batch.add(i % 1000, new float[] {i}));
+        client.upsert(line, batch);
+        long[] ids = LongStream.range(0, 70_000).map(i -> i % 1000).toArray();
+        List<StoredPoint> points =
+                client.get(line, ids, true, Consistency.LINEARIZABLE).points();
+        assertThat(points.stream()
+                        .mapToLong(point -> (long) point.vector()[0] - 2000)
+                        .toArray())
+                .isEqualTo(ids);
+
+        float[][] queries =
+                IntStream.range(0, 70).mapToObj(i -> new float[] {2000 + i}).toArray(float[][]::new);
+        List<SearchResult> results =
+                client.on(line).searchBatch(queries, MessageLimits.MAX_K, Consistency.LINEARIZABLE);
+        for (int i = 0; i < queries.length; i++) {
+            assertThat(results.get(i).hits()).hasSize(1000);
+            assertThat(results.get(i).hits().getFirst().id()).isEqualTo(i);
+        }
+        assertThat(client.delete(line, LongStream.range(500, 70_000).toArray()).changed())
+                .isEqualTo(500);
+    }
+}

@@ -1,0 +1,96 @@
+package io.grape.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.AppendEntriesDecoder;
+import io.grape.codecs.sbe.GetReplyDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.NodeHeartbeatDecoder;
+import io.grape.transport.driver.DriverConfig;
+import io.grape.transport.driver.DriverThreadingMode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Sends messages that exceed the term length between two transports. */
+class LargeMessageTest {
+    private static final int TERM_BYTES = 1 << 16;
+
+    private static NodeTransport open(int nodeId, String endpoint) {
+        return NodeTransport.open(TransportConfig.of(nodeId, endpoint, List.of())
+                .withDriver(DriverConfig.embedded()
+                        .withThreadingMode(DriverThreadingMode.SHARED)
+                        .withRequiredSpace(0))
+                .withLengths(TERM_BYTES, TERM_BYTES, 8192));
+    }
+
+    private static UnsafeBuffer message(int templateId, int length) {
+        byte[] bytes = new byte[length];
+        new Random(length).nextBytes(bytes);
+        var message = new UnsafeBuffer(bytes);
+        new MessageHeaderEncoder().wrap(message, 0).templateId(templateId);
+        return message;
+    }
+
+    private static UnsafeBuffer copy(DirectBuffer buffer, int offset, int length) {
+        byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        return new UnsafeBuffer(bytes);
+    }
+
+    @Test
+    void appendsStayInOrderWhileHeartbeatsOvertakeThem() {
+        String endpoint = Polling.freeEndpoint();
+        UnsafeBuffer large = message(AppendEntriesDecoder.TEMPLATE_ID, 1 << 20);
+        UnsafeBuffer small = message(AppendEntriesDecoder.TEMPLATE_ID, 100);
+        UnsafeBuffer heartbeat = message(NodeHeartbeatDecoder.TEMPLATE_ID, 50);
+        try (NodeTransport receiver = open(2, endpoint);
+                NodeTransport sender = open(1, Polling.freeEndpoint())) {
+            sender.addPeer(new Peer(2, endpoint, endpoint));
+            for (UnsafeBuffer message : List.of(large, small, heartbeat)) {
+                Polling.until(
+                        "the offer", () -> sender.sendToPeer(2, message, 0, message.capacity()) == SendOutcome.SENT);
+            }
+            assertThat(sender.backlogBytes(2)).isGreaterThan(large.capacity());
+            List<UnsafeBuffer> deliveries = new ArrayList<>();
+            // Refuses each message once, as a full ring does.
+            MessageHandler handler = (buffer, offset, length, session) ->
+                    deliveries.add(copy(buffer, offset, length)) && deliveries.size() % 2 == 0;
+            Polling.until("all messages", () -> {
+                sender.doSendWork();
+                receiver.pollRaft(handler, 64);
+                return deliveries.size() == 6;
+            });
+            assertThat(deliveries).containsExactly(heartbeat, heartbeat, large, large, small, small);
+        }
+    }
+
+    @Test
+    void slowClientReceivesEveryAcceptedReply() {
+        String endpoint = Polling.freeEndpoint();
+        try (NodeTransport client = open(2, endpoint);
+                NodeTransport node = open(1, Polling.freeEndpoint());
+                EgressPublisher egress = node.openEgress(Channels.subscriptionUri(endpoint), StreamId.RAFT)) {
+            Polling.until("the connection", egress::isConnected);
+            List<UnsafeBuffer> replies = IntStream.of(500_000, 8000, 8001, 8002, 8003, 8004, 40, 300_000)
+                    .mapToObj(length -> message(GetReplyDecoder.TEMPLATE_ID, length))
+                    .toList();
+            replies.forEach(reply ->
+                    assertThat(egress.offer(reply, 0, reply.capacity())).isEqualTo(SendOutcome.SENT));
+            assertThat(egress.offer(replies.getFirst(), 0, MessageLimits.MAX_REPLY_BYTES))
+                    .isEqualTo(SendOutcome.BACK_PRESSURED);
+            List<UnsafeBuffer> received = new ArrayList<>();
+            Polling.until("all replies", () -> {
+                egress.doSendWork();
+                client.pollRaft((buffer, offset, length, session) -> received.add(copy(buffer, offset, length)), 64);
+                return received.size() == replies.size();
+            });
+            assertThat(received).containsExactlyInAnyOrderElementsOf(replies);
+        }
+    }
+}
