@@ -1,10 +1,15 @@
 package io.grape.model;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -14,7 +19,12 @@ public final class Payloads {
     /** Maximum nesting of objects and arrays in a payload. */
     public static final int MAX_DEPTH = 128;
 
-    private static final JsonMapper JSON = new JsonMapper();
+    /** The parser's hash seed differs between processes, so failing on collisions would make replicas disagree. */
+    private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
+            .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+            .build());
+
+    private static final ObjectReader STRICT = JSON.reader().with(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
 
     private Payloads() {}
 
@@ -57,7 +67,30 @@ public final class Payloads {
         } catch (JacksonException cause) {
             throw ModelException.malformed("payload is not valid JSON: " + cause.getOriginalMessage());
         }
-        throw ModelException.malformed("payload is not a JSON object; wrap the value, as in {\"value\": ...}");
+        throw notAnObject();
+    }
+
+    /** Checks that bytes can be stored unchanged: one object in UTF-8, without repeated keys, that passes {@link #check}. */
+    public static void checkText(byte[] json) {
+        try {
+            // Given bytes, the parser would also accept UTF-16, a byte order mark and some invalid UTF-8.
+            String text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(json))
+                    .toString();
+            if (!text.stripLeading().startsWith("{") || text.indexOf(0) >= 0) {
+                throw notAnObject();
+            }
+            check(STRICT.readTree(json));
+        } catch (CharacterCodingException cause) {
+            throw ModelException.malformed("payload is not UTF-8; send a JSON object, with binary data in Base64");
+        } catch (JacksonException cause) {
+            throw ModelException.malformed("payload is not valid JSON: " + cause.getOriginalMessage());
+        }
+    }
+
+    private static ModelException notAnObject() {
+        return ModelException.malformed("payload is not a JSON object; wrap the value, as in {\"value\": ...}");
     }
 
     /** Returns the stored form: UTF-8 JSON, or no bytes for an empty payload. */

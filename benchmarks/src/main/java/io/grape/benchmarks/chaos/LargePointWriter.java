@@ -1,9 +1,11 @@
 package io.grape.benchmarks.chaos;
 
+import io.grape.benchmarks.cluster.RandomPayload;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -14,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param ledger points that were acknowledged or read, by id
  */
 record LargePointWriter(CollectionInfo collection, Map<Long, ChaosClient.LedgerEntry> ledger) {
-    private static final int PAYLOAD_BYTES = 60_000;
+    private static final byte[] PAYLOAD = RandomPayload.ofLength(60_000, new SplittableRandom(1));
 
     LargePointWriter(CollectionInfo collection) {
         this(collection, new ConcurrentHashMap<>());
@@ -24,8 +26,7 @@ record LargePointWriter(CollectionInfo collection, Map<Long, ChaosClient.LedgerE
     CompletableFuture<?> write(GrapeClient client, Map.Entry<Long, Integer> point) {
         long id = point.getKey();
         int value = point.getValue();
-        PointBatch batch =
-                new PointBatch(ChaosClient.DIMENSION).add(id, ChaosClient.vector(value), new byte[PAYLOAD_BYTES]);
+        PointBatch batch = new PointBatch(ChaosClient.DIMENSION).add(id, ChaosClient.vector(value), PAYLOAD);
         return client.upsertAsync(collection, batch)
                 .thenAccept(result -> ledger.put(
                         id, new ChaosClient.LedgerEntry(result.position().index(), value)));

@@ -5,6 +5,7 @@ import io.grape.benchmarks.cluster.BenchCluster.Config;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
+import io.grape.benchmarks.cluster.RandomPayload;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -346,14 +347,13 @@ public final class SnapshotInstallBenchmark {
         Random random = new Random(round);
         List<CompletableFuture<WriteResult>> responses = new ArrayList<>();
         float[] vector = new float[DIMENSION];
-        byte[] payload = new byte[settings.payloadBytes()];
+        byte[] payload = RandomPayload.ofLength(settings.payloadBytes(), random);
         for (int batch = 0; batch < batches; batch++) {
             PointBatch points = new PointBatch(DIMENSION);
             for (int i = 0; i < settings.batchPoints(); i++) {
                 for (int component = 0; component < DIMENSION; component++) {
                     vector[component] = random.nextFloat();
                 }
-                random.nextBytes(payload);
                 points.add(
                         ((long) round << 32) + 1_000_000 + (long) batch * settings.batchPoints() + i, vector, payload);
             }

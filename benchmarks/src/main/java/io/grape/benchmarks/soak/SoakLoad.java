@@ -1,5 +1,6 @@
 package io.grape.benchmarks.soak;
 
+import io.grape.benchmarks.cluster.RandomPayload;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionClient;
 import io.grape.client.CollectionInfo;
@@ -169,7 +170,7 @@ final class SoakLoad implements AutoCloseable {
         PointBatch batch = new PointBatch(DIMENSION);
         int first = random.nextInt(points - BATCH_SIZE);
         for (int i = 0; i < BATCH_SIZE; i++) {
-            batch.add(first + i, randomVector(random), new byte[random.nextInt(64)]);
+            batch.add(first + i, randomVector(random), RandomPayload.ofLength(random.nextInt(64), random));
         }
         client.upsert(collection, batch);
         return "upsert";

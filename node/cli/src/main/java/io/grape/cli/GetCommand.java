@@ -90,7 +90,7 @@ final class GetCommand implements Callable<Integer> {
             float[] vector = point.vector();
             if (point.isPresent()) {
                 json.writeNumberProperty("version", point.version());
-                json.writeStringProperty("payload", Payloads.text(point.payload()));
+                json.writeName("payload").writeRawValue(Payloads.json(point.payload()));
             }
             if (withVectors && vector != null) {
                 json.writeArrayPropertyStart("vector");

@@ -1,32 +1,28 @@
 package io.grape.cli;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
-/** Formats opaque payloads for display. */
+/** Formats payloads for display. */
 final class Payloads {
     private Payloads() {}
 
-    /** Returns the payload as text if it is UTF-8 without control characters, else as hexadecimal. */
+    /** Returns the payload as one line of JSON. */
+    static String json(byte @Nullable [] payload) {
+        return payload == null ? "{}" : JsonMapper.shared().readTree(payload).toString();
+    }
+
+    /** Returns the payload for a table: its text if that is printable and the only field, or else its JSON. */
     static String text(byte @Nullable [] payload) {
         if (payload == null) {
             return "";
         }
-        try {
-            String text = StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(payload))
-                    .toString();
-            return text.chars().anyMatch(Character::isISOControl) ? hex(payload) : text;
-        } catch (CharacterCodingException notText) {
-            return hex(payload);
-        }
-    }
-
-    private static String hex(byte[] payload) {
-        return "0x" + HexFormat.of().formatHex(payload);
+        JsonNode object = JsonMapper.shared().readTree(payload);
+        JsonNode text = object.path("text");
+        boolean isLabel = object.size() == 1
+                && text.isString()
+                && text.stringValue().chars().noneMatch(Character::isISOControl);
+        return isLabel ? text.stringValue() : object.toString();
     }
 }

@@ -87,7 +87,7 @@ final class ScrollCommand implements Callable<Integer> {
         json.writeStartObject();
         json.writeStringProperty("id", PointIds.format(point.idHigh(), point.idLow()));
         json.writeNumberProperty("version", point.version());
-        json.writeStringProperty("payload", Payloads.text(point.payload()));
+        json.writeName("payload").writeRawValue(Payloads.json(point.payload()));
         float[] vector = point.vector();
         if (withVectors && vector != null) {
             json.writeArrayPropertyStart("vector");

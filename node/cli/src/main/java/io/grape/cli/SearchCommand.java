@@ -191,7 +191,7 @@ final class SearchCommand implements Callable<Integer> {
             json.writeStartObject();
             json.writeStringProperty("id", PointIds.format(hit.idHigh(), hit.idLow()));
             json.writeNumberProperty("score", hit.score());
-            json.writeStringProperty("payload", Payloads.text(points.get(i).payload()));
+            json.writeName("payload").writeRawValue(Payloads.json(points.get(i).payload()));
             json.writeEndObject();
         }
         json.writeEndArray();

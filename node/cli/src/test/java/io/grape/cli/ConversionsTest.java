@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,11 +27,10 @@ class ConversionsTest {
     }
 
     @Test
-    void formatsPayloadAsTextOrHex() {
+    void formatsPayloadAsLabelOrJson() {
         assertThat(Payloads.text(null)).isEmpty();
-        assertThat(Payloads.text("caf\u00e9".getBytes(java.nio.charset.StandardCharsets.UTF_8)))
-                .isEqualTo("caf\u00e9");
-        assertThat(Payloads.text(new byte[] {(byte) 0xC3, 0x28})).isEqualTo("0xc328");
-        assertThat(Payloads.text(new byte[] {65, 10})).isEqualTo("0x410a");
+        assertThat(Payloads.text("{\"text\":\"café\"}".getBytes(UTF_8))).isEqualTo("café");
+        assertThat(Payloads.text("{\"text\":\"a\\n\"}".getBytes(UTF_8))).isEqualTo("{\"text\":\"a\\n\"}");
+        assertThat(Payloads.text("{\n\"year\": 1}".getBytes(UTF_8))).isEqualTo("{\"year\":1}");
     }
 }

@@ -19,10 +19,10 @@ import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.PlacementSettings;
 import io.grape.server.TestPorts;
+import io.grape.store.testing.TestPayloads;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -302,7 +302,7 @@ class ReplicasSystemTest {
     private static void writeOnce(GrapeClient client, CollectionInfo points, long[] acknowledged) {
         PointBatch batch = new PointBatch(1);
         for (int id = 0; id < POINTS; id++) {
-            batch.add(id, new float[] {id}, "1".getBytes(StandardCharsets.US_ASCII));
+            batch.add(id, new float[] {id}, TestPayloads.of(1));
             acknowledged[id] = 1;
         }
         upsert(client, points, batch);
@@ -333,7 +333,7 @@ class ReplicasSystemTest {
                 for (int from = 0; from < POINTS; from += 20) {
                     PointBatch batch = new PointBatch(1);
                     for (int id = from; id < from + 20; id++) {
-                        batch.add(id, new float[] {id}, Long.toString(round).getBytes(StandardCharsets.US_ASCII));
+                        batch.add(id, new float[] {id}, TestPayloads.of(round));
                     }
                     upsert(client, points, batch);
                     for (int id = from; id < from + 20; id++) {
@@ -363,7 +363,7 @@ class ReplicasSystemTest {
             assertThat(result.points().get(id).isPresent()).as("point %d", id).isTrue();
             assertThat(result.points().get(id).payload())
                     .as("point %d", id)
-                    .isEqualTo(Long.toString(acknowledged[id]).getBytes(StandardCharsets.US_ASCII));
+                    .isEqualTo(TestPayloads.of(acknowledged[id]));
         }
     }
 }

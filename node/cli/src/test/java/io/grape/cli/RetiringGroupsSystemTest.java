@@ -20,9 +20,9 @@ import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.PlacementSettings;
 import io.grape.server.TestPorts;
+import io.grape.store.testing.TestPayloads;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -206,8 +206,8 @@ class RetiringGroupsSystemTest {
         GetResult result = client.get(points, ids, true, Consistency.LINEARIZABLE);
         for (int id = 0; id < POINTS; id++) {
             if (before[id] > 0) {
-                String payload = new String(result.points().get(id).payload(), StandardCharsets.US_ASCII);
-                assertThat(Long.parseLong(payload)).as("point %d", id).isGreaterThanOrEqualTo(before[id]);
+                long round = TestPayloads.number(result.points().get(id).payload());
+                assertThat(round).as("point %d", id).isGreaterThanOrEqualTo(before[id]);
             }
         }
     }
@@ -216,7 +216,7 @@ class RetiringGroupsSystemTest {
     private void write(CollectionInfo points, long[] acknowledged, AtomicBoolean stop) {
         try (GrapeClient client = connect()) {
             for (long round = 1; !stop.get() || round == 1; round++) {
-                byte[] payload = Long.toString(round).getBytes(StandardCharsets.US_ASCII);
+                byte[] payload = TestPayloads.of(round);
                 for (int from = 0; from < POINTS; from += 20) {
                     PointBatch batch = new PointBatch(1);
                     for (int id = from; id < from + 20; id++) {
@@ -250,7 +250,7 @@ class RetiringGroupsSystemTest {
             assertThat(result.points().get(id).isPresent()).as("point %d", id).isTrue();
             assertThat(result.points().get(id).payload())
                     .as("point %d", id)
-                    .isEqualTo(Long.toString(acknowledged[id]).getBytes(StandardCharsets.US_ASCII));
+                    .isEqualTo(TestPayloads.of(acknowledged[id]));
         }
     }
 }

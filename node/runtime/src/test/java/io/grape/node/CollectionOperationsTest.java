@@ -20,6 +20,7 @@ import io.grape.codecs.sbe.Metric;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.server.TestPorts;
+import io.grape.store.testing.TestPayloads;
 import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +62,7 @@ class CollectionOperationsTest {
         // Insert out of id order.
         for (int i = 0; i < count; i++) {
             long id = i * 7L % count;
-            batch.add(id, new float[] {id, 1}, ("p" + id).getBytes());
+            batch.add(id, new float[] {id, 1}, TestPayloads.of("p" + id));
         }
         grape.client().upsert(collection, batch);
         return collection;
@@ -113,7 +114,7 @@ class CollectionOperationsTest {
         ScrollPage first = operations.scrollPage(ScrollCursor.START, 30, true, Consistency.LINEARIZABLE);
         assertThat(first.points()).hasSize(30);
         assertThat(first.points().get(7).vector()).containsExactly(7, 1);
-        assertThat(first.points().get(7).payload()).isEqualTo("p7".getBytes());
+        assertThat(first.points().get(7).payload()).isEqualTo(TestPayloads.of("p7"));
         // Writes between pages are not part of the scroll's snapshot.
         grape.client().delete(collection, 50, 51);
         grape.client()
@@ -147,7 +148,8 @@ class CollectionOperationsTest {
     void scrollPageIsLimitedByMessageSize() {
         CollectionInfo collection = grape.client().createCollection("heavy", 2, Metric.DOT);
         for (int i = 0; i < 10; i++) {
-            grape.client().upsert(collection, new PointBatch(2).add(i, new float[] {1, 1}, new byte[60_000]));
+            grape.client()
+                    .upsert(collection, new PointBatch(2).add(i, new float[] {1, 1}, TestPayloads.ofLength(60_000)));
         }
         ScrollPage page =
                 grape.client().on(collection).scrollPage(ScrollCursor.START, 10, true, Consistency.LINEARIZABLE);
@@ -210,7 +212,7 @@ class CollectionOperationsTest {
                 .upsert(
                         collection,
                         new PointBatch(2)
-                                .add(1, new float[] {1, 2}, "one".getBytes())
+                                .add(1, new float[] {1, 2}, TestPayloads.of("one"))
                                 .add(2, new float[] {3, 4}));
         ChangeFeed feed = grape.client().changes(first.position());
         assertRejected(
@@ -247,7 +249,7 @@ class CollectionOperationsTest {
         assertThat(upserted.position()).isEqualTo(first.position());
         assertThat(upserted.points()).extracting(StoredPoint::id).containsExactly(1L, 2L);
         assertThat(upserted.points().getFirst().vector()).containsExactly(1, 2);
-        assertThat(upserted.points().getFirst().payload()).isEqualTo("one".getBytes());
+        assertThat(upserted.points().getFirst().payload()).isEqualTo(TestPayloads.of("one"));
         assertThat(upserted.points().getFirst().version())
                 .isEqualTo(first.position().index());
         assertThat(changes.get(1).position()).isEqualTo(deleted.position());

@@ -22,9 +22,9 @@ final class FiveMinuteExample {
             CollectionInfo films = client.createCollection("films", 3, Metric.COSINE);
 
             PointBatch batch = new PointBatch(films.dimension())
-                    .add(1, new float[] {0.9f, 0.1f, 0.0f}, "Alien".getBytes(UTF_8))
-                    .add(2, new float[] {0.8f, 0.0f, 0.3f}, "Blade Runner".getBytes(UTF_8))
-                    .add(3, new float[] {0.0f, 0.9f, 0.2f}, "Amelie".getBytes(UTF_8));
+                    .add(1, new float[] {0.9f, 0.1f, 0.0f}, "{\"title\":\"Alien\"}".getBytes(UTF_8))
+                    .add(2, new float[] {0.8f, 0.0f, 0.3f}, "{\"title\":\"Blade Runner\"}".getBytes(UTF_8))
+                    .add(3, new float[] {0.0f, 0.9f, 0.2f}, "{\"title\":\"Amelie\"}".getBytes(UTF_8));
             WriteResult written = client.upsert(films, batch); // returns when a majority has it on disk
 
             float[] query = {1.0f, 0.0f, 0.1f};

@@ -21,6 +21,7 @@ import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.server.TestPorts;
 import io.grape.store.config.IndexSettings;
+import io.grape.store.testing.TestPayloads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +64,7 @@ class MultipleGroupsTest {
     private static PointBatch batch(int from, int to) {
         PointBatch batch = new PointBatch(1);
         for (int id = from; id < to; id++) {
-            batch.add(id, new float[] {id}, new byte[] {(byte) id});
+            batch.add(id, new float[] {id}, TestPayloads.of(id));
         }
         return batch;
     }
@@ -108,7 +109,7 @@ class MultipleGroupsTest {
         assertThat(result.presentCount()).isEqualTo(POINTS);
         for (int i = 1; i < ids.length; i++) {
             assertThat(result.points().get(i).vector()).containsExactly(ids[i]);
-            assertThat(result.points().get(i).payload()).containsExactly((byte) ids[i]);
+            assertThat(result.points().get(i).payload()).isEqualTo(TestPayloads.of(ids[i]));
         }
         SearchResult nearest = client.search(points, new float[] {100.25f}, 5, consistency);
         assertThat(nearest.hits()).extracting(SearchHit::id).containsExactly(100L, 101L, 99L, 102L, 98L);
@@ -119,7 +120,7 @@ class MultipleGroupsTest {
     /** A batch is atomic only within each group. The other groups commit their parts, and the error reports that. */
     private static void assertConditionFailsInOneGroupOnly(GrapeClient client, CollectionInfo points) {
         PointBatch batch =
-                batch(0, POINTS).add(7, new float[] {7}, new byte[] {7}).ifAbsent();
+                batch(0, POINTS).add(7, new float[] {7}, TestPayloads.of(7)).ifAbsent();
         assertThatThrownBy(() -> client.upsert(points, batch))
                 .isInstanceOfSatisfying(
                         GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.VERSION_MISMATCH))

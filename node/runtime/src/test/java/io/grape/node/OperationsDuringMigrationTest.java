@@ -15,8 +15,8 @@ import io.grape.client.SearchResult;
 import io.grape.client.StoredPoint;
 import io.grape.codecs.sbe.Metric;
 import io.grape.shards.ShardTable;
+import io.grape.store.testing.TestPayloads;
 import io.grape.store.testing.Wait;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,10 +73,7 @@ class OperationsDuringMigrationTest {
         for (int from = 0; from < POINTS; from += 80) {
             PointBatch batch = new PointBatch(1);
             for (int id = from; id < from + 80; id++) {
-                batch.add(
-                        id,
-                        new float[] {id},
-                        ByteBuffer.allocate(4).putInt(round).array());
+                batch.add(id, new float[] {id}, TestPayloads.of(round));
             }
             assertThat(writer.upsert(points, batch).changed()).isEqualTo(80);
         }
@@ -241,7 +238,7 @@ class OperationsDuringMigrationTest {
                         .add(new ObservedWrite(
                                 epochs.getOrDefault(shard, 1L),
                                 change.position().index(),
-                                ByteBuffer.wrap(point.payload()).getInt()));
+                                TestPayloads.number(point.payload())));
             }
         }
     }

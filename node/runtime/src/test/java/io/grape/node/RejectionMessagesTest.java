@@ -14,6 +14,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.server.TestPorts;
+import io.grape.store.testing.TestPayloads;
 import io.grape.store.testing.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,7 +57,7 @@ class RejectionMessagesTest {
         films = client.createCollection("films", 2, Metric.COSINE);
         books = client.createCollection("books", 2, Metric.DOT);
         for (int id = 1; id <= 3; id++) {
-            client.upsert(films, new PointBatch(2).add(id, QUERY, new byte[60_000]));
+            client.upsert(films, new PointBatch(2).add(id, QUERY, TestPayloads.ofLength(60_000)));
         }
         // A new leader commits its configured limits asynchronously.
         Wait.until("the collection limit to apply", Duration.ofSeconds(60), RejectionMessagesTest::isAtLimit);

@@ -8,8 +8,8 @@ import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.codecs.sbe.Metric;
+import io.grape.store.testing.TestPayloads;
 import io.grape.store.testing.Wait;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -76,7 +76,7 @@ class ShardMigrationTest {
                 for (int from = 0; from < POINTS; from += 20) {
                     PointBatch batch = new PointBatch(1);
                     for (int id = from; id < from + 20; id++) {
-                        batch.add(id, new float[] {id}, Long.toString(round).getBytes(StandardCharsets.US_ASCII));
+                        batch.add(id, new float[] {id}, TestPayloads.of(round));
                     }
                     client.upsert(points, batch);
                     for (int id = from; id < from + 20; id++) {
@@ -103,7 +103,7 @@ class ShardMigrationTest {
             assertThat(result.points().get(id).isPresent()).as("point %d", id).isTrue();
             assertThat(result.points().get(id).payload())
                     .as("point %d", id)
-                    .isEqualTo(Long.toString(acknowledged[id]).getBytes(StandardCharsets.US_ASCII));
+                    .isEqualTo(TestPayloads.of(acknowledged[id]));
         }
         assertThat(client.search(points, new float[] {200}, POINTS, Consistency.LINEARIZABLE)
                         .hits())

@@ -19,7 +19,7 @@ import io.grape.node.config.JournalSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.server.TestPorts;
 import io.grape.store.config.NodeLimits;
-import java.nio.charset.StandardCharsets;
+import io.grape.store.testing.TestPayloads;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,8 +62,8 @@ class SingleNodeTest {
         WriteResult written = client.upsert(
                 words,
                 new PointBatch(2)
-                        .add(1, new float[] {0, 0}, bytes("origin"))
-                        .add(2, new float[] {3, 4}, bytes("five"))
+                        .add(1, new float[] {0, 0}, TestPayloads.of("origin"))
+                        .add(2, new float[] {3, 4}, TestPayloads.of("five"))
                         .add(3, new float[] {1, 0}));
         assertThat(written.changed()).isEqualTo(3);
 
@@ -79,7 +79,7 @@ class SingleNodeTest {
 
         GetResult result = client.get(words, new long[] {2, 1}, true, Consistency.LINEARIZABLE);
         assertThat(result.points().get(0).vector()).containsExactly(3, 4);
-        assertThat(result.points().get(0).payload()).isEqualTo(bytes("five"));
+        assertThat(result.points().get(0).payload()).isEqualTo(TestPayloads.of("five"));
         assertThat(result.points().get(1).isPresent()).isFalse();
     }
 
@@ -214,7 +214,7 @@ class SingleNodeTest {
     void dataSurvivesRestart() throws Exception {
         CollectionInfo collection = client.createCollection("kept", 2, Metric.EUCLIDEAN);
         for (int i = 0; i < 300; i++) {
-            client.upsert(collection, new PointBatch(2).add(i % 100, new float[] {i, 1}, bytes("p" + i)));
+            client.upsert(collection, new PointBatch(2).add(i % 100, new float[] {i, 1}, TestPayloads.of("p" + i)));
         }
         NodeStatus before = client.status();
         client.close();
@@ -226,7 +226,7 @@ class SingleNodeTest {
         assertThat(recovered.points()).isEqualTo(100);
         GetResult result = client.get(recovered, new long[] {0, 99}, true, Consistency.LINEARIZABLE);
         assertThat(result.points().get(0).vector()).containsExactly(200, 1);
-        assertThat(result.points().get(1).payload()).isEqualTo(bytes("p299"));
+        assertThat(result.points().get(1).payload()).isEqualTo(TestPayloads.of("p299"));
         NodeStatus after = client.status();
         assertThat(after.stateHash()).isEqualTo(before.stateHash());
         assertThat(after.points()).isEqualTo(before.points());
@@ -255,9 +255,5 @@ class SingleNodeTest {
             assertThat(ex.code()).isEqualTo(code);
             assertThat(ex.getMessage()).isNotBlank();
         });
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.function.LongUnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * An in-flight request and its history operations, one per point. Errors other than a version mismatch leave the
@@ -96,7 +95,6 @@ final class PendingOperation implements ReplyHandler {
             // Omitted points would remain pending in the history and escape checking.
             throw new IllegalStateException("requested " + keys.length + " points but received " + points.count());
         }
-        byte[] payload = new byte[Long.BYTES];
         for (int i = 0; points.next(); i++) {
             if (points.id() != keys[i]) {
                 throw new IllegalStateException("requested point " + keys[i] + " but received " + points.id());
@@ -104,8 +102,9 @@ final class PendingOperation implements ReplyHandler {
             client.observeVersion(keys[i], points.version());
             long position = client.position(points.groupId(), keys[i], points.index());
             if (points.isPresent()) {
+                byte[] payload = new byte[points.payloadLength()];
                 points.copyPayload(payload);
-                long value = new UnsafeBuffer(payload).getLong(0);
+                long value = RequestWriter.valueOf(payload);
                 history.found(operationIds[i], points.version(), value, position, clock.nanoTime());
             } else {
                 history.missing(operationIds[i], position, clock.nanoTime());

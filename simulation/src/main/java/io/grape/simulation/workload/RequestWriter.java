@@ -24,7 +24,7 @@ final class RequestWriter {
     private static final int DIMENSION = 2;
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[1024]);
+    private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[4096]);
 
     int create(MutableDirectBuffer buffer, String name) {
         byte[] bytes = name.getBytes(StandardCharsets.US_ASCII);
@@ -37,17 +37,18 @@ final class RequestWriter {
     }
 
     /**
-     * Encodes an upsert in which every point has {@code value} as its payload.
+     * Encodes an upsert in which every point has the payload {@code {"v":value}}.
      *
      * @param expectedVersion version precondition for every point
      */
     int upsert(MutableDirectBuffer buffer, int collectionId, long[] keys, long value, long expectedVersion) {
+        byte[] payload = ("{\"v\":" + value + "}").getBytes(StandardCharsets.US_ASCII);
         UpsertEncoder upsert = new UpsertEncoder().wrapAndApplyHeader(buffer, 0, header);
         upsert.tableEpoch(0).collectionId(collectionId).dimension(DIMENSION);
         UpsertEncoder.PointsEncoder points = upsert.pointsCount(keys.length);
         for (long key : keys) {
             points.next()
-                    .payloadLength(Long.BYTES)
+                    .payloadLength(payload.length)
                     .expectedVersion(expectedVersion)
                     .id()
                     .high(0)
@@ -57,10 +58,16 @@ final class RequestWriter {
         for (int i = 0; i < keys.length; i++) {
             scratch.putFloat(i * DIMENSION * Float.BYTES, (float) keys[i], ByteOrder.LITTLE_ENDIAN);
             scratch.putFloat(i * DIMENSION * Float.BYTES + Float.BYTES, (float) value, ByteOrder.LITTLE_ENDIAN);
-            scratch.putLong(vectorBytes + i * Long.BYTES, value);
+            scratch.putBytes(vectorBytes + i * payload.length, payload);
         }
-        upsert.putVectors(scratch, 0, vectorBytes).putPayloads(scratch, vectorBytes, keys.length * Long.BYTES);
+        upsert.putVectors(scratch, 0, vectorBytes).putPayloads(scratch, vectorBytes, keys.length * payload.length);
         return upsert.limit();
+    }
+
+    /** Returns the value in a payload that {@link #upsert} wrote. */
+    static long valueOf(byte[] payload) {
+        String json = new String(payload, StandardCharsets.US_ASCII);
+        return Long.parseLong(json, json.indexOf(':') + 1, json.length() - 1, 10);
     }
 
     int delete(MutableDirectBuffer buffer, int collectionId, long[] keys, long expectedVersion) {

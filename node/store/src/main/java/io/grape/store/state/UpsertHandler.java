@@ -3,6 +3,8 @@ package io.grape.store.state;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.model.ModelException;
+import io.grape.model.Payloads;
 import io.grape.platform.HotPath;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.request.UpsertView;
@@ -89,10 +91,16 @@ final class UpsertHandler implements WriteHandler {
 
     @HotPath
     private ErrorCode checkPoints(RequestView request, Collection collection, NodeLimits limits) {
+        int payloadOffset = upsert.payloadsOffset();
         for (int i = 0; i < upsert.count(); i++) {
             if (upsert.payloadLength(i) > limits.maxPayloadLength()) {
                 return payloadTooLarge(request, i, limits);
             }
+            ErrorCode code = upsert.payloadLength(i) == 0 ? ErrorCode.OK : checkPayload(request, i, payloadOffset);
+            if (code != ErrorCode.OK) {
+                return code;
+            }
+            payloadOffset += upsert.payloadLength(i);
             VectorValidator.Result verdict = vectorValidator.validate(
                     upsert.buffer(),
                     upsert.vectorOffset(i),
@@ -130,6 +138,18 @@ final class UpsertHandler implements WriteHandler {
             for (int i = 0; i < count; i++) {
                 commands.onPointChanged(collection.id(), upsert.idHigh(i), upsert.idLow(i), index);
             }
+        }
+    }
+
+    private ErrorCode checkPayload(RequestView request, int point, int offset) {
+        byte[] json = new byte[upsert.payloadLength(point)];
+        upsert.buffer().getBytes(offset, json);
+        try {
+            Payloads.checkText(json);
+            return ErrorCode.OK;
+        } catch (ModelException invalid) {
+            return request.reject(
+                    invalid.code(), Rejections.describePoint(request, point) + ": " + invalid.getMessage());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 

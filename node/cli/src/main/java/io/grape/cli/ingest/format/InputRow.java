@@ -1,6 +1,11 @@
 package io.grape.cli.ingest.format;
 
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.ModelException;
+import io.grape.model.Payloads;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -57,8 +62,33 @@ public final class InputRow {
         hasId = true;
     }
 
+    /** Sets the payload. Text that is not a JSON object becomes the field {@code text} of one. */
     void payload(byte @Nullable [] bytes) {
         payload = bytes;
+        if (bytes == null || isObject(bytes)) {
+            return;
+        }
+        try {
+            String text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+            payload = Payloads.toBytes(Payloads.empty().put("text", text));
+        } catch (CharacterCodingException notText) {
+            reject(ErrorCode.MALFORMED_REQUEST, "payload is not UTF-8 text; encode binary data in Base64");
+        }
+    }
+
+    private static boolean isObject(byte[] bytes) {
+        if (!new String(bytes, StandardCharsets.ISO_8859_1).stripLeading().startsWith("{")) {
+            return false;
+        }
+        try {
+            Payloads.checkText(bytes);
+            return true;
+        } catch (ModelException notJson) {
+            return false;
+        }
     }
 
     /** Discards the vector elements added so far. */

@@ -16,7 +16,7 @@ import tools.jackson.core.json.JsonFactory;
 /**
  * Reads JSON Lines. Each line is an object with the fields vector, id and payload, or a bare vector array.
  *
- * <p>A string payload is stored as UTF-8, and any other value as its raw JSON. Blank lines are skipped. A malformed
+ * <p>Blank lines are skipped. A malformed
  * line produces a rejected row, and reading continues.
  */
 final class JsonLinesSource implements RowSource {

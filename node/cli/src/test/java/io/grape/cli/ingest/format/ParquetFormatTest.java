@@ -34,7 +34,8 @@ class ParquetFormatTest {
         assertThat(InputFormat.PARQUET.dimension(path, ReadOptions.DEFAULTS)).isEqualTo(3);
         List<Rows.Row> rows = Rows.read(path, ReadOptions.DEFAULTS);
         assertThat(rows).hasSize(300);
-        assertThat(rows.get(150)).isEqualTo(new Rows.Row(150, 0, 1150, Rows.floats(150, 150.5f, -150), "row 150", ""));
+        assertThat(rows.get(150))
+                .isEqualTo(new Rows.Row(150, 0, 1150, Rows.floats(150, 150.5f, -150), "{\"text\":\"row 150\"}", ""));
         assertThat(rows.get(151).payload()).isEmpty();
         assertThat(rows.get(7).reason()).contains("column 'vector' is null");
         assertThat(rows.get(8).reason()).contains("element 1 is null");

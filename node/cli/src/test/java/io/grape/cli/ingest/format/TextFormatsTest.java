@@ -35,7 +35,7 @@ class TextFormatsTest {
         Path named = file("named.csv", "\uFEFFid,x,y,title\r\n7,1,2,\"a, \"\"b\"\"\"\r\n8,3,4,\r\n");
         assertThat(Rows.read(named, columns(null, null, "title")))
                 .extracting(Rows.Row::id, Rows.Row::vector, Rows.Row::payload)
-                .containsExactly(tuple(7L, floats(1, 2), "a, \"b\""), tuple(8L, floats(3, 4), ""));
+                .containsExactly(tuple(7L, floats(1, 2), "{\"text\":\"a, \\\"b\\\"\"}"), tuple(8L, floats(3, 4), ""));
         assertThat(Rows.read(named, columns(null, null, "title"), 1))
                 .extracting(Rows.Row::id)
                 .containsExactly(8L);
@@ -97,10 +97,10 @@ class TextFormatsTest {
         assertThat(Rows.read(file, ReadOptions.DEFAULTS))
                 .extracting(Rows.Row::number, Rows.Row::idHigh, Rows.Row::id, Rows.Row::vector, Rows.Row::payload)
                 .containsExactly(
-                        tuple(0L, 0L, 5L, floats(1, 2.5f), "text ä"),
+                        tuple(0L, 0L, 5L, floats(1, 2.5f), "{\"text\":\"text ä\"}"),
                         tuple(1L, 0x1234L, 0x5678L, floats(3, 4), "{\"a\": [1, {\"b\": 2}]}"),
                         tuple(2L, 0L, 2L, floats(5, 6), ""),
-                        tuple(3L, 0L, 3L, floats(7, 8), "12.50"));
+                        tuple(3L, 0L, 3L, floats(7, 8), "{\"text\":\"12.50\"}"));
         assertThat(Rows.read(file, ReadOptions.DEFAULTS, 3)).hasSize(1);
     }
 
