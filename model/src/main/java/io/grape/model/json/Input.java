@@ -1,0 +1,232 @@
+package io.grape.model.json;
+
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import io.grape.model.PayloadPath;
+import io.grape.model.Payloads;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** A position in an untrusted tree. Its accessors check types, and their errors name the position. */
+public final class Input {
+    private final JsonNode node;
+    private final @Nullable Input parent;
+    /** Member name or array index within the parent. */
+    private final Object step;
+
+    private Input(JsonNode node, @Nullable Input parent, Object step) {
+        this.node = node;
+        this.parent = parent;
+        this.step = step;
+    }
+
+    /** Returns the position of the root of {@code tree}. */
+    public static Input of(JsonNode tree) {
+        return new Input(tree, null, "");
+    }
+    /** Returns the value at this position. */
+    public JsonNode node() {
+        return node;
+    }
+    /** Returns whether the value is neither missing nor null. */
+    public boolean isPresent() {
+        return !node.isMissingNode() && !node.isNull();
+    }
+    /** Returns whether this is an object in which the named member is present. */
+    public boolean has(String name) {
+        return node.hasNonNull(name);
+    }
+    /** Returns the position of a member of this object. The member may be absent. */
+    public Input get(String name) {
+        return new Input(object().path(name), this, name);
+    }
+    /** Returns the position of a member that has a second spelling. */
+    public Input get(String name, String otherName) {
+        return get(has(otherName) && !has(name) ? otherName : name);
+    }
+    /** Decodes the value, or returns {@code fallback} if it is absent. */
+    public <T> T or(T fallback, Function<Input, T> decoder) {
+        return isPresent() ? decoder.apply(this) : fallback;
+    }
+    /** Decodes the value, or returns null if it is absent. */
+    public <T> @Nullable T orNull(Function<Input, T> decoder) {
+        return isPresent() ? decoder.apply(this) : null;
+    }
+    /** Decodes the elements of this array. */
+    public <T> List<T> list(Function<Input, T> decoder) {
+        require(node.isArray(), "an array");
+        List<T> values = new ArrayList<>(node.size());
+        for (int i = 0; i < node.size(); i++) {
+            values.add(decoder.apply(new Input(node.get(i), this, i)));
+        }
+        return values;
+    }
+    /** Decodes the elements of this array, which counts as empty if it is absent. */
+    public <T> List<T> optionalList(Function<Input, T> decoder) {
+        return isPresent() ? list(decoder) : List.of();
+    }
+    /** Decodes an array, a single value or nothing. */
+    public <T> List<T> oneOrMany(Function<Input, T> decoder) {
+        return isPresent() && !node.isArray() ? List.of(decoder.apply(this)) : optionalList(decoder);
+    }
+    /** Decodes the members of this object, which counts as empty if it is absent. They are ordered by name. */
+    public <T> Map<String, T> members(Function<Input, T> decoder) {
+        Map<String, T> values = new TreeMap<>();
+        if (isPresent()) {
+            object().propertyNames().forEach(name -> values.put(name, decoder.apply(get(name))));
+        }
+        return values;
+    }
+    /** Returns the name of the only present member among {@code names}. */
+    public String variant(String... names) {
+        List<String> present = Arrays.stream(names).filter(this::has).toList();
+        if (present.size() != 1) {
+            throw expected("an object with exactly one of " + String.join(", ", names));
+        }
+        return present.getFirst();
+    }
+    /** Rejects members other than {@code names}. */
+    public void allowOnly(String... names) {
+        for (String name : object().propertyNames()) {
+            if (!Arrays.asList(names).contains(name)) {
+                throw ModelException.malformed(this + " has the unknown member " + Checks.quote(name) + "; expected "
+                        + String.join(", ", names));
+            }
+        }
+    }
+    /** Rejects a member that selects a feature that Grape lacks. */
+    public void refuse(String name, String remedy) {
+        if (get(name).isPresent()) {
+            throw ModelException.badRequest(get(name) + " is not supported; " + remedy);
+        }
+    }
+    /** Returns this string. */
+    public String string() {
+        require(node.isString(), "a string");
+        return node.stringValue();
+    }
+    /** Returns this boolean. */
+    public boolean bool() {
+        require(node.isBoolean(), "true or false");
+        return node.booleanValue();
+    }
+    /** Returns this signed 64-bit integer. */
+    public long integer() {
+        require(isLong(), "a 64-bit integer");
+        return node.longValue();
+    }
+    /** Returns this integer, which is from 0 to 2^31-1. */
+    public int count() {
+        require(isLong() && node.longValue() >= 0, "a non-negative integer");
+        if (!node.canConvertToInt()) {
+            Checks.range(toString(), node.longValue(), 0, Integer.MAX_VALUE);
+        }
+        return node.intValue();
+    }
+    /** Returns this number as the nearest double. */
+    public double float64() {
+        require(node.isNumber(), "a number");
+        return node.numberValue().doubleValue();
+    }
+    /** Returns this number as the nearest float. */
+    public float float32() {
+        return (float) float64();
+    }
+    /** Returns this number as a Long if it is one, otherwise as a Double. */
+    public Number number() {
+        if (isLong()) {
+            return integer();
+        }
+        return float64();
+    }
+    /** Returns this String, Long or Boolean. */
+    public Object scalar() {
+        if (isLong()) {
+            return integer();
+        }
+        require(node.isString() || node.isBoolean(), "a string, a 64-bit integer or a boolean");
+        return node.isString() ? string() : bool();
+    }
+    /** Parses this string as a payload path. */
+    public PayloadPath path() {
+        return PayloadPath.parse(string());
+    }
+    /** Returns the constant whose lower-case name is this string. */
+    public <E extends Enum<E>> E constant(Class<E> type) {
+        List<String> names =
+                Arrays.stream(type.getEnumConstants()).map(Trees::name).toList();
+        require(names.contains(string()), "one of " + String.join(", ", names));
+        return type.getEnumConstants()[names.indexOf(string())];
+    }
+    /** Returns this payload. */
+    public ObjectNode payload() {
+        byte[] packed = Packed.bytes(node);
+        return packed != null ? Payloads.parse(packed) : object();
+    }
+    /** Returns the error for a value that is not {@code what}. */
+    public ModelException expected(String what) {
+        String found = switch (node.getNodeType()) {
+            case MISSING -> "missing";
+            case STRING -> Checks.quote(node.stringValue());
+            case NULL, BOOLEAN -> node.toString();
+            case NUMBER -> node.isBigDecimal() || node.isBigInteger() ? "out of range" : node.toString();
+            case OBJECT ->
+                "an object with members "
+                        + node.propertyNames().stream()
+                                .limit(8)
+                                .map(Checks::quote)
+                                .toList();
+            default -> "an array";
+        };
+        return ModelException.malformed(this + " is " + found + ", but must be " + what);
+    }
+
+    @Override
+    public String toString() {
+        if (parent == null) {
+            return "the value";
+        }
+        String prefix = parent.parent == null ? "" : parent.toString();
+        return step instanceof Integer ? prefix + "[" + step + "]" : prefix + (prefix.isEmpty() ? "" : ".") + step;
+    }
+
+    ObjectNode payloadOrEmpty() {
+        return isPresent() ? payload() : Payloads.empty();
+    }
+
+    /** Returns the root of a request body. A shard key is refused because ignoring it would mix tenants. */
+    static Input request(JsonNode body) {
+        return of(body).withoutShardKey();
+    }
+
+    Input withoutShardKey() {
+        refuse("shard_key", "store the key in the payload and filter on it");
+        return this;
+    }
+
+    boolean is(String text) {
+        return node.isString() && node.stringValue().equals(text);
+    }
+
+    void require(boolean condition, String what) {
+        if (!condition) {
+            throw expected(what);
+        }
+    }
+
+    private ObjectNode object() {
+        require(node.isObject(), "an object");
+        return (ObjectNode) node;
+    }
+
+    private boolean isLong() {
+        return node.isIntegralNumber() && node.canConvertToLong();
+    }
+}

@@ -1,0 +1,172 @@
+package io.grape.model.json;
+
+import io.grape.model.Bm25;
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import io.grape.model.Point;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.VectorInput;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The syntax of ids, vectors and points. */
+public final class PointCodec {
+    private static final String BM25_MODEL = "qdrant/bm25";
+
+    private PointCodec() {}
+
+    /** Encodes an id as an unsigned number or a UUID string. */
+    public static JsonNode encodeId(PointId id) {
+        if (id.isUuid()) {
+            return Trees.scalar(id);
+        }
+        return id.low() >= 0 ? Trees.NODES.numberNode(id.low()) : Trees.NODES.numberNode(new BigInteger(id.toString()));
+    }
+    /** Decodes an id. */
+    public static PointId decodeId(JsonNode tree) {
+        return id(Input.of(tree));
+    }
+    /** Encodes one vector. */
+    public static JsonNode encodeVector(Vector vector) {
+        return switch (vector) {
+            case Vector.Dense dense -> Packed.of(dense.values());
+            case Vector.Sparse sparse ->
+                Trees.object("indices", Packed.of(sparse.indices())).set("values", Packed.of(sparse.values()));
+            case Vector.Multi multi -> Trees.array(Arrays.asList(multi.rows()), Packed::of);
+            case Vector.Text text -> {
+                ObjectNode tree = Trees.object().put("text", text.text()).put("model", BM25_MODEL);
+                yield text.options().equals(Bm25.DEFAULT)
+                        ? tree
+                        : tree.set("options", TextCodec.encodeBm25(text.options()));
+            }
+        };
+    }
+    /** Decodes one vector. */
+    public static Vector decodeVector(JsonNode tree) {
+        return vector(Input.of(tree));
+    }
+    /** Encodes a point's vectors: a lone default vector as a bare array, and others by name. */
+    public static JsonNode encodeVectors(Map<String, Vector> vectors) {
+        Vector lone = vectors.size() == 1 ? vectors.get(Vector.DEFAULT_NAME) : null;
+        if (lone instanceof Vector.Dense || lone instanceof Vector.Multi) {
+            return encodeVector(lone);
+        }
+        ObjectNode tree = Trees.object();
+        vectors.forEach((name, vector) -> tree.set(name, encodeVector(vector)));
+        return tree;
+    }
+    /** Decodes a point's vectors. */
+    public static Map<String, Vector> decodeVectors(JsonNode tree) {
+        return vectors(Input.of(tree));
+    }
+    /** Encodes {@code {id, vector, payload}}. */
+    public static ObjectNode encodePoint(Point point) {
+        ObjectNode tree = Trees.object("id", encodeId(point.id())).set("vector", encodeVectors(point.vectors()));
+        return point.payload().isEmpty() ? tree : tree.set("payload", Packed.of(point.payload()));
+    }
+    /** Decodes {@code {id, vector, payload}}. */
+    public static Point decodePoint(JsonNode tree) {
+        return point(Input.of(tree));
+    }
+
+    static Point point(Input in) {
+        return new Point(
+                id(in.get("id")),
+                vectors(in.get("vector", "vectors")),
+                in.get("payload").payloadOrEmpty());
+    }
+
+    static PointId id(Input in) {
+        if (in.node().isIntegralNumber()) {
+            BigInteger number = in.node().bigIntegerValue();
+            if (number.signum() >= 0 && number.bitLength() <= Long.SIZE) {
+                return PointId.of(number.longValue());
+            }
+        }
+        UUID uuid = in.node().isString() ? PointId.tryParseUuid(in.string()) : null;
+        if (uuid == null) {
+            throw in.expected("a point id: a number from 0 to 2^64-1 or a UUID");
+        }
+        return PointId.of(uuid);
+    }
+
+    static JsonNode encodeInput(VectorInput input) {
+        return input instanceof PointId id ? encodeId(id) : encodeVector((Vector) input);
+    }
+
+    static VectorInput input(Input in) {
+        return in.node().isNumber() || in.node().isString() ? id(in) : vector(in);
+    }
+
+    static Map<String, Vector> vectors(Input in) {
+        // A vector may be named "model" or "text", but its value is never a string.
+        boolean named = in.node().isObject() && !in.node().path("model").isString();
+        return named ? in.members(PointCodec::vector) : Map.of(Vector.DEFAULT_NAME, vector(in));
+    }
+
+    static Vector vector(Input in) {
+        if (in.has("model") || in.has("text")) {
+            String model = in.get("model").string();
+            if (!model.equalsIgnoreCase(BM25_MODEL) && !model.equalsIgnoreCase("bm25")) {
+                throw ModelException.badRequest("model " + Checks.quote(model) + " is not supported; use " + BM25_MODEL
+                        + " or compute the vector in the client");
+            }
+            return new Vector.Text(in.get("text").string(), in.get("options").or(Bm25.DEFAULT, TextCodec::bm25));
+        }
+        if (in.node().isObject()) {
+            return Vector.sparse(indices(in.get("indices")), floats(in.get("values")));
+        }
+        JsonNode first = in.node().path(0);
+        if (first.isArray() || first.isBinary() || first.isPojo()) {
+            return Vector.multi(in.list(PointCodec::floats).toArray(float[][]::new));
+        }
+        return Vector.dense(floats(in));
+    }
+
+    private static float[] floats(Input in) {
+        ByteBuffer packed = packed(in);
+        float[] values = new float
+                [packed != null ? packed.remaining() / Float.BYTES : in.node().size()];
+        if (packed != null) {
+            packed.asFloatBuffer().get(values);
+            return values;
+        }
+        List<Float> elements = in.list(Input::float32);
+        for (int i = 0; i < values.length; i++) {
+            values[i] = elements.get(i);
+        }
+        return values;
+    }
+
+    private static int[] indices(Input in) {
+        ByteBuffer packed = packed(in);
+        if (packed == null) {
+            return in.list(PointCodec::index).stream()
+                    .mapToInt(Integer::intValue)
+                    .toArray();
+        }
+        int[] indices = new int[packed.remaining() / Integer.BYTES];
+        packed.asIntBuffer().get(indices);
+        return indices;
+    }
+
+    private static int index(Input in) {
+        in.require(in.integer() >>> Integer.SIZE == 0, "from 0 to 2^32-1");
+        return (int) in.integer();
+    }
+
+    private static @Nullable ByteBuffer packed(Input in) {
+        byte[] bytes = Packed.bytes(in.node());
+        in.require(bytes == null || bytes.length % Integer.BYTES == 0, "a whole number of 4-byte elements");
+        return bytes == null ? null : ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    }
+}

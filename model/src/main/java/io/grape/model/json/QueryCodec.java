@@ -1,0 +1,307 @@
+package io.grape.model.json;
+
+import io.grape.model.Checks;
+import io.grape.model.Datetimes;
+import io.grape.model.Vector;
+import io.grape.model.query.LookupFrom;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.Query;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.VectorSelector;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The syntax of queries. Of the search parameters, {@code indexed_only}, {@code quantization} and {@code acorn} are
+ * ignored: they trade accuracy for speed in ways that Grape's planner decides itself.
+ */
+public final class QueryCodec {
+    private QueryCodec() {}
+
+    /** Encodes a query request. */
+    public static ObjectNode encode(QueryRequest request) {
+        ObjectNode tree = Trees.object("query", encodeQuery(request.query())).put("limit", request.limit());
+        if (!request.prefetch().isEmpty()) {
+            tree.set("prefetch", Trees.array(request.prefetch(), QueryCodec::encode));
+        }
+        if (!request.using().isEmpty()) {
+            tree.put("using", request.using());
+        }
+        if (request.offset() != 0) {
+            tree.put("offset", request.offset());
+        }
+        if (request.ef() != 0 || request.exact()) {
+            Trees.putIfPresent(
+                    tree.putObject("params").put("exact", request.exact()),
+                    "hnsw_ef",
+                    request.ef() == 0 ? null : request.ef());
+        }
+        LookupFrom lookup = request.lookupFrom();
+        if (lookup != null) {
+            Trees.putIfPresent(
+                    tree.putObject("lookup_from").put("collection", lookup.collection()), "vector", lookup.vector());
+        }
+        Trees.putIfPresent(tree, "score_threshold", request.scoreThreshold());
+        return putSelectors(
+                FilterCodec.put(tree, "filter", request.filter()), request.withPayload(), request.withVectors());
+    }
+
+    /** Decodes a query request. Unlike in the Java API, payloads are not selected by default. */
+    public static QueryRequest decode(JsonNode tree) {
+        return request(Input.of(tree));
+    }
+
+    /** Decodes the body of a legacy search. */
+    public static QueryRequest decodeSearch(JsonNode tree) {
+        Input in = Input.of(tree);
+        Input vector = in.get("vector");
+        boolean named = vector.has("name");
+        QueryRequest request =
+                legacy(in, new Query.Nearest(PointCodec.vector(named ? vector.get("vector") : vector), null));
+        return named ? request.using(vector.get("name").string()) : request;
+    }
+
+    /** Decodes the body of a legacy recommendation. */
+    public static QueryRequest decodeRecommend(JsonNode tree) {
+        Input in = Input.of(tree);
+        return legacy(in, recommend(in));
+    }
+
+    /** Decodes the body of a legacy discovery, which is a context query if it has no target. */
+    public static QueryRequest decodeDiscover(JsonNode tree) {
+        Input in = Input.of(tree);
+        return legacy(
+                in,
+                in.has("target")
+                        ? discover(in)
+                        : new Query.Context(Checks.notEmpty("context without a target", pairs(in.get("context")))));
+    }
+
+    /** Encodes the {@code query} member of a request; a null node stands for id order. */
+    public static JsonNode encodeQuery(Query query) {
+        return switch (query) {
+            case Query.IdOrder() -> Trees.NODES.nullNode();
+            case Query.Nearest nearest -> {
+                ObjectNode tree = Trees.object("nearest", PointCodec.encodeInput(nearest.vector()));
+                Query.Mmr mmr = nearest.mmr();
+                if (mmr != null) {
+                    Trees.putIfPresent(
+                            tree.putObject("mmr").put("diversity", mmr.diversity()),
+                            "candidates_limit",
+                            mmr.candidatesLimit());
+                }
+                yield tree;
+            }
+            case Query.Recommend recommend ->
+                Trees.object(
+                        "recommend",
+                        Trees.object("strategy", Trees.scalar(recommend.strategy()))
+                                .set("positive", Trees.array(recommend.positive(), PointCodec::encodeInput))
+                                .set("negative", Trees.array(recommend.negative(), PointCodec::encodeInput)));
+            case Query.Discover discover ->
+                Trees.object(
+                        "discover",
+                        Trees.object("target", PointCodec.encodeInput(discover.target()))
+                                .set("context", encodePairs(discover.context())));
+            case Query.Context context -> Trees.object("context", encodePairs(context.pairs()));
+            case Query.OrderBy order -> Trees.object("order_by", encodeOrderBy(order));
+            case Query.Rrf rrf -> {
+                ObjectNode body = Trees.object().put("k", rrf.k());
+                yield Trees.object(
+                        "rrf",
+                        rrf.weights().isEmpty()
+                                ? body
+                                : body.set("weights", Trees.array(rrf.weights(), Trees::scalar)));
+            }
+            case Query.Dbsf() -> Trees.object().put("fusion", "dbsf");
+            case Query.Sample() -> Trees.object().put("sample", "random");
+            case Query.Formula formula ->
+                Trees.object("formula", ExpressionCodec.encode(formula.expression()))
+                        .set("defaults", Trees.object().setAll(formula.defaults()));
+        };
+    }
+
+    /** Decodes the {@code query} member of a request. */
+    public static Query decodeQuery(JsonNode tree) {
+        return query(Input.of(tree));
+    }
+
+    /** Encodes {@code order_by}. */
+    public static JsonNode encodeOrderBy(Query.OrderBy order) {
+        return Trees.putIfPresent(
+                Trees.object("key", Trees.scalar(order.key())).put("direction", order.descending() ? "desc" : "asc"),
+                "start_from",
+                order.startFrom());
+    }
+
+    /** Encodes {@code with_payload}. */
+    public static JsonNode encodePayloadSelector(PayloadSelector selector) {
+        return switch (selector.mode()) {
+            case ALL, NONE -> Trees.scalar(selector.mode() == PayloadSelector.Mode.ALL);
+            case INCLUDE, EXCLUDE ->
+                Trees.object(Trees.name(selector.mode()), Trees.array(selector.paths(), Trees::scalar));
+        };
+    }
+    /** Decodes {@code with_payload}. */
+    public static PayloadSelector decodePayloadSelector(JsonNode tree) {
+        return payloadSelector(Input.of(tree));
+    }
+    /** Encodes {@code with_vector}. */
+    public static JsonNode encodeVectorSelector(VectorSelector selector) {
+        return selector.names().isEmpty() ? Trees.scalar(selector.all()) : Trees.array(selector.names(), Trees::scalar);
+    }
+    /** Decodes {@code with_vector}. */
+    public static VectorSelector decodeVectorSelector(JsonNode tree) {
+        return vectorSelector(Input.of(tree));
+    }
+
+    static ObjectNode putSelectors(ObjectNode tree, PayloadSelector payload, VectorSelector vectors) {
+        return tree.set("with_payload", encodePayloadSelector(payload))
+                .set("with_vector", encodeVectorSelector(vectors));
+    }
+
+    static PayloadSelector withPayload(Input request, PayloadSelector fallback) {
+        return request.get("with_payload").or(fallback, QueryCodec::payloadSelector);
+    }
+
+    static VectorSelector withVectors(Input request) {
+        return request.get("with_vector", "with_vectors").or(VectorSelector.NONE, QueryCodec::vectorSelector);
+    }
+
+    static int limit(Input request) {
+        return request.get("limit").or(QueryRequest.DEFAULT_LIMIT, Input::count);
+    }
+
+    static Query.OrderBy orderBy(Input in) {
+        if (in.node().isString()) {
+            return Query.OrderBy.asc(in.string());
+        }
+        Input direction = in.get("direction");
+        direction.require(!direction.isPresent() || direction.is("asc") || direction.is("desc"), "asc or desc");
+        Query.OrderBy order = new Query.OrderBy(in.get("key").path(), direction.is("desc"), null);
+        Input start = in.get("start_from");
+        return start.node().isString()
+                ? order.startFrom(Datetimes.parse(start.string()))
+                : order.startFrom(start.<Number>orNull(Input::number));
+    }
+
+    private static QueryRequest legacy(Input in, Query query) {
+        return request(in, query, List.of(), in.get("limit", "top").count());
+    }
+
+    private static QueryRequest request(Input in) {
+        return request(in, query(in.get("query")), in.get("prefetch").oneOrMany(QueryCodec::request), limit(in));
+    }
+
+    private static QueryRequest request(Input in, Query query, List<QueryRequest> prefetch, int limit) {
+        Input params = in.withoutShardKey().get("params");
+        if (params.isPresent()) {
+            params.refuse("idf", "IDF is always computed over the whole collection");
+        }
+        return new QueryRequest(
+                query,
+                prefetch,
+                in.get("using").or(Vector.DEFAULT_NAME, Input::string),
+                FilterCodec.filter(in.get("filter")),
+                params.has("hnsw_ef") ? params.get("hnsw_ef").count() : 0,
+                params.has("exact") && params.get("exact").bool(),
+                in.get("score_threshold").orNull(Input::float32),
+                limit,
+                in.get("offset").or(0, Input::count),
+                withPayload(in, PayloadSelector.NONE),
+                withVectors(in),
+                in.get("lookup_from").orNull(QueryCodec::lookupFrom));
+    }
+
+    private static LookupFrom lookupFrom(Input in) {
+        return new LookupFrom(
+                in.withoutShardKey().get("collection").string(),
+                in.get("vector").orNull(Input::string));
+    }
+
+    private static Query query(Input tagged) {
+        if (!tagged.isPresent()) {
+            return new Query.IdOrder();
+        }
+        if (!tagged.node().isObject() || tagged.has("indices") || tagged.has("model") || tagged.has("text")) {
+            return new Query.Nearest(PointCodec.input(tagged), null);
+        }
+        tagged.refuse("relevance_feedback", "use recommend or discover");
+        String kind = tagged.variant(
+                "nearest", "recommend", "discover", "context", "order_by", "fusion", "rrf", "sample", "formula");
+        Input in = tagged.get(kind);
+        return switch (kind) {
+            case "nearest" ->
+                new Query.Nearest(PointCodec.input(in), tagged.get("mmr").orNull(QueryCodec::mmr));
+            case "recommend" -> recommend(in);
+            case "discover" -> discover(in);
+            case "context" -> new Query.Context(pairs(in));
+            case "order_by" -> orderBy(in);
+            case "fusion" -> {
+                in.require(in.is("rrf") || in.is("dbsf"), "rrf or dbsf");
+                yield in.is("rrf") ? Query.Rrf.DEFAULT : new Query.Dbsf();
+            }
+            case "rrf" ->
+                new Query.Rrf(
+                        in.get("k").or(Query.Rrf.DEFAULT.k(), Input::count),
+                        in.get("weights").optionalList(Input::float32));
+            case "sample" -> {
+                in.require(in.is("random"), "random");
+                yield new Query.Sample();
+            }
+            default ->
+                new Query.Formula(
+                        ExpressionCodec.decode(in), tagged.get("defaults").members(Input::node));
+        };
+    }
+
+    private static Query.Mmr mmr(Input in) {
+        return new Query.Mmr(
+                in.get("diversity").or(0.5f, Input::float32),
+                in.get("candidates_limit").orNull(Input::count));
+    }
+
+    private static Query recommend(Input in) {
+        return new Query.Recommend(
+                in.get("positive").optionalList(PointCodec::input),
+                in.get("negative").optionalList(PointCodec::input),
+                in.get("strategy").or(Query.Strategy.AVERAGE_VECTOR, name -> name.constant(Query.Strategy.class)));
+    }
+
+    private static Query discover(Input in) {
+        return new Query.Discover(PointCodec.input(in.get("target")), pairs(in.get("context")));
+    }
+
+    private static List<Query.Pair> pairs(Input in) {
+        return in.oneOrMany(
+                pair -> new Query.Pair(PointCodec.input(pair.get("positive")), PointCodec.input(pair.get("negative"))));
+    }
+
+    private static JsonNode encodePairs(List<Query.Pair> pairs) {
+        return Trees.array(
+                pairs,
+                pair -> Trees.object("positive", PointCodec.encodeInput(pair.positive()))
+                        .set("negative", PointCodec.encodeInput(pair.negative())));
+    }
+
+    private static PayloadSelector payloadSelector(Input in) {
+        if (in.node().isArray()) {
+            return new PayloadSelector(PayloadSelector.Mode.INCLUDE, in.list(Input::path));
+        }
+        if (!in.node().isObject()) {
+            return in.bool() ? PayloadSelector.ALL : PayloadSelector.NONE;
+        }
+        in.allowOnly("include", "exclude");
+        String mode = in.variant("include", "exclude");
+        return new PayloadSelector(
+                mode.equals("include") ? PayloadSelector.Mode.INCLUDE : PayloadSelector.Mode.EXCLUDE,
+                in.get(mode).list(Input::path));
+    }
+
+    private static VectorSelector vectorSelector(Input in) {
+        return in.node().isArray()
+                ? new VectorSelector(false, in.list(Input::string))
+                : new VectorSelector(in.bool(), List.of());
+    }
+}

@@ -1,0 +1,123 @@
+package io.grape.model.json;
+
+import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.FacetRequest;
+import io.grape.model.query.GroupsRequest;
+import io.grape.model.query.MatrixRequest;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.ScrollRequest;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The syntax of the read requests other than plain queries. */
+public final class ReadCodec {
+    private ReadCodec() {}
+
+    /** Encodes a retrieval by id. */
+    public static ObjectNode encodeRetrieve(RetrieveRequest request) {
+        return QueryCodec.putSelectors(
+                Trees.object("ids", Trees.array(request.ids(), PointCodec::encodeId)),
+                request.withPayload(),
+                request.withVectors());
+    }
+    /** Decodes a retrieval by id. */
+    public static RetrieveRequest decodeRetrieve(JsonNode tree) {
+        Input in = Input.request(tree);
+        return new RetrieveRequest(
+                in.get("ids").list(PointCodec::id),
+                QueryCodec.withPayload(in, PayloadSelector.ALL),
+                QueryCodec.withVectors(in));
+    }
+    /** Encodes a scroll. */
+    public static ObjectNode encodeScroll(ScrollRequest request) {
+        ObjectNode tree =
+                FilterCodec.put(Trees.object(), "filter", request.filter()).put("limit", request.limit());
+        if (request.offset() != null) {
+            tree.set("offset", PointCodec.encodeId(request.offset()));
+        }
+        if (request.orderBy() != null) {
+            tree.set("order_by", QueryCodec.encodeOrderBy(request.orderBy()));
+        }
+        return QueryCodec.putSelectors(tree, request.withPayload(), request.withVectors());
+    }
+    /** Decodes a scroll. */
+    public static ScrollRequest decodeScroll(JsonNode tree) {
+        Input in = Input.request(tree);
+        return new ScrollRequest(
+                FilterCodec.filter(in.get("filter")),
+                in.get("offset").orNull(PointCodec::id),
+                QueryCodec.limit(in),
+                in.get("order_by").orNull(QueryCodec::orderBy),
+                QueryCodec.withPayload(in, PayloadSelector.ALL),
+                QueryCodec.withVectors(in));
+    }
+    /** Decodes a count request to its filter. Counts are always exact. */
+    public static Filter decodeCount(JsonNode tree) {
+        return FilterCodec.filter(Input.request(tree).get("filter"));
+    }
+    /** Encodes a facet request. */
+    public static ObjectNode encodeFacet(FacetRequest request) {
+        return FilterCodec.put(Trees.object("key", Trees.scalar(request.key())), "filter", request.filter())
+                .put("limit", request.limit());
+    }
+    /** Decodes a facet request. */
+    public static FacetRequest decodeFacet(JsonNode tree) {
+        Input in = Input.request(tree);
+        return new FacetRequest(in.get("key").path(), FilterCodec.filter(in.get("filter")), QueryCodec.limit(in));
+    }
+    /** Encodes a matrix request. */
+    public static ObjectNode encodeMatrix(MatrixRequest request) {
+        return FilterCodec.put(Trees.object(), "filter", request.filter())
+                .put("sample", request.sample())
+                .put("limit", request.limit())
+                .put("using", request.using());
+    }
+    /** Decodes a matrix request. */
+    public static MatrixRequest decodeMatrix(JsonNode tree) {
+        Input in = Input.request(tree);
+        return new MatrixRequest(
+                in.get("sample").or(10, Input::count),
+                in.get("limit").or(3, Input::count),
+                in.get("using").or(Vector.DEFAULT_NAME, Input::string),
+                FilterCodec.filter(in.get("filter")));
+    }
+    /** Encodes a grouped query. */
+    public static ObjectNode encodeGroups(GroupsRequest request) {
+        ObjectNode tree = QueryCodec.encode(request.query())
+                .set("group_by", Trees.scalar(request.groupBy()))
+                .put("group_size", request.groupSize());
+        GroupsRequest.Lookup lookup = request.lookup();
+        if (lookup != null) {
+            QueryCodec.putSelectors(
+                    tree.putObject("with_lookup").put("collection", lookup.collection()),
+                    lookup.withPayload(),
+                    lookup.withVectors());
+        }
+        return tree;
+    }
+    /** Decodes a grouped query. */
+    public static GroupsRequest decodeGroups(JsonNode tree) {
+        return decodeGroups(tree, QueryCodec.decode(tree));
+    }
+    /** Decodes the grouping members of a body whose query, possibly a legacy one, is already decoded. */
+    public static GroupsRequest decodeGroups(JsonNode tree, QueryRequest query) {
+        Input in = Input.of(tree);
+        return new GroupsRequest(
+                query,
+                in.get("group_by").path(),
+                in.get("group_size").or(GroupsRequest.DEFAULT_GROUP_SIZE, Input::count),
+                in.get("with_lookup").orNull(ReadCodec::lookup));
+    }
+
+    private static GroupsRequest.Lookup lookup(Input in) {
+        return in.node().isString()
+                ? GroupsRequest.Lookup.in(in.string())
+                : new GroupsRequest.Lookup(
+                        in.get("collection").string(),
+                        QueryCodec.withPayload(in, PayloadSelector.ALL),
+                        QueryCodec.withVectors(in));
+    }
+}

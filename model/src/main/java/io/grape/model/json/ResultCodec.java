@@ -1,0 +1,106 @@
+package io.grape.model.json;
+
+import io.grape.model.PointId;
+import io.grape.model.query.DistanceMatrix;
+import io.grape.model.query.FacetCount;
+import io.grape.model.query.GroupsRequest;
+import io.grape.model.query.Hit;
+import io.grape.model.query.HitGroup;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.VectorSelector;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The syntax of read results. */
+public final class ResultCodec {
+    private ResultCodec() {}
+
+    /** Encodes a scored point, omitting an empty payload and empty vectors. */
+    public static ObjectNode encodeHit(Hit hit) {
+        return encodeHit(hit, PayloadSelector.NONE, VectorSelector.NONE);
+    }
+    /** Encodes a scored point. The parts that the request selected are present even if they are empty. */
+    public static ObjectNode encodeHit(Hit hit, PayloadSelector withPayload, VectorSelector withVectors) {
+        return encodeRecord(hit, withPayload, withVectors)
+                .put("version", hit.version())
+                .put("score", hit.score());
+    }
+    /** Encodes a retrieved or scrolled point, which has neither version nor score. */
+    public static ObjectNode encodeRecord(Hit hit, PayloadSelector withPayload, VectorSelector withVectors) {
+        ObjectNode tree = Trees.object("id", PointCodec.encodeId(hit.id()));
+        if (!hit.payload().isEmpty() || !withPayload.equals(PayloadSelector.NONE)) {
+            tree.set("payload", Packed.of(hit.payload()));
+        }
+        if (!hit.vectors().isEmpty() || !withVectors.equals(VectorSelector.NONE)) {
+            tree.set("vector", PointCodec.encodeVectors(hit.vectors()));
+        }
+        return Trees.putIfPresent(tree, "order_value", hit.orderValue());
+    }
+    /** Decodes a scored point. */
+    public static Hit decodeHit(JsonNode tree) {
+        Input in = Input.of(tree);
+        return new Hit(
+                PointCodec.id(in.get("id")),
+                in.get("version").integer(),
+                in.get("score").float32(),
+                in.get("payload").payloadOrEmpty(),
+                in.get("vector").or(Map.of(), PointCodec::vectors),
+                in.get("order_value").orNull(Input::number));
+    }
+    /** Encodes {@code {hits: [{value, count}]}}. */
+    public static ObjectNode encodeFacets(List<FacetCount> counts) {
+        return Trees.object(
+                "hits",
+                Trees.array(
+                        counts,
+                        count -> Trees.object("value", Trees.scalar(count.value()))
+                                .put("count", count.count())));
+    }
+    /** Decodes {@code {hits: [{value, count}]}}. */
+    public static List<FacetCount> decodeFacets(JsonNode tree) {
+        return Input.of(tree)
+                .get("hits")
+                .list(in ->
+                        new FacetCount(in.get("value").scalar(), in.get("count").integer()));
+    }
+    /** Encodes the result of {@code request} as {@code {groups: [{id, hits, lookup}]}}. */
+    public static ObjectNode encodeGroups(List<HitGroup> groups, GroupsRequest request) {
+        return Trees.object("groups", Trees.array(groups, group -> encodeGroup(group, request)));
+    }
+    /** Encodes {@code {pairs: [{a, b, score}]}}. */
+    public static ObjectNode encodeMatrixPairs(DistanceMatrix matrix) {
+        return Trees.object(
+                "pairs",
+                Trees.array(
+                        matrix.pairs(),
+                        pair -> Trees.object("a", PointCodec.encodeId(pair.a()))
+                                .set("b", PointCodec.encodeId(pair.b()))
+                                .put("score", pair.score())));
+    }
+    /** Encodes {@code {ids, offsets_row, offsets_col, scores}}. */
+    public static ObjectNode encodeMatrixOffsets(DistanceMatrix matrix) {
+        Function<PointId, JsonNode> offset = id -> Trees.scalar(Collections.binarySearch(matrix.ids(), id));
+        return Trees.object("ids", Trees.array(matrix.ids(), PointCodec::encodeId))
+                .set("offsets_row", Trees.array(matrix.pairs(), pair -> offset.apply(pair.a())))
+                .set("offsets_col", Trees.array(matrix.pairs(), pair -> offset.apply(pair.b())))
+                .set("scores", Trees.array(matrix.pairs(), pair -> Trees.scalar(pair.score())));
+    }
+
+    private static JsonNode encodeGroup(HitGroup group, GroupsRequest request) {
+        QueryRequest query = request.query();
+        ObjectNode tree = Trees.object("id", Trees.scalar(group.key()))
+                .set(
+                        "hits",
+                        Trees.array(group.hits(), hit -> encodeHit(hit, query.withPayload(), query.withVectors())));
+        GroupsRequest.Lookup lookup = request.lookup();
+        if (group.lookup() != null && lookup != null) {
+            tree.set("lookup", encodeRecord(group.lookup(), lookup.withPayload(), lookup.withVectors()));
+        }
+        return tree;
+    }
+}

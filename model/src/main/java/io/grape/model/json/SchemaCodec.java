@@ -1,0 +1,263 @@
+package io.grape.model.json;
+
+import io.grape.codecs.sbe.Metric;
+import io.grape.model.ModelException;
+import io.grape.model.PayloadPath;
+import io.grape.model.Payloads;
+import io.grape.model.TextAnalysis;
+import io.grape.model.Vector;
+import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Datatype;
+import io.grape.model.schema.IndexType;
+import io.grape.model.schema.PayloadIndex;
+import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.VectorColumn;
+import io.grape.model.schema.VectorSpec;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The syntax of collection definitions. Grape adds the members {@code default_ef} and {@code payload_schema}. */
+public final class SchemaCodec {
+    private static final Map<Metric, String> DISTANCES = Map.of(
+            Metric.COSINE, "Cosine", Metric.DOT, "Dot", Metric.EUCLIDEAN, "Euclid", Metric.MANHATTAN, "Manhattan");
+    private static final List<String> COLLECTION_OPTIONS = List.of(
+            "shard_number",
+            "replication_factor",
+            "write_consistency_factor",
+            "read_fan_out_factor",
+            "read_fan_out_delay_ms",
+            "on_disk_payload",
+            "payload",
+            "hnsw_config",
+            "wal_config",
+            "optimizers_config",
+            "quantization_config");
+    private static final List<String> VECTOR_OPTIONS =
+            List.of("hnsw_config", "quantization_config", "on_disk", "memory", "index");
+    private static final List<String> INDEX_OPTIONS =
+            List.of("is_tenant", "is_principal", "lookup", "range", "prefix", "on_disk", "memory", "enable_hnsw");
+
+    private SchemaCodec() {}
+
+    /** Encodes a schema as the body that creates it, which has neither version nor column ids. */
+    public static ObjectNode encode(CollectionSchema schema) {
+        ObjectNode dense = Trees.object();
+        ObjectNode sparse = Trees.object();
+        for (VectorColumn column : schema.columns()) {
+            (column.spec().kind() == VectorSpec.Kind.SPARSE ? sparse : dense)
+                    .set(column.name(), encodeParams(column.spec()));
+        }
+        ObjectNode tree = schema.options()
+                .deepCopy()
+                .set(
+                        "vectors",
+                        dense.size() == 1 && dense.has(Vector.DEFAULT_NAME) ? dense.get(Vector.DEFAULT_NAME) : dense);
+        if (!sparse.isEmpty()) {
+            tree.set("sparse_vectors", sparse);
+        }
+        ObjectNode indexes = tree.putObject("payload_schema");
+        schema.indexes().forEach((path, index) -> indexes.set(path.toString(), encodeIndex(index)));
+        return tree.put("default_ef", schema.defaultEf()).set("metadata", schema.metadata());
+    }
+
+    /** Decodes the body that creates a collection. */
+    public static CollectionSchema decode(JsonNode tree) {
+        Input in = Input.of(tree);
+        in.refuse("init_from", "copy the points with scroll and upsert");
+        if (in.has("sharding_method") && !in.get("sharding_method").is("auto")) {
+            throw ModelException.badRequest(
+                    "only sharding_method auto is supported; store the key in the payload and filter on it");
+        }
+        Input vectors = in.get("vectors");
+        boolean single = vectors.node().path("size").isNumber()
+                || vectors.node().path("distance").isString();
+        Map<String, VectorSpec> dense =
+                single ? Map.of(Vector.DEFAULT_NAME, dense(vectors)) : vectors.members(SchemaCodec::dense);
+        List<VectorColumn> columns = new ArrayList<>();
+        for (Map<String, VectorSpec> specs :
+                List.of(dense, in.get("sparse_vectors").members(SchemaCodec::sparse))) {
+            specs.forEach((name, spec) -> columns.add(new VectorColumn(columns.size(), name, spec)));
+        }
+        Map<PayloadPath, PayloadIndex> indexes = new HashMap<>();
+        in.get("payload_schema")
+                .members(SchemaCodec::index)
+                .forEach((path, index) -> indexes.put(PayloadPath.parse(path), index));
+        return new CollectionSchema(
+                0,
+                columns,
+                columns.size(),
+                indexes,
+                in.get("default_ef").or(0, Input::count),
+                in.get("metadata").payloadOrEmpty(),
+                collectionOptions(in));
+    }
+
+    /** Decodes the body that updates a collection. */
+    public static List<SchemaChange> decodeUpdate(JsonNode tree) {
+        Input in = Input.of(tree);
+        List<SchemaChange> changes = new ArrayList<>();
+        ObjectNode options = collectionOptions(in);
+        changes.add(new SchemaChange.SetOptions(
+                in.has("params") ? options.setAll(collectionOptions(in.get("params"))) : options));
+        for (String member : List.of("vectors", "sparse_vectors")) {
+            in.get(member)
+                    .members(vector -> vector)
+                    .forEach((name, vector) -> changes.add(new SchemaChange.ConfigureVector(
+                            name, vector.get("modifier").orNull(SchemaCodec::idf), options(vector, VECTOR_OPTIONS))));
+        }
+        if (in.has("default_ef")) {
+            changes.add(new SchemaChange.SetDefaultEf(in.get("default_ef").count()));
+        }
+        if (in.has("metadata")) {
+            changes.add(new SchemaChange.SetMetadata(in.get("metadata").payload()));
+        }
+        return changes;
+    }
+
+    /** Encodes {@code {dense: {...}}} or {@code {sparse: {...}}}. */
+    public static ObjectNode encodeVector(VectorSpec spec) {
+        return Trees.object(spec.kind() == VectorSpec.Kind.SPARSE ? "sparse" : "dense", encodeParams(spec));
+    }
+
+    /** Decodes {@code {dense: {...}}} or {@code {sparse: {...}}}. */
+    public static VectorSpec decodeVector(JsonNode tree) {
+        Input in = Input.of(tree);
+        return in.variant("dense", "sparse").equals("dense") ? dense(in.get("dense")) : sparse(in.get("sparse"));
+    }
+
+    /** Encodes a {@code field_schema}. */
+    public static ObjectNode encodeIndex(PayloadIndex index) {
+        ObjectNode tree = index.options().deepCopy().set("type", Trees.scalar(index.type()));
+        return index.type() == IndexType.TEXT
+                ? tree.setAll(TextCodec.encode(index.analysis())).put("phrase_matching", index.phraseMatching())
+                : tree;
+    }
+
+    /** Decodes {@code {field_name, field_schema}}. */
+    public static SchemaChange.CreateIndex decodeCreateIndex(JsonNode tree) {
+        Input in = Input.of(tree);
+        return new SchemaChange.CreateIndex(in.get("field_name").path(), index(in.get("field_schema", "field_type")));
+    }
+
+    /** Encodes {@code {actions: [...]}}. */
+    public static ObjectNode encodeAliasActions(List<AliasAction> actions) {
+        return Trees.object("actions", Trees.array(actions, SchemaCodec::encodeAliasAction));
+    }
+
+    /** Decodes {@code {actions: [...]}}. */
+    public static List<AliasAction> decodeAliasActions(JsonNode tree) {
+        return Input.of(tree).get("actions").list(SchemaCodec::aliasAction);
+    }
+
+    private static JsonNode encodeAliasAction(AliasAction action) {
+        return switch (action) {
+            case AliasAction.Create(String alias, String collection) ->
+                Trees.object(
+                        "create_alias", Trees.object().put("alias_name", alias).put("collection_name", collection));
+            case AliasAction.Delete(String alias) ->
+                Trees.object("delete_alias", Trees.object().put("alias_name", alias));
+            case AliasAction.Rename(String alias, String newAlias) ->
+                Trees.object(
+                        "rename_alias",
+                        Trees.object().put("old_alias_name", alias).put("new_alias_name", newAlias));
+        };
+    }
+
+    private static AliasAction aliasAction(Input tagged) {
+        String kind = tagged.variant("create_alias", "delete_alias", "rename_alias");
+        Input in = tagged.get(kind);
+        return switch (kind) {
+            case "create_alias" ->
+                AliasAction.create(
+                        in.get("alias_name").string(), in.get("collection_name").string());
+            case "delete_alias" -> AliasAction.delete(in.get("alias_name").string());
+            default ->
+                AliasAction.rename(
+                        in.get("old_alias_name").string(),
+                        in.get("new_alias_name").string());
+        };
+    }
+
+    private static ObjectNode encodeParams(VectorSpec spec) {
+        ObjectNode tree = spec.options().deepCopy();
+        if (spec.kind() == VectorSpec.Kind.SPARSE) {
+            return spec.idf() ? tree.put("modifier", "idf") : tree;
+        }
+        tree.put("size", spec.dimension()).put("distance", DISTANCES.get(spec.metric()));
+        if (spec.kind() == VectorSpec.Kind.MULTI) {
+            tree.putObject("multivector_config").put("comparator", "max_sim");
+        }
+        return spec.datatype() == Datatype.FLOAT32 ? tree : tree.set("datatype", Trees.scalar(spec.datatype()));
+    }
+
+    private static VectorSpec dense(Input in) {
+        Input distance = in.get("distance");
+        Metric metric = DISTANCES.entrySet().stream()
+                .filter(entry -> distance.is(entry.getValue()))
+                .findAny()
+                .orElseThrow(() -> distance.expected("one of Cosine, Dot, Euclid, Manhattan"))
+                .getKey();
+        if (in.get("datatype").is("turbo4")) {
+            throw ModelException.badRequest("datatype turbo4 is not supported; use float32, float16 or uint8");
+        }
+        boolean multi = in.has("multivector_config");
+        if (multi) {
+            Input comparator = in.get("multivector_config").get("comparator");
+            comparator.require(comparator.is("max_sim"), "max_sim");
+        }
+        return new VectorSpec(
+                multi ? VectorSpec.Kind.MULTI : VectorSpec.Kind.DENSE,
+                in.get("size").count(),
+                metric,
+                in.get("datatype").or(Datatype.FLOAT32, name -> name.constant(Datatype.class)),
+                false,
+                options(in, VECTOR_OPTIONS));
+    }
+
+    private static VectorSpec sparse(Input in) {
+        return VectorSpec.sparse()
+                .idf(in.get("modifier").or(false, SchemaCodec::idf))
+                .options(options(in, VECTOR_OPTIONS));
+    }
+
+    private static boolean idf(Input modifier) {
+        modifier.require(modifier.is("idf") || modifier.is("none"), "idf or none");
+        return modifier.is("idf");
+    }
+
+    static PayloadIndex index(Input in) {
+        if (!in.node().isObject()) {
+            return PayloadIndex.of(in.constant(IndexType.class));
+        }
+        return new PayloadIndex(
+                in.get("type").constant(IndexType.class),
+                TextCodec.analysis(in, TextAnalysis.DEFAULT),
+                in.get("phrase_matching").or(false, Input::bool),
+                options(in, INDEX_OPTIONS));
+    }
+
+    private static ObjectNode collectionOptions(Input in) {
+        Input strict = in.get("strict_mode_config");
+        if (strict.isPresent() && strict.get("enabled").or(false, Input::bool)) {
+            throw ModelException.badRequest("strict mode is not supported; remove strict_mode_config");
+        }
+        return options(in, COLLECTION_OPTIONS);
+    }
+
+    private static ObjectNode options(Input in, List<String> names) {
+        ObjectNode options = Trees.object();
+        for (String name : names) {
+            Input option = name.equals("optimizers_config") ? in.get(name, "optimizer_config") : in.get(name);
+            if (option.isPresent()) {
+                JsonNode value = Payloads.value(option.node());
+                options.set(name, value instanceof ObjectNode members ? members.removeNulls() : value);
+            }
+        }
+        return options;
+    }
+}

@@ -1,0 +1,107 @@
+package io.grape.model.json;
+
+import io.grape.model.ModelException;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Locale;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.cbor.CBORFactory;
+import tools.jackson.dataformat.cbor.CBORMapper;
+
+/** Converts Jackson trees to and from bytes. Invalid input causes a {@link ModelException#malformed} error. */
+public final class Trees {
+    static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+    /** Bounds the size of a decoded tree, since a one-byte token becomes an object. */
+    private static final int MAX_CBOR_TOKENS = 8 << 20;
+
+    private static final ObjectMapper JSON = new JsonMapper();
+    private static final ObjectMapper CBOR = new CBORMapper(CBORFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxTokenCount(MAX_CBOR_TOKENS)
+                    .build())
+            .build());
+
+    private Trees() {}
+
+    /** Returns a new empty object. */
+    public static ObjectNode object() {
+        return NODES.objectNode();
+    }
+    /** Returns a new object with one member. */
+    public static ObjectNode object(String name, JsonNode value) {
+        return object().set(name, value);
+    }
+    /** Returns an array of the encoded values. */
+    public static <T> ArrayNode array(Collection<T> values, Function<T, JsonNode> encoder) {
+        ArrayNode array = NODES.arrayNode(values.size());
+        values.forEach(value -> array.add(encoder.apply(value)));
+        return array;
+    }
+    /** Encodes a number or boolean as itself, an enum constant as its lower-case name, and the rest as strings. */
+    public static JsonNode scalar(Object value) {
+        return switch (value) {
+            case Boolean bool -> NODES.booleanNode(bool);
+            case Double number -> NODES.numberNode(number.doubleValue());
+            case Float number -> NODES.numberNode(number.floatValue());
+            case Number number -> NODES.numberNode(number.longValue());
+            case Enum<?> constant -> NODES.stringNode(name(constant));
+            default -> NODES.stringNode(value.toString());
+        };
+    }
+    /** Writes CBOR (RFC 8949), in which vectors and payloads are byte strings. */
+    public static byte[] toCbor(JsonNode tree) {
+        return write(CBOR, tree);
+    }
+    /** Reads CBOR. */
+    public static JsonNode fromCbor(byte[] bytes) {
+        return read(CBOR, "CBOR", bytes);
+    }
+    /** Writes JSON text. */
+    public static String toJson(JsonNode tree) {
+        return new String(write(JSON, tree), StandardCharsets.UTF_8);
+    }
+    /** Reads JSON text. */
+    public static JsonNode fromJson(String json) {
+        return fromJson(json.getBytes(StandardCharsets.UTF_8));
+    }
+    /** Reads UTF-8 JSON. */
+    public static JsonNode fromJson(byte[] json) {
+        return read(JSON, "JSON", json);
+    }
+
+    static String name(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    static ObjectNode putIfPresent(ObjectNode object, String name, @Nullable Object value) {
+        return value == null ? object : object.set(name, scalar(value));
+    }
+
+    private static byte[] write(ObjectMapper mapper, JsonNode tree) {
+        try {
+            return mapper.writeValueAsBytes(tree);
+        } catch (JacksonException cause) {
+            throw ModelException.malformed("the value cannot be encoded: " + cause.getOriginalMessage());
+        }
+    }
+
+    private static JsonNode read(ObjectMapper mapper, String format, byte[] bytes) {
+        try {
+            return mapper.readTree(bytes);
+        } catch (RuntimeException cause) {
+            // Not only JacksonException: the JDK's number classes reject some corrupt input first.
+            throw ModelException.malformed("invalid " + format + ": "
+                    + String.valueOf(cause.getMessage()).replaceAll("\\s+at \\[Source: [^;]*; ", " at ["));
+        }
+    }
+}

@@ -1,0 +1,184 @@
+package io.grape.model.json;
+
+import io.grape.model.ModelException;
+import io.grape.model.Payloads;
+import io.grape.model.Point;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The syntax of write operations: an object whose one member names the operation, as in a Qdrant batch.
+ *
+ * <p>Grape adds {@code increment: {key, by}}, {@code append: {key, values}} and, in any body, {@code if_version}.
+ */
+public final class UpdateCodec {
+    private UpdateCodec() {}
+
+    /** Encodes one operation. */
+    public static ObjectNode encode(Update update) {
+        return encodeWith(update, Trees.object());
+    }
+    /** Decodes one operation. */
+    public static Update decode(JsonNode tree) {
+        return update(Input.of(tree));
+    }
+    /** Decodes the body of the named operation, such as {@code set_payload}. */
+    public static Update decode(String operation, JsonNode body) {
+        return decode(Trees.object(operation, body));
+    }
+    /** Decodes {@code {operations: [...]}}. */
+    public static List<Update> decodeBatch(JsonNode tree) {
+        return Input.of(tree).get("operations").list(UpdateCodec::update);
+    }
+
+    private static ObjectNode encodeWith(Update update, ObjectNode body) {
+        return switch (update) {
+            case Update.IfVersion guarded -> encodeWith(guarded.update(), body.put("if_version", guarded.version()));
+            case Update.Upsert upsert ->
+                Trees.object(
+                        "upsert",
+                        putPoints(body, upsert.points(), upsert.condition())
+                                .set("update_mode", Trees.scalar(upsert.mode())));
+            case Update.UpdateVectors vectors ->
+                Trees.object("update_vectors", putPoints(body, vectors.points(), vectors.condition()));
+            case Update.Delete delete -> Trees.object("delete", putSelector(body, delete));
+            case Update.SetPayload set ->
+                Trees.object(
+                        "set_payload",
+                        Trees.putIfPresent(putSelector(body, set), "key", set.key())
+                                .set("payload", Packed.of(set.payload())));
+            case Update.OverwritePayload overwrite ->
+                Trees.object(
+                        "overwrite_payload",
+                        putSelector(body, overwrite).set("payload", Packed.of(overwrite.payload())));
+            case Update.DeletePayload delete ->
+                Trees.object(
+                        "delete_payload",
+                        putSelector(body, delete).set("keys", Trees.array(delete.keys(), Trees::scalar)));
+            case Update.ClearPayload clear -> Trees.object("clear_payload", putSelector(body, clear));
+            case Update.DeleteVectors delete ->
+                Trees.object(
+                        "delete_vectors",
+                        putSelector(body, delete).set("vector", Trees.array(delete.names(), Trees::scalar)));
+            case Update.Increment increment ->
+                Trees.object(
+                        "increment",
+                        putSelector(body, increment)
+                                .set("key", Trees.scalar(increment.key()))
+                                .set("by", Trees.scalar(increment.delta())));
+            case Update.Append append ->
+                Trees.object(
+                        "append",
+                        putSelector(body, append)
+                                .set("key", Trees.scalar(append.key()))
+                                .set("values", Trees.array(append.values(), value -> value)));
+        };
+    }
+
+    private static ObjectNode putPoints(ObjectNode body, List<Point> points, Filter condition) {
+        return FilterCodec.put(body, "update_filter", condition)
+                .set("points", Trees.array(points, PointCodec::encodePoint));
+    }
+
+    private static ObjectNode putSelector(ObjectNode body, Update.Selecting update) {
+        return switch (update.selector()) {
+            case Selector.Ids ids -> body.set("points", Trees.array(ids.ids(), PointCodec::encodeId));
+            case Selector.Where where -> body.set("filter", FilterCodec.encode(where.filter()));
+        };
+    }
+
+    private static Update update(Input tagged) {
+        String operation = tagged.variant(
+                "upsert",
+                "update_vectors",
+                "delete",
+                "set_payload",
+                "overwrite_payload",
+                "delete_payload",
+                "clear_payload",
+                "delete_vectors",
+                "increment",
+                "append");
+        Input in = tagged.get(operation).withoutShardKey();
+        Update update = switch (operation) {
+            case "upsert" -> upsert(in);
+            case "update_vectors" ->
+                new Update.UpdateVectors(
+                        in.get("points").list(PointCodec::point), FilterCodec.filter(in.get("update_filter")));
+            case "delete" -> new Update.Delete(selector(in));
+            case "set_payload" ->
+                new Update.SetPayload(
+                        selector(in), in.get("payload").payload(), in.get("key").orNull(Input::path));
+            case "overwrite_payload" ->
+                new Update.OverwritePayload(selector(in), in.get("payload").payload());
+            case "delete_payload" ->
+                new Update.DeletePayload(selector(in), in.get("keys").list(Input::path));
+            case "clear_payload" -> new Update.ClearPayload(selector(in));
+            case "delete_vectors" ->
+                new Update.DeleteVectors(
+                        selector(in), in.get("vector", "vectors").list(Input::string));
+            case "increment" ->
+                new Update.Increment(
+                        selector(in), in.get("key").path(), in.get("by").number());
+            default ->
+                new Update.Append(
+                        selector(in),
+                        in.get("key").path(),
+                        in.get("values").list(value -> Payloads.value(value.node())));
+        };
+        return in.has("if_version") ? update.ifVersion(in.get("if_version").integer()) : update;
+    }
+
+    private static Update upsert(Input in) {
+        List<Point> points = in.variant("points", "batch").equals("points")
+                ? in.get("points").list(PointCodec::point)
+                : columns(in.get("batch"));
+        return new Update.Upsert(
+                points,
+                in.get("update_mode").or(Update.Mode.UPSERT, mode -> mode.constant(Update.Mode.class)),
+                FilterCodec.filter(in.get("update_filter")));
+    }
+
+    private static List<Point> columns(Input in) {
+        List<PointId> ids = in.get("ids").list(PointCodec::id);
+        Input vectors = in.get("vectors");
+        Function<Input, List<Vector>> vectorColumn = values -> column(values, ids.size(), PointCodec::vector);
+        Map<String, List<Vector>> named = vectors.node().isObject()
+                ? vectors.members(vectorColumn)
+                : Map.of(Vector.DEFAULT_NAME, vectorColumn.apply(vectors));
+        List<ObjectNode> payloads =
+                in.get("payloads").orNull(values -> column(values, ids.size(), Input::payloadOrEmpty));
+        return IntStream.range(0, ids.size())
+                .mapToObj(row -> {
+                    Map<String, Vector> values = new HashMap<>();
+                    named.forEach((name, column) -> values.put(name, column.get(row)));
+                    return new Point(ids.get(row), values, payloads == null ? Payloads.empty() : payloads.get(row));
+                })
+                .toList();
+    }
+
+    private static <T> List<T> column(Input in, int ids, Function<Input, T> decoder) {
+        List<T> values = in.list(decoder);
+        if (values.size() != ids) {
+            throw ModelException.invalid(
+                    in + " has " + values.size() + " elements for " + ids + " ids; give one per id");
+        }
+        return values;
+    }
+
+    private static Selector selector(Input in) {
+        return in.variant("points", "filter").equals("points")
+                ? Selector.ids(in.get("points").list(PointCodec::id))
+                : Selector.where(FilterCodec.filter(in.get("filter")));
+    }
+}
