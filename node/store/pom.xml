@@ -26,6 +26,7 @@
         <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId></dependency>
         <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId></dependency>
         <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId></dependency>
+        <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId></dependency>
         <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>

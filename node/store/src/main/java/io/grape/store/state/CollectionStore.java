@@ -2,6 +2,7 @@ package io.grape.store.state;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.store.index.StoreIndex;
 import io.grape.vectors.ShardRowIndex;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
@@ -90,6 +91,11 @@ public interface CollectionStore extends AutoCloseable {
     /** Creates an id-ordered scanner for use by one thread. Optional for stores that serve no queries. */
     default StoreScanner newScanner() {
         throw new IllegalStateException("this store does not support scans in id order");
+    }
+
+    /** Returns the payload and sparse vector indexes. */
+    default StoreIndex payloadIndex() {
+        return StoreIndex.NONE;
     }
 
     /** Closes a store whose files will never be reopened. */

@@ -1,0 +1,104 @@
+package io.grape.store.index;
+
+import io.grape.model.filter.Filter;
+import io.grape.model.schema.IndexType;
+import io.grape.store.filter.GeoShape;
+import io.grape.store.text.TextAnalyzer;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import org.apache.lucene.util.BytesRef;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/** Answers conditions on one indexed field, for the rows of an index snapshot. */
+final class ConditionLookup {
+    private final IndexView view;
+    private final IndexedField field;
+    private final FieldPostings postings;
+
+    ConditionLookup(IndexView view, IndexedField field) {
+        this.view = view;
+        this.field = field;
+        this.postings = new FieldPostings(view, field.name());
+    }
+
+    /** Returns bounds on the matching rows, or null if this type of index does not support the condition. */
+    @Nullable
+    Matches find(Filter.OnField condition) throws IOException {
+        return view.cached(field.name(), condition, () -> {
+            Matches matches = lookUp(condition);
+            return matches == null ? null : matches.recheck(postings.flagged(Flag.RECHECK));
+        });
+    }
+
+    private @Nullable Matches lookUp(Filter.OnField condition) throws IOException {
+        IndexType type = field.type();
+        return switch (condition) {
+            case Filter.Match match -> anyOf(List.of(match.value()));
+            case Filter.MatchAny any -> anyOf(any.values());
+            case Filter.MatchExcept except -> except(except.values());
+            case Filter.MatchPrefix prefix when field.hasKeywords() -> terms(List.of(prefix.prefix()), true);
+            case Filter.MatchText text when type == IndexType.TEXT -> text(text);
+            case Filter.Range range
+            when type == IndexType.INTEGER || type == IndexType.FLOAT ->
+                Matches.exactly(postings.range(KeyRange.ofNumbers(field, range.bounds())));
+            case Filter.DatetimeRange range
+            when type == IndexType.DATETIME -> Matches.exactly(postings.range(KeyRange.ofDatetimes(range.bounds())));
+            case Filter.GeoRadius _, Filter.GeoBox _, Filter.GeoPolygon _
+            when type == IndexType.GEO -> Matches.exactly(postings.inside(GeoShape.of(condition)));
+            case Filter.IsEmpty _ -> Matches.exactly(postings.flagged(Flag.EMPTY));
+            case Filter.IsNull isNull ->
+                Matches.exactly(postings.flagged(isNull.inArrays() ? Flag.CONTAINS_NULL : Flag.NULL));
+            default -> null;
+        };
+    }
+
+    private @Nullable Matches anyOf(List<Object> values) throws IOException {
+        if (values.isEmpty()) {
+            return Matches.exactly(new RoaringBitmap());
+        }
+        if (values.getFirst() instanceof String) {
+            return field.hasKeywords()
+                    ? terms(values.stream().map(String.class::cast).toList(), false)
+                    : null;
+        }
+        return field.type() == (values.getFirst() instanceof Long ? IndexType.INTEGER : IndexType.BOOL)
+                ? Matches.exactly(postings.keys(
+                        values.stream().mapToLong(IndexedField::key).sorted().toArray()))
+                : null;
+    }
+
+    /** For a row with exactly one value, this condition is the negation of {@link #anyOf}. */
+    private @Nullable Matches except(List<Object> values) throws IOException {
+        Matches listed = anyOf(values);
+        if (listed == null) {
+            return null;
+        }
+        RoaringBitmap nonEmpty = RoaringBitmap.andNot(view.indexedRows(), postings.flagged(Flag.EMPTY));
+        return listed.recheck(postings.flagged(Flag.NOT_SINGLE)).complementIn(nonEmpty);
+    }
+
+    private Matches text(Filter.MatchText text) throws IOException {
+        TextAnalyzer analyzer = new TextAnalyzer(field.analysis());
+        List<String> tokens = analyzer.queryTokens(text.text());
+        if (text.mode() == Filter.TextMode.ANY || tokens.size() <= 1) {
+            return terms(tokens, analyzer.matchesPrefixes());
+        }
+        Matches all = Matches.exactly(view.indexedRows());
+        for (String token : new HashSet<>(tokens)) {
+            if (!all.possible().isEmpty()) {
+                all = all.and(terms(List.of(token), analyzer.matchesPrefixes()));
+            }
+        }
+        // The index has no positions, so the evaluator checks the order of the tokens.
+        return text.mode() == Filter.TextMode.PHRASE ? Matches.among(all.possible()) : all;
+    }
+
+    private Matches terms(List<String> strings, boolean prefixes) throws IOException {
+        return strings.stream().allMatch(IndexedField::isTerm)
+                ? Matches.exactly(postings.terms(
+                        strings.stream().distinct().map(BytesRef::new).toList(), prefixes))
+                : Matches.among(view.indexedRows());
+    }
+}

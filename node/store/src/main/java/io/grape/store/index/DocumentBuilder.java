@@ -1,0 +1,210 @@
+package io.grape.store.index;
+
+import io.grape.model.GeoPoint;
+import io.grape.model.TextAnalysis;
+import io.grape.model.schema.IndexType;
+import io.grape.store.filter.FieldValues;
+import io.grape.store.filter.PayloadReader;
+import io.grape.store.text.TextAnalyzer;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.WorkMeter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import org.apache.lucene.analysis.TokenStream;
+import org.apache.lucene.analysis.tokenattributes.BytesTermAttribute;
+import org.apache.lucene.analysis.tokenattributes.PayloadAttribute;
+import org.apache.lucene.document.DoublePoint;
+import org.apache.lucene.document.Field;
+import org.apache.lucene.document.FieldType;
+import org.apache.lucene.document.IntPoint;
+import org.apache.lucene.document.LongPoint;
+import org.apache.lucene.document.NumericDocValuesField;
+import org.apache.lucene.document.StringField;
+import org.apache.lucene.index.IndexOptions;
+import org.apache.lucene.index.IndexableField;
+import org.apache.lucene.util.AttributeFactory;
+import org.apache.lucene.util.BitUtil;
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.StringHelper;
+import org.apache.lucene.util.Version;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Converts rows to Lucene documents. Not thread-safe.
+ *
+ * <table>
+ * <caption>Document format, version 1</caption>
+ * <tr><th>Field</th><th>Content</th></tr>
+ * <tr><td>{@code row}</td><td>Row number, as a point and as a doc value</td></tr>
+ * <tr><td>{@code fingerprint}</td><td>Doc value; see {@link #fingerprint}</td></tr>
+ * <tr><td>{@code flags}</td><td>A term for each {@link Flag} of each field</td></tr>
+ * <tr><td>One per payload index</td><td>Distinct terms, long points, or (lat, lon) double points</td></tr>
+ * <tr><td>One per sparse column</td><td>A term per index, with the little-endian weight as its payload</td></tr>
+ * </table>
+ */
+final class DocumentBuilder {
+    static final String ROW = "row";
+    static final String FINGERPRINT = "fingerprint";
+
+    private static final int FORMAT_VERSION = 1;
+    private static final FieldType TOKENS = streamType(IndexOptions.DOCS);
+    private static final FieldType WEIGHTS = streamType(IndexOptions.DOCS_AND_FREQS_AND_POSITIONS);
+
+    private final IndexLayout layout;
+    private final long layoutHash;
+    private final PayloadReader payloads = new PayloadReader();
+    private final Map<TextAnalysis, TextAnalyzer> analyzers = new HashMap<>();
+    private final Map<String, TermStream> streams = new HashMap<>();
+    private final List<IndexableField> document = new ArrayList<>();
+    private final Row stored = new Row();
+
+    DocumentBuilder(IndexLayout layout) {
+        this.layout = layout;
+        layout.fields().keySet().forEach(payloads::require);
+        // Lucene and the JDK supply the stemmers and the Unicode tables.
+        String definition = FORMAT_VERSION + " " + Version.LATEST + " "
+                + Runtime.version().feature()
+                + layout.fields().values().stream().map(IndexedField::name).toList() + layout.sparseColumns();
+        this.layoutHash = StringHelper.murmurhash3_x64_128(new BytesRef(definition))[0];
+    }
+
+    /** Returns a hash of everything that a row's document depends on: the format, the layout and the row. */
+    long fingerprint(StoreView view, int row) {
+        view.read(row, Row.PAYLOAD, stored);
+        long hash = layoutHash + stored.digest();
+        for (int column : layout.sparseColumns()) {
+            hash = 31 * hash + view.read(row, column, stored).digest();
+        }
+        return hash;
+    }
+
+    /** Returns the document of a live row, which is valid until the next call. */
+    List<IndexableField> build(StoreView view, int row) {
+        document.clear();
+        document.add(new IntPoint(ROW, row));
+        document.add(new NumericDocValuesField(ROW, row));
+        document.add(new NumericDocValuesField(FINGERPRINT, fingerprint(view, row)));
+        JsonNode payload = payloads.read(view, row, WorkMeter.UNLIMITED);
+        for (IndexedField field : layout.fields().values()) {
+            addField(field, field.path().values(payload));
+        }
+        for (int column : layout.sparseColumns()) {
+            addSparse(Column.sparse(column), view.read(row, column, stored));
+        }
+        return document;
+    }
+
+    private void addField(IndexedField field, List<JsonNode> values) {
+        List<JsonNode> elements = FieldValues.flatten(values);
+        Set<Object> distinct = new HashSet<>(2);
+        int nulls = 0;
+        boolean recheck = false;
+        for (JsonNode element : elements) {
+            nulls += element.isNull() ? 1 : 0;
+            Object value = field.convert(element);
+            if (value != null) {
+                distinct.add(value);
+            }
+            // Conditions that use this index also apply to these values.
+            recheck |= (field.type() == IndexType.INTEGER && element.isNumber() && !FieldValues.isLong(element))
+                    || (field.type() == IndexType.UUID && element.isString() && value == null);
+        }
+        recheck |= !(field.type() == IndexType.TEXT ? addTokens(field, distinct) : addValues(field.name(), distinct));
+        addFlag(field.name(), Flag.RECHECK, recheck);
+        addFlag(field.name(), Flag.MISSING, distinct.isEmpty());
+        addFlag(field.name(), Flag.EMPTY, FieldValues.isEmpty(values));
+        addFlag(field.name(), Flag.NULL, FieldValues.any(values, JsonNode::isNull));
+        addFlag(field.name(), Flag.CONTAINS_NULL, nulls > 0);
+        addFlag(field.name(), Flag.NOT_SINGLE, elements.size() - nulls != 1);
+    }
+
+    /** Returns false if a value had to be omitted. */
+    private boolean addValues(String name, Set<Object> values) {
+        boolean complete = true;
+        for (Object value : values) {
+            switch (value) {
+                case Long key -> document.add(new LongPoint(name, key));
+                case GeoPoint point -> document.add(new DoublePoint(name, point.lat(), point.lon()));
+                case String text
+                when IndexedField.isTerm(text) -> document.add(new StringField(name, text, Field.Store.NO));
+                default -> complete = false;
+            }
+        }
+        return complete;
+    }
+
+    /** Returns false if a token had to be omitted. */
+    private boolean addTokens(IndexedField field, Set<Object> strings) {
+        TextAnalyzer analyzer = analyzers.computeIfAbsent(field.analysis(), TextAnalyzer::new);
+        List<String> tokens = new ArrayList<>();
+        strings.forEach(text -> tokens.addAll(analyzer.documentTokens((String) text)));
+        boolean complete = !tokens.removeIf(token -> !IndexedField.isTerm(token));
+        TermStream stream = streams.computeIfAbsent(field.name(), _ -> new TermStream());
+        stream.set(tokens.size(), i -> stream.term.setBytesRef(new BytesRef(tokens.get(i))));
+        document.add(new Field(field.name(), stream, TOKENS));
+        return complete;
+    }
+
+    private void addSparse(Column column, Row row) {
+        String name = IndexLayout.sparseField(column.id());
+        addFlag(name, Flag.MISSING, !row.has(column.id()));
+        int[] indices = row.sparseIndices(column);
+        float[] weights = row.sparseWeights(column);
+        BytesRef weight = new BytesRef(new byte[Float.BYTES]);
+        TermStream stream = streams.computeIfAbsent(name, _ -> new TermStream());
+        stream.set(indices.length, i -> {
+            BitUtil.VH_LE_FLOAT.set(weight.bytes, 0, weights[i]);
+            stream.term.setBytesRef(IndexLayout.sparseTerm(indices[i]));
+            stream.payload.setPayload(weight);
+        });
+        document.add(new Field(name, stream, WEIGHTS));
+    }
+
+    private void addFlag(String name, Flag flag, boolean applies) {
+        if (applies) {
+            document.add(new StringField(Flag.FIELD, flag.term(name), Field.Store.NO));
+        }
+    }
+
+    private static FieldType streamType(IndexOptions options) {
+        FieldType type = new FieldType();
+        type.setIndexOptions(options);
+        type.setOmitNorms(true);
+        type.freeze();
+        return type;
+    }
+
+    /** Passes prepared terms to Lucene. */
+    private static final class TermStream extends TokenStream {
+        final BytesTermAttribute term = addAttribute(BytesTermAttribute.class);
+        final PayloadAttribute payload = addAttribute(PayloadAttribute.class);
+        private IntConsumer setAttributes = _ -> {};
+        private int remaining;
+
+        TermStream() {
+            super(AttributeFactory.DEFAULT_ATTRIBUTE_FACTORY);
+        }
+
+        void set(int count, IntConsumer setter) {
+            remaining = count;
+            setAttributes = setter;
+        }
+
+        @Override
+        public boolean incrementToken() {
+            if (remaining == 0) {
+                return false;
+            }
+            clearAttributes();
+            setAttributes.accept(--remaining);
+            return true;
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package io.grape.store.index;
+
+import io.grape.model.PayloadPath;
+import io.grape.model.schema.IndexType;
+import io.grape.model.schema.PayloadIndex;
+import io.grape.store.filter.PayloadReader;
+import io.grape.vectors.query.StoreView;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
+import org.apache.lucene.index.PointValues;
+import org.apache.lucene.index.TermsEnum;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/** Reads the values of one field for selected rows: from the index where it is current, otherwise from payloads. */
+final class FieldScan {
+    /** A selection with a smaller share of the rows is faster to read from its payloads. */
+    private static final int MIN_SELECTIVITY_DIVISOR = 128;
+
+    private final IndexView view;
+    private final IndexedField field;
+    private final RowSelection selection;
+    private final RoaringBitmap fromIndex;
+    private final RoaringBitmap fromPayloads;
+
+    /** Receives the keys of the documents in a leaf of a BKD tree. */
+    @FunctionalInterface
+    private interface KeyVisitor extends PointValues.IntersectVisitor {
+        @Override
+        default void visit(int doc) {
+            throw new AssertionError("every cell crosses the query");
+        }
+
+        @Override
+        void visit(int doc, byte[] key) throws IOException;
+
+        @Override
+        default PointValues.Relation compare(byte[] min, byte[] max) {
+            return PointValues.Relation.CELL_CROSSES_QUERY;
+        }
+    }
+
+    private FieldScan(IndexView view, IndexedField field, RowSelection selection, RoaringBitmap usable) {
+        RoaringBitmap candidates = selection.candidates();
+        boolean useIndex = candidates.cardinalityExceeds(view.store().size() / MIN_SELECTIVITY_DIVISOR);
+        this.view = view;
+        this.field = field;
+        this.selection = selection;
+        this.fromIndex = useIndex ? RoaringBitmap.and(candidates, usable) : new RoaringBitmap();
+        this.fromPayloads = RoaringBitmap.andNot(candidates, fromIndex);
+    }
+
+    static FieldScan open(IndexView view, PayloadPath path, RowSelection selection) throws IOException {
+        IndexedField field = view.field(path);
+        if (field == null) {
+            PayloadIndex index = Objects.requireNonNull(view.schema().indexes().get(path), "the field has no index");
+            return new FieldScan(view, IndexedField.of(path, index), selection, new RoaringBitmap());
+        }
+        RoaringBitmap recheck = new FieldPostings(view, field.name()).flagged(Flag.RECHECK);
+        return new FieldScan(view, field, selection, RoaringBitmap.andNot(view.currentRows(), recheck));
+    }
+
+    /** Returns the number of rows with at least one value of the indexed type. */
+    long countRows() throws IOException {
+        long[] count = {0};
+        if (!fromIndex.isEmpty()) {
+            RoaringBitmap missing = new FieldPostings(view, field.name()).flagged(Flag.MISSING);
+            count[0] = RoaringBitmap.andNotCardinality(selectedFromIndex(), missing);
+        }
+        readPayloads((_, values) -> count[0] += values.isEmpty() ? 0 : 1);
+        return count[0];
+    }
+
+    /** Returns the number of rows for each String, Long or Boolean. */
+    Map<Object, Long> countValues() throws IOException {
+        Map<Object, Long> counts = new HashMap<>();
+        ObjLongConsumer<Object> add = (value, count) -> counts.merge(
+                field.type() == IndexType.BOOL ? Boolean.valueOf(value.equals(1L)) : value, count, Long::sum);
+        RoaringBitmap rows = selectedFromIndex();
+        for (IndexSegment segment : segments()) {
+            TermsEnum terms = segment.terms(field.name());
+            while (terms.next() != null) {
+                int count = segment.count(terms, rows, view.meter());
+                if (count > 0) {
+                    add.accept(terms.term().utf8ToString(), count);
+                }
+            }
+            IndexSegment.RowLookup lookup = segment.rowLookup();
+            visitKeys(segment, false, _ -> true, (doc, key) -> {
+                if (rows.contains(lookup.row(doc))) {
+                    add.accept(FieldPostings.key(key), 1);
+                }
+            });
+        }
+        readPayloads((_, values) -> values.forEach(value -> add.accept(value, 1)));
+        return counts;
+    }
+
+    List<OrderedRow> first(int limit, boolean descending, @Nullable Number start) throws IOException {
+        KeyRange range = start == null ? KeyRange.ALL : KeyRange.startingAt(field, start, descending);
+        TopRows top = new TopRows(view.store(), limit, descending);
+        readPayloads((row, values) -> values.stream()
+                .mapToLong(IndexedField::key)
+                .filter(key -> range.intersects(key, key))
+                .forEach(key -> top.offer(row, key, _ -> true)));
+        Predicate<KeyRange> competitive = cell ->
+                range.intersects(cell.min(), cell.max()) && top.isCompetitive(descending ? cell.max() : cell.min());
+        // Values such as timestamps grow with the row number, so this order prunes the most.
+        for (IndexSegment segment : descending ? segments().reversed() : segments()) {
+            IndexSegment.RowLookup lookup = segment.rowLookup();
+            visitKeys(segment, descending, competitive, (doc, packed) -> {
+                long key = FieldPostings.key(packed);
+                int row = competitive.test(new KeyRange(key, key)) ? lookup.row(doc) : StoreView.NO_ROW;
+                if (fromIndex.contains(row)) {
+                    top.offer(row, key, selection);
+                }
+            });
+        }
+        return top.bestFirst()
+                .map(entry -> new OrderedRow(entry.row(), field.number(entry.key())))
+                .toList();
+    }
+
+    private RoaringBitmap selectedFromIndex() {
+        return selection.isAll() ? fromIndex : RoaringBitmap.and(fromIndex, selection.rows());
+    }
+
+    private List<IndexSegment> segments() {
+        return fromIndex.isEmpty() ? List.of() : view.segments();
+    }
+
+    private void readPayloads(BiConsumer<Integer, Set<Object>> action) {
+        PayloadReader payloads = new PayloadReader().require(field.path());
+        view.forEachLive(fromPayloads, row -> {
+            if (selection.test(row)) {
+                action.accept(row, field.values(payloads.read(view.store(), row, view.meter())));
+            }
+        });
+    }
+
+    private void visitKeys(IndexSegment segment, boolean descending, Predicate<KeyRange> wanted, KeyVisitor visitor)
+            throws IOException {
+        PointValues points = segment.reader().getPointValues(field.name());
+        if (points != null) {
+            visitLeaves(points.getPointTree(), descending, wanted, visitor);
+        }
+    }
+
+    /** Visits the wanted leaves below a node in key order, and leaves the cursor at an unspecified position. */
+    private void visitLeaves(
+            PointValues.PointTree node, boolean descending, Predicate<KeyRange> wanted, KeyVisitor visitor)
+            throws IOException {
+        if (!wanted.test(new KeyRange(
+                FieldPostings.key(node.getMinPackedValue()), FieldPostings.key(node.getMaxPackedValue())))) {
+            return;
+        }
+        if (!node.moveToChild()) {
+            view.meter().charge(IndexSegment.SEEK_COST + node.size() * IndexSegment.DOCUMENT_COST);
+            node.visitDocValues(visitor);
+            return;
+        }
+        List<PointValues.PointTree> children = new ArrayList<>();
+        do {
+            children.add(node.clone());
+        } while (node.moveToSibling());
+        for (PointValues.PointTree child : descending ? children.reversed() : children) {
+            visitLeaves(child, descending, wanted, visitor);
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package io.grape.store.index;
+
+import io.grape.vectors.query.StoreView;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.apache.lucene.document.IntPoint;
+import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.DocValues;
+import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.IndexWriterConfig;
+import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.LogByteSizeMergePolicy;
+import org.apache.lucene.index.NumericDocValues;
+import org.apache.lucene.index.SerialMergeScheduler;
+import org.apache.lucene.search.DocIdSetIterator;
+import org.apache.lucene.store.Directory;
+import org.apache.lucene.store.MMapDirectory;
+import org.apache.lucene.store.NoLockFactory;
+import org.apache.lucene.util.IOUtils;
+import org.roaringbitmap.IntIterator;
+import org.roaringbitmap.RoaringBitmap;
+
+/** Brings the Lucene files of one store up to date with its rows, a batch at a time. Not thread-safe. */
+final class LuceneIndex implements Closeable {
+    /** Every batch ends with a flush, so only one index per node holds a buffer. */
+    private static final int BUFFER_MIB = 16;
+
+    /** Merges run on the indexing thread. Limiting their inputs bounds the delay to other stores. */
+    private static final int MAX_MERGE_INPUT_MIB = 32;
+
+    private static final int MAX_ROWS_PER_DELETE = 1 << 16;
+
+    private final IndexWriter writer;
+    private final RoaringBitmap indexed = new RoaringBitmap();
+    private final RoaringBitmap pending = new RoaringBitmap();
+
+    /** Indexed rows whose documents were built for an earlier layout. */
+    private final RoaringBitmap outdated = new RoaringBitmap();
+
+    private Map<IndexReader.CacheKey, Integer> firstRows = Map.of();
+    private IndexLayout layout;
+    private IndexLayout usable;
+    private long sequence;
+
+    private LuceneIndex(IndexWriter writer, IndexLayout layout) {
+        this.writer = writer;
+        this.layout = layout;
+        this.usable = layout;
+    }
+
+    /** Opens or creates the files. Call {@link #recover} next. */
+    static LuceneIndex open(Path path, IndexLayout layout) throws IOException {
+        // This policy merges only adjacent segments, which keeps rows consecutive.
+        LogByteSizeMergePolicy merges = new LogByteSizeMergePolicy();
+        merges.setMaxMergeMB(MAX_MERGE_INPUT_MIB);
+        merges.setMinMergeMB(0.1);
+        IndexWriterConfig config = new IndexWriterConfig(null)
+                .setRAMBufferSizeMB(BUFFER_MIB)
+                .setMergePolicy(merges)
+                .setMergeScheduler(new SerialMergeScheduler())
+                .setMaxFullFlushMergeWaitMillis(0)
+                .setCommitOnClose(false);
+        // The store holds the lock on the parent directory.
+        Directory directory = new ChecksummedDirectory(new MMapDirectory(path, NoLockFactory.INSTANCE));
+        return new LuceneIndex(new IndexWriter(directory, config), layout);
+    }
+
+    /**
+     * Keeps the documents that match their rows, and schedules all other rows for indexing. Comparing contents instead
+     * of sequence numbers is correct whether the store is ahead of the index, was rolled back, or has another history.
+     */
+    void recover(StoreView view, BooleanSupplier cancelled) throws IOException {
+        DocumentBuilder documents = new DocumentBuilder(layout);
+        RoaringBitmap invalid = new RoaringBitmap();
+        try (DirectoryReader reader = DirectoryReader.open(writer)) {
+            for (LeafReaderContext leaf : reader.leaves()) {
+                IndexSegment.RowLookup lookup = new IndexSegment(leaf.reader(), -1).rowLookup();
+                NumericDocValues fingerprints = DocValues.getNumeric(leaf.reader(), DocumentBuilder.FINGERPRINT);
+                while (fingerprints.nextDoc() != DocIdSetIterator.NO_MORE_DOCS && !cancelled.getAsBoolean()) {
+                    int row = lookup.row(fingerprints.docID());
+                    if (row != StoreView.NO_ROW) {
+                        boolean valid =
+                                view.isLive(row) && fingerprints.longValue() == documents.fingerprint(view, row);
+                        (valid ? indexed : invalid).add(row);
+                    }
+                }
+            }
+        }
+        delete(invalid);
+        pending.add(0L, view.rowCount());
+        pending.andNot(indexed);
+        sequence = view.sequence();
+    }
+
+    /** Returns the number of rows that are known to need a new document. */
+    long backlog() {
+        return pending.getLongCardinality() + outdated.getLongCardinality();
+    }
+
+    /** Changes the layout. Unchanged fields remain usable while the documents are replaced. */
+    void define(IndexLayout next) {
+        if (!next.equals(layout)) {
+            layout = next;
+            usable = usable.intersect(next);
+            outdated.or(indexed);
+        }
+    }
+
+    /** Advances to the view's sequence number, and indexes up to {@code maxRows} live rows of the backlog. */
+    void update(StoreView view, int maxRows, BooleanSupplier stop) throws IOException {
+        RoaringBitmap changed = new RoaringBitmap();
+        view.forEachChangedRow(sequence, changed::add);
+        sequence = view.sequence();
+        pending.or(changed);
+        // Rows without any document come first, because every search has to read them.
+        pending.or(outdated.limit(Math.max(0, maxRows - pending.getCardinality())));
+        delete(RoaringBitmap.and(pending, indexed));
+        DocumentBuilder documents = new DocumentBuilder(layout);
+        IntIterator rows = pending.getIntIterator();
+        int row = -1;
+        for (int added = 0; added < maxRows && rows.hasNext() && !stop.getAsBoolean(); ) {
+            row = rows.next();
+            if (view.isLive(row)) {
+                writer.addDocument(documents.build(view, row));
+                indexed.add(row);
+                added++;
+            }
+        }
+        pending.remove(0L, row + 1L);
+        if (outdated.isEmpty()) {
+            usable = layout;
+        }
+    }
+
+    /** Flushes the buffered documents and returns a snapshot, which the caller releases. */
+    IndexSnapshot snapshot() throws IOException {
+        DirectoryReader reader = DirectoryReader.open(writer);
+        try {
+            List<IndexSegment> segments = new ArrayList<>();
+            Map<IndexReader.CacheKey, Integer> known = new HashMap<>();
+            for (LeafReaderContext leaf : reader.leaves()) {
+                IndexReader.CacheKey key = leaf.reader().getCoreCacheHelper().getKey();
+                Integer firstRow = firstRows.get(key);
+                segments.add(
+                        firstRow == null ? IndexSegment.of(leaf.reader()) : new IndexSegment(leaf.reader(), firstRow));
+                known.put(key, segments.getLast().firstRow());
+            }
+            firstRows = known;
+            indexed.runOptimize();
+            return new IndexSnapshot(
+                    reader, segments, usable, sequence, indexed.clone(), pending.clone(), new Object());
+        } catch (IOException | RuntimeException ex) {
+            IOUtils.closeWhileHandlingException(reader);
+            throw ex;
+        }
+    }
+
+    /** Makes the documents durable, which only saves work after a restart. */
+    void commit() throws IOException {
+        if (writer.hasUncommittedChanges()) {
+            writer.commit();
+        }
+    }
+
+    /** Discards uncommitted changes. Snapshots remain readable until they are released. */
+    @Override
+    public void close() throws IOException {
+        IOUtils.close(writer, writer.getDirectory());
+    }
+
+    private void delete(RoaringBitmap rows) throws IOException {
+        indexed.andNot(rows);
+        outdated.andNot(rows);
+        int[] batch = new int[Math.min(MAX_ROWS_PER_DELETE, rows.getCardinality())];
+        for (var batches = rows.getBatchIterator(); batches.hasNext(); ) {
+            writer.deleteDocuments(
+                    IntPoint.newSetQuery(DocumentBuilder.ROW, Arrays.copyOf(batch, batches.nextBatch(batch))));
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.grape.store.index;
+
+import io.grape.platform.CpuAffinity;
+import io.grape.vectors.query.StoreView;
+import java.nio.file.Path;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * The indexing thread and the result cache that all stores of a node share. The thread exists only while a store has
+ * an index. It is never interrupted, because an interrupt would close the files that Lucene is writing. Thread-safe.
+ */
+public final class PayloadIndexer implements AutoCloseable {
+    private static final String DIRECTORY_NAME = "payload-index";
+    private static final long MAX_CACHE_BYTES = 256L << 20;
+    private static final int CACHE_HEAP_DIVISOR = 16;
+
+    private final BitmapCache cache =
+            new BitmapCache(Math.min(MAX_CACHE_BYTES, Runtime.getRuntime().maxMemory() / CACHE_HEAP_DIVISOR));
+    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
+            1, CpuAffinity.unboundThreads("grape-payload-index"), new ThreadPoolExecutor.DiscardPolicy());
+
+    /** Creates an indexer without stores. */
+    public PayloadIndexer() {
+        executor.setKeepAliveTime(1, TimeUnit.SECONDS);
+        executor.allowCoreThreadTimeOut(true);
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    /**
+     * Returns the index of a store, without doing any I/O.
+     *
+     * @param views creates views of the store; thread-safe
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // The task handles its own failures.
+    public StoreIndex indexFor(Path storeDirectory, Supplier<StoreView> views) {
+        return new StoreIndex(
+                cache,
+                new IndexTask(
+                        storeDirectory.resolve(DIRECTORY_NAME),
+                        views,
+                        (task, delayNs) -> executor.schedule(task, delayNs, TimeUnit.NANOSECONDS),
+                        System::nanoTime));
+    }
+
+    /** Stops scheduling work. Each index is closed with its store. */
+    @Override
+    public void close() {
+        executor.shutdown();
+    }
+}

@@ -1,0 +1,52 @@
+package io.grape.store.index;
+
+import io.grape.model.PointId;
+import io.grape.vectors.query.StoreView;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+
+/** Keeps the entries with the best keys, and breaks ties by ascending id. Not thread-safe. */
+final class TopRows {
+    private final StoreView store;
+    private final int limit;
+    private final boolean descending;
+    private final Comparator<Entry> order;
+    private final PriorityQueue<Entry> worstFirst;
+
+    record Entry(int row, long key, PointId id) {}
+
+    TopRows(StoreView store, int limit, boolean descending) {
+        Comparator<Entry> byKey = Comparator.comparingLong(Entry::key);
+        this.store = store;
+        this.limit = limit;
+        this.descending = descending;
+        this.order = (descending ? byKey.reversed() : byKey).thenComparing(Entry::id);
+        this.worstFirst = new PriorityQueue<>(order.reversed());
+    }
+
+    /** Returns whether an entry with this key could be kept. */
+    boolean isCompetitive(long key) {
+        Entry worst = worstFirst.peek();
+        return worstFirst.size() < limit || (worst != null && (descending ? key >= worst.key() : key <= worst.key()));
+    }
+
+    /** Offers an entry. The row is tested last, because the test may have to parse its payload. */
+    void offer(int row, long key, IntPredicate accepts) {
+        if (!isCompetitive(key)) {
+            return;
+        }
+        Entry entry = new Entry(row, key, new PointId(store.idHigh(row), store.idLow(row)));
+        if ((worstFirst.size() < limit || order.compare(entry, worstFirst.element()) < 0) && accepts.test(row)) {
+            worstFirst.add(entry);
+            if (worstFirst.size() > limit) {
+                worstFirst.remove();
+            }
+        }
+    }
+
+    Stream<Entry> bestFirst() {
+        return worstFirst.stream().sorted(order);
+    }
+}
