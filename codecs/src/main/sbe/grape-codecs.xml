@@ -168,6 +168,7 @@
             <validValue name="NODE_STOPPING" description="The node is shutting down">5</validValue>
             <validValue name="POSITION_NOT_REACHED" description="The replica did not apply the requested position in time">6</validValue>
             <validValue name="LEADERSHIP_LOST" description="Leadership was lost before the commit; the outcome is unknown">7</validValue>
+            <validValue name="QUARANTINED" description="The replica has found corruption and no longer serves requests">8</validValue>
             <validValue name="SESSION_UNKNOWN" description="The session is not open on this node">20</validValue>
             <validValue name="SESSION_LIMIT" description="The node has reached its session limit">21</validValue>
             <validValue name="AUTHENTICATION_FAILED" description="The credentials are missing or invalid">22</validValue>
@@ -549,6 +550,7 @@
         <data name="syncPolicy" id="14" type="varStringEncoding" description="Name of the journal sync policy"/>
         <data name="dataDirectory" id="15" type="varStringEncoding" description="Path of the data directory"/>
         <data name="version" id="16" type="varStringEncoding" description="Grape version"/>
+        <data name="corruption" id="18" type="varStringEncoding" sinceVersion="4" description="Why the replica is quarantined; empty if it is not"/>
     </sbe:message>
     <sbe:message name="RouteReply" id="46" description="Returns the shard table and each group's leader">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -766,6 +768,13 @@
             <field name="deletedRows" id="14" type="int64" description="Deleted or overwritten rows awaiting compaction at the last count"/>
             <field name="storedBytes" id="15" type="int64" description="Size of vectors and payloads at the last consistency check"/>
         </group>
+    </sbe:message>
+    <sbe:message name="ReplicaHealth" id="210" sinceVersion="4" description="Peer message: repeated while a replica is quarantined or its digest is disputed">
+        <field name="markIndex" id="1" type="int64" description="Log index of the last completed consistency check, or 0"/>
+        <field name="digest" id="2" type="int64" description="Combined digest of all shards at markIndex"/>
+        <field name="sourceNodeId" id="3" type="int32" description="Sender"/>
+        <field name="groupId" id="4" type="int32" description="Raft group id"/>
+        <field name="isQuarantined" id="5" type="BooleanType" description="Whether the replica has found corruption"/>
     </sbe:message>
     <sbe:message name="NodeAddresses" id="202" sinceVersion="3" description="Peer message: lists node addresses, or requests them if empty; uses the bulk stream">
         <field name="sourceNodeId" id="1" type="int32" description="Sender"/>

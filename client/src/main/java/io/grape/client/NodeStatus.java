@@ -18,6 +18,7 @@ package io.grape.client;
  * @param syncPolicy journal sync policy: {@code force}, {@code async} or {@code none}
  * @param dataDirectory path of the node's data directory
  * @param version the Grape version that the node runs
+ * @param corruption why the replica is quarantined, or an empty string if it is not
  */
 public record NodeStatus(
         int nodeId,
@@ -34,9 +35,15 @@ public record NodeStatus(
         boolean isParticipating,
         String syncPolicy,
         String dataDirectory,
-        String version) {
+        String version,
+        String corruption) {
     /** Returns whether the node considers itself the group's leader. */
     public boolean isLeader() {
         return nodeId == leaderNodeId;
+    }
+
+    /** Returns whether the replica has found corruption and no longer serves requests. */
+    public boolean isQuarantined() {
+        return !corruption.isEmpty();
     }
 }

@@ -131,7 +131,8 @@ final class ReplyDecoder {
                 reply.isParticipating() != BooleanType.FALSE,
                 reply.syncPolicy(),
                 reply.dataDirectory(),
-                reply.version());
+                reply.version(),
+                reply.corruption());
     }
 
     static CountResult count(DirectBuffer buffer, int offset, List<Position> positions) {

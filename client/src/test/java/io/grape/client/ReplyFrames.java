@@ -111,7 +111,8 @@ public final class ReplyFrames {
                 .processId(4711)
                 .syncPolicy("force")
                 .dataDirectory("/data")
-                .version("0.1");
+                .version("0.1")
+                .corruption("");
         return toFrame(buffer, encoder.limit());
     }
 

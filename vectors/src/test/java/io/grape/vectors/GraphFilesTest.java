@@ -150,7 +150,7 @@ class GraphFilesTest {
             assertThatThrownBy(() -> GraphSearchTest.drain(indexer))
                     .isInstanceOfSatisfying(
                             VectorsException.class,
-                            failure -> assertThat(failure.reason()).isEqualTo(Reason.CORRUPT_FILE))
+                            failure -> assertThat(failure.reason()).isEqualTo(Reason.IO_FAILED))
                     .hasMessageContainingAll("graph-0", "offset", "rebuilt on restart");
             channel.write(ByteBuffer.allocate(1), length - 1);
         }

@@ -23,6 +23,7 @@ final class NodeLogChecker {
             "Checkpoint corrupt",
             "Checkpoint discarded",
             "Replica diverged from the leader",
+            "Replica quarantined",
             "Migration halted");
 
     private final List<String> violations = new ArrayList<>();

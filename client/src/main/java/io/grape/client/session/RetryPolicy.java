@@ -60,7 +60,7 @@ final class RetryPolicy {
 
     static Action actionFor(ErrorCode code, int retryAfterMs) {
         return switch (code) {
-            case NOT_LEADER, LEADERSHIP_LOST -> Action.FOLLOW_LEADER;
+            case NOT_LEADER, QUARANTINED, LEADERSHIP_LOST -> Action.FOLLOW_LEADER;
             case NODE_STOPPING -> Action.FAIL_OVER;
             case SESSION_UNKNOWN -> Action.RECONNECT;
             case NOT_OWNER -> Action.REROUTE;

@@ -349,4 +349,19 @@ class RequestTrackerTest {
         assertThat(client.replies.malformedReplies()).isEqualTo(2);
         assertThat(client.requests.strayReplies()).isEqualTo(1);
     }
+
+    @Test
+    void cancellingSentReadNotifiesItsNode() {
+        client.run(10 * MS);
+        SimulatedCluster.FaultRates reliable = cluster.faultRates;
+        cluster.faultRates = new SimulatedCluster.FaultRates(1000, 0, 0, 0, 0);
+        SimulatedClient.Outcome read = client.read(2, LONG_TIMEOUT_NS);
+        client.run(5 * MS);
+        cluster.faultRates = reliable;
+
+        read.isCancelled = true;
+        client.run(10 * MS);
+
+        assertThat(cluster.cancellations).containsExactly(2);
+    }
 }

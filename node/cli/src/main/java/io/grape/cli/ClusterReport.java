@@ -66,13 +66,13 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
             return newest == null ? -1 : newest.leaderNodeId();
         }
 
-        /** Returns whether a majority of the members can vote and follow the same leader. */
+        /** Returns whether a majority of the members can vote and follow the same leader, and one can serve. */
         boolean hasQuorum() {
             int leader = leaderNodeId();
             long agreeingReplicas = replicas.stream()
                     .filter(status -> leader >= 0 && status.leaderNodeId() == leader && status.isParticipating())
                     .count();
-            return agreeingReplicas > members.size() / 2;
+            return agreeingReplicas > members.size() / 2 && !replicas.stream().allMatch(NodeStatus::isQuarantined);
         }
 
         boolean isHealthy() {
@@ -80,7 +80,9 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
             return leader >= 0
                     && replicas.size() == members.size()
                     && replicas.stream()
-                            .allMatch(status -> status.leaderNodeId() == leader && status.isParticipating());
+                            .allMatch(status -> status.leaderNodeId() == leader
+                                    && status.isParticipating()
+                                    && !status.isQuarantined());
         }
 
         long term() {
@@ -298,6 +300,9 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
     }
 
     private static String role(NodeStatus status) {
+        if (status.isQuarantined()) {
+            return "corrupt";
+        }
         if (status.isLeader()) {
             return "leader";
         }
@@ -348,6 +353,9 @@ record ClusterReport(List<Node> nodes, List<Group> groups, int shards) {
             json.writeStartObject();
             json.writeNumberProperty("node", replica.nodeId());
             json.writeBooleanProperty("participating", replica.isParticipating());
+            if (replica.isQuarantined()) {
+                json.writeStringProperty("corruption", replica.corruption());
+            }
             json.writeNumberProperty("appliedIndex", replica.appliedIndex());
             json.writeNumberProperty("durableIndex", replica.durableIndex());
             json.writeNumberProperty("lag", group.lag(replica));

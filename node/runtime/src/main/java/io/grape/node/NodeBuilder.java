@@ -7,6 +7,7 @@ import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.MetadataMembershipReconciler;
 import io.grape.cluster.monitor.ClusterMonitor;
 import io.grape.cluster.monitor.MonitorComponents;
+import io.grape.cluster.monitor.ReplicaHealthMonitor;
 import io.grape.cluster.placement.MetadataProposer;
 import io.grape.cluster.placement.PlacementController;
 import io.grape.cluster.placement.PlacementPolicy;
@@ -73,6 +74,7 @@ import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.replicas.GroupReplicas;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.CollectionStores;
+import io.grape.store.Scrubber;
 import io.grape.store.checkpoint.CheckpointMembership;
 import io.grape.store.checkpoint.CheckpointResources;
 import io.grape.store.checkpoint.ClusterIdentity;
@@ -237,10 +239,12 @@ final class NodeBuilder {
         InboundAgent ingress = new Ingress(transport, inbound, sessions, replies(registry), groups, clock, scope)
                 .createAgent(admin, MigrationLimits.DEFAULT, link);
         link.setChunkHandler(ingress::onChunk);
+        ReplicaHealthMonitor health = new ReplicaHealthMonitor(groups, digests, link, consensus::resign, clock);
+        ingress.setHealthReportHandler(health::onReport);
         ProgressTimer progress =
                 telemetry.createProgressTimer(views(replicas, table), table.visited(), groups::isMember);
         NodeThreads nodeThreads = createThreads(transport, consensus, journal, syncAgent);
-        startBackgroundThreads(stores, monitoring, replicas.size());
+        startBackgroundThreads(stores, monitoring, groups);
         startAgent(syncAgent, nodeThreads.sync());
         startAgent(Replica.applyAgent(replicas, table, clock), nodeThreads.apply());
         startQueryWorkers(queries, queryContext(groups), registry, nodeThreads);
@@ -248,7 +252,7 @@ final class NodeBuilder {
                 progress,
                 JournalMaintenance.of(journal, table),
                 telemetry.createCounters(journal, registry, transport, clock));
-        List<Agent> pipeline = new ArrayList<>(List.of(ingress, link, consensus, queries));
+        List<Agent> pipeline = new ArrayList<>(List.of(ingress, link, health, consensus, queries));
         pipeline.add(nodeThreads.applyNotifier(table, ingress::reads, clock));
         pipeline.add(new WriteTriggeredAgent(writeTriggered, journal::writtenPosition, clock));
         pipeline.add(Replica.logCompactionAgent(replicas, clock));
@@ -259,7 +263,7 @@ final class NodeBuilder {
         telemetry.onStarted(
                 List.of(new JournalView(0, journal.counters(), consensus.counters(), telemetry.syncLatency())),
                 ingressMetrics(registry, sessions, ingress, transport),
-                new NodeShardView(groups, cluster, monitoring.monitor()));
+                new NodeShardView(groups, cluster, monitoring.monitor(), health));
         return consensus.status();
     }
 
@@ -317,12 +321,16 @@ final class NodeBuilder {
                 nodeThreads.query(IdleMode.BACKOFF, pool::needsControlWorker));
     }
 
-    private void startBackgroundThreads(CollectionStores stores, MonitorComponents monitor, int groupCount) {
+    private void startBackgroundThreads(CollectionStores stores, MonitorComponents monitor, HostedGroups groups) {
+        int groupCount = groups.all().size();
+        Scrubber scrubber =
+                new Scrubber(groups.dataGroups(), (long) config.operation().scrubMibPerSecond() << 20, clock);
+        telemetry.register(scrubber);
         stores.indexAgents().forEach(builder -> startAgent(builder, NodeThreads.index(groupCount)));
         startAgent(
                 NodeThreads.composite(
                         monitor.agent().roleName(),
-                        List.of(monitor.agent(), telemetry.budget().disk())),
+                        List.of(monitor.agent(), scrubber, telemetry.budget().disk())),
                 NodeThreads.monitor(monitor.agent()::isScanning, groupCount));
     }
 
@@ -383,6 +391,7 @@ final class NodeBuilder {
         List<Replica> replicas = new ArrayList<>();
         for (int groupId = 0; groupId <= config.groupCapacity(); groupId++) {
             StateMachine state = stateMachine(groupId, stores, registry, applyRecorder);
+            stores.setQuarantine(groupId, state.quarantine());
             GroupCheckpoints.Setup setup = checkpointSetup(groupId, data, state, stores, journal);
             GroupReplicas placement = groupId == HostedGroups.METADATA
                     ? null

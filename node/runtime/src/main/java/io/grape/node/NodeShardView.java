@@ -3,6 +3,7 @@ package io.grape.node;
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.ReplicaView;
 import io.grape.cluster.monitor.ClusterMonitor;
+import io.grape.cluster.monitor.ReplicaHealthMonitor;
 import io.grape.server.metrics.ShardView;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Combines the shard table, migration state, peer health and load statistics for metrics and status pages.
  * Thread-safe.
  */
-record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor monitor) implements ShardView {
+record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor monitor, ReplicaHealthMonitor replicas)
+        implements ShardView {
     @Override
     public ShardTable table() {
         return groups.router().table();
@@ -40,7 +43,37 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
         ShardTable table = table();
         int groupId = table.groupOf(shard);
         ShardHealth worst = groupHealth(table, groupId).worse(migrationHealth(shard));
-        return monitor.isCorrupt(groupId, shard) ? ShardHealth.CORRUPT : worst;
+        return worst.worse(integrity(groupId));
+    }
+
+    /** A corrupt replica on another node only reduces redundancy, unless no intact one remains. */
+    private ShardHealth integrity(int groupId) {
+        HostedGroup group = groups.get(groupId);
+        if (group == null) {
+            return ShardHealth.OK;
+        }
+        if ((group.isQuarantined() && groups.isMember(groupId)) || replicas.isUndecided(groupId)) {
+            return ShardHealth.CORRUPT;
+        }
+        Set<Integer> quarantined = group.state().quarantine().peers();
+        if (quarantined.isEmpty()) {
+            return ShardHealth.OK;
+        }
+        return quarantined.containsAll(groups.members(groupId)) ? ShardHealth.UNAVAILABLE : ShardHealth.DEGRADED;
+    }
+
+    @Override
+    public List<String> peerProblems() {
+        List<String> problems = new ArrayList<>();
+        for (HostedGroup group : groups.dataGroups()) {
+            for (int nodeId : group.state().quarantine().peers()) {
+                problems.add("the replica of group " + group.groupId() + " on node " + nodeId + " is quarantined");
+            }
+            if (replicas.isUndecided(group.groupId())) {
+                problems.add("the replicas of group " + group.groupId() + " differ, and no majority agrees");
+            }
+        }
+        return problems;
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.grape.server.metrics.CheckpointMetrics;
 import io.grape.server.metrics.GroupMetrics;
 import io.grape.server.metrics.GroupView;
 import io.grape.server.metrics.IngressMetrics;
+import io.grape.server.metrics.IntegrityMetrics;
 import io.grape.server.metrics.JournalMetrics;
 import io.grape.server.metrics.JournalView;
 import io.grape.server.metrics.LatencyRecorder;
@@ -28,6 +29,7 @@ import io.grape.server.metrics.ShardView;
 import io.grape.server.metrics.StoreMetrics;
 import io.grape.server.security.KeyAuthenticator;
 import io.grape.server.session.SessionRegistry;
+import io.grape.store.Scrubber;
 import io.grape.store.checkpoint.CheckpointStep;
 import io.grape.store.state.DiskSpaceMonitor;
 import io.grape.store.state.NodeBudget;
@@ -89,6 +91,10 @@ final class NodeTelemetry implements AutoCloseable {
 
     void register(QueryMetrics queries) {
         queries.register(registrar);
+    }
+
+    void register(Scrubber scrubber) {
+        new IntegrityMetrics(this::groups, scrubber::verifiedBytes).register(registrar);
     }
 
     /** Returns the request metrics. */

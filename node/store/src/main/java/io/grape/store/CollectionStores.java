@@ -12,6 +12,7 @@ import io.grape.store.state.CollectionStore;
 import io.grape.store.state.IndexingBackpressure;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.NodeBudget;
+import io.grape.store.state.Quarantine;
 import io.grape.store.state.StoreFactory;
 import io.grape.store.state.WireConversions;
 import io.grape.store.state.WorkloadMonitor;
@@ -20,17 +21,22 @@ import io.grape.vectors.VectorsWarmup;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.agrona.concurrent.Agent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +66,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     private final IndexSettings indexSettings;
     private final IndexingBackpressure backpressure;
     private final IndexBuilder builder;
+    private final Map<Path, Quarantine> quarantines = new ConcurrentHashMap<>();
     private final JoinableTask<Boolean> warmUp;
     private volatile boolean recovered;
     private volatile boolean running;
@@ -216,15 +223,28 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
             awaitWarmUp();
             Path path = groupDirectory.resolve(Integer.toString(collectionId));
             VectorParams params = new VectorParams(dimension, WireConversions.metric(metric));
-            return register(VectorCollection.open(
-                    PointStoreConfig.of(path, params, budgetBytes)
-                            .withDiskSpace(nodeBudget.disk())
-                            .withPreallocator(pageExecutor),
-                    indexSettings.forDimension(dimension)));
+            return register(
+                    path,
+                    VectorCollection.open(
+                            PointStoreConfig.of(path, params, budgetBytes)
+                                    .withDiskSpace(nodeBudget.disk())
+                                    .withPreallocator(pageExecutor),
+                            indexSettings.forDimension(dimension)));
         };
     }
 
-    private CollectionStore register(VectorCollection collection) {
+    /** Sets where corruption found by background work on a group's stores is reported. Call before they open. */
+    public void setQuarantine(int groupId, Quarantine quarantine) {
+        quarantines.put(directory.resolve(Integer.toString(groupId)), quarantine);
+    }
+
+    private Consumer<VectorsException> corruptionHandler(Path store) {
+        return corruption -> Objects.requireNonNull(quarantines.get(store.getParent()), corruption::getMessage)
+                .enterIfCorrupt(corruption);
+    }
+
+    private CollectionStore register(Path path, VectorCollection collection) {
+        collection.setCorruptionHandler(corruptionHandler(path));
         builder.add(collection);
         return new MappedStore(collection, nodeBudget, backpressure);
     }
@@ -261,10 +281,12 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
             startupExecutor.execute(CollectionStores::delayStartupTasks);
         }
         recovered = true;
-        return register(VectorCollection.open(
-                config,
-                indexSettings.forDimension(section.params().dimension()),
-                section.manifest(),
-                running ? idMapExecutor : startupExecutor));
+        return register(
+                path,
+                VectorCollection.open(
+                        config,
+                        indexSettings.forDimension(section.params().dimension()),
+                        section.manifest(),
+                        running ? idMapExecutor : startupExecutor));
     }
 }

@@ -404,6 +404,9 @@ final class MessageDispatcher {
             membershipChange.bindStorageIds(nowNs);
             replicator.replicate(nowNs, out);
             state.confirmReads(out);
+            if (state.hasResigned && state.transferTarget == RaftGroup.NO_NODE) {
+                transfer.start(RaftGroup.NO_NODE, nowNs);
+            }
             if (state.transferTarget != RaftGroup.NO_NODE) {
                 transfer.advance(nowNs, out);
             }
@@ -415,6 +418,13 @@ final class MessageDispatcher {
         state.incarnations.pruneRemovedMembers();
         state.maybeCompleteRepair();
         state.maybeStageCommitIndex();
+    }
+
+    void resign(long nowNs, RaftOutput out) {
+        state.hasResigned = true;
+        if (hibernation.wakeOnMessage(nowNs)) {
+            hibernation.wakeLeader(nowNs, out);
+        }
     }
 
     boolean startTransfer(int target, long nowNs) {

@@ -145,7 +145,7 @@ public final class RaftGroup {
         if (state.role != Role.LEADER) {
             return NOT_LEADER;
         }
-        if (state.isAwaitingVoteSync() || state.transferTarget != NO_NODE) {
+        if (state.isAwaitingVoteSync() || state.transferTarget != NO_NODE || state.hasResigned) {
             return NOT_READY;
         }
         assert entryType != EntryType.CONFIGURATION.value()
@@ -228,12 +228,23 @@ public final class RaftGroup {
     }
 
     /**
+     * Gives up leadership until the process restarts, because the state machine has failed. The log is intact, so the
+     * replica still votes and stores entries. It never campaigns, and reports itself as behind so that no leader selects
+     * it. A leader rejects proposals and transfers leadership instead of stepping down, because it may have the only
+     * complete log.
+     */
+    public void resign(long nowNs, RaftOutput out) {
+        dispatcher.resign(nowNs, out);
+    }
+
+    /**
      * Reports the applied index and whether the state machine has warmed up. The group uses this to avoid choosing a
      * lagging replica as leader.
      */
     @HotPath
     public void onApplied(long index, boolean isWarm, long nowNs) {
-        state.applyLag.update(index, state.commitIndex, isWarm && state.leaderNodeId != NO_NODE, nowNs);
+        boolean isReady = isWarm && !state.hasResigned && state.leaderNodeId != NO_NODE;
+        state.applyLag.update(index, state.commitIndex, isReady, nowNs);
     }
 
     /**

@@ -64,6 +64,9 @@ final class RaftState {
     /** Whether the lease is revoked for the rest of the term, because a transfer target may campaign at any time. */
     boolean leaseRevoked;
 
+    /** Whether the state machine has failed; see {@link RaftGroup#resign}. */
+    boolean hasResigned;
+
     /** Whether heartbeats (on a leader) or the election timer (on a follower) are suspended. */
     boolean isHibernating;
 
@@ -196,7 +199,8 @@ final class RaftState {
      */
     boolean mayCampaign() {
         int localNodeId = config.nodeId();
-        return incarnations.mayParticipate()
+        return !hasResigned
+                && incarnations.mayParticipate()
                 && rules.mayCampaign(membership().isVoter(localNodeId)
                         || history.at(commitIndex).isVoter(localNodeId));
     }

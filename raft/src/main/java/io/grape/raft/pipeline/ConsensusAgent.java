@@ -167,6 +167,13 @@ public final class ConsensusAgent implements Agent {
         }
     }
 
+    /** Calls {@link RaftGroup#resign} on one of the pipeline's groups. Pipeline thread only. */
+    public void resign(int groupId) {
+        int slot = groups.slotOf(groupId);
+        groups.at(slot).group.resign(clock.nanoTime(), output);
+        dirty.add(slot);
+    }
+
     /**
      * Returns whether no group has a timer scheduled, so that one duty cycle per {@link #sleepNs} is enough. Pipeline
      * thread only.

@@ -169,4 +169,21 @@ class LeaderSelectionTest {
         assertThat(leader.groups.at(SLOT).group.role()).isNotEqualTo(Role.LEADER);
         assertThat(cluster.leaderOf(SLOT)).isNotNull();
     }
+
+    @Test
+    void resignedReplicaVotesButNeverLeadsAgain() throws Exception {
+        GroupNode resigned = leader();
+        preferOnAll(resigned);
+        resigned.consensus.resign(GroupNode.groupId(SLOT));
+        cluster.run(50);
+        assertThat(becomesLeaderWithin(resigned, 5_000, true)).isFalse();
+        assertThat(leader().responses)
+                .as("proposals rejected by futile transfers")
+                .isEmpty();
+
+        cluster.kill(leader().nodeId);
+
+        assertThat(becomesLeaderWithin(resigned, 3_000, false)).isFalse();
+        assertThat(leader()).isNotSameAs(resigned);
+    }
 }

@@ -107,7 +107,7 @@ public final class IndexBuilder implements Agent {
                 workCount += processCollection(collection);
                 allReady = allReady && collection.isReadyForSearches();
             } catch (VectorsException e) {
-                removeIfClosed(collection, e);
+                removeIfUnusable(collection, e);
             }
         }
         if (allReady != isReady) {
@@ -130,8 +130,10 @@ public final class IndexBuilder implements Agent {
         return hasWorkers ? collection.buildWork(1) : collection.indexWithThrottling(SystemNanoClock.INSTANCE);
     }
 
-    private void removeIfClosed(VectorCollection collection, VectorsException e) {
-        if (e.reason() != Reason.STORE_CLOSED) {
+    private void removeIfUnusable(VectorCollection collection, VectorsException e) {
+        if (e.reason() == Reason.CORRUPT_FILE) {
+            collection.onCorruption(e);
+        } else if (e.reason() != Reason.STORE_CLOSED) {
             throw e;
         }
         remove(collection);
@@ -146,7 +148,7 @@ public final class IndexBuilder implements Agent {
                 collection.checkpointIndex();
                 collection.closeIndexer();
             } catch (VectorsException e) {
-                removeIfClosed(collection, e);
+                removeIfUnusable(collection, e);
             }
         }
     }

@@ -65,6 +65,10 @@ public final class IndexWorker implements Agent {
             }
             return indexer.buildWork(ROWS_PER_CYCLE);
         } catch (VectorsException e) {
+            if (e.reason() == Reason.CORRUPT_FILE) {
+                collection.onCorruption(e);
+                return 0;
+            }
             // The builder hits the same error, and either logs it or removes the collection.
             if (e.reason() == Reason.BUDGET_EXCEEDED
                     || e.reason() == Reason.DISK_FULL

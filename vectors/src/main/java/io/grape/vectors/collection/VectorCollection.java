@@ -12,6 +12,7 @@ import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreManifest;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,9 @@ public final class VectorCollection implements AutoCloseable {
     private final IndexConfig config;
     private final long maxBacklogRows;
     private final IndexingThrottle throttle = new IndexingThrottle();
+    private volatile Consumer<VectorsException> corruptionHandler = corruption -> {
+        throw corruption;
+    };
     private volatile @Nullable GraphIndexer indexer;
     private volatile IndexState state;
     private volatile boolean checkpointRequested;
@@ -138,6 +142,15 @@ public final class VectorCollection implements AutoCloseable {
     @HotPath
     public boolean hasCapacityFor(long points, long payloadBytes) {
         return store.hasCapacityFor(points, payloadBytes);
+    }
+
+    /** Sets the receiver of corruption that an indexing thread finds in the rows. By default, it is rethrown. */
+    public void setCorruptionHandler(Consumer<VectorsException> handler) {
+        corruptionHandler = handler;
+    }
+
+    void onCorruption(VectorsException corruption) {
+        corruptionHandler.accept(corruption);
     }
 
     /** Returns the number of rows waiting to be indexed, or 0 unless the state is {@link IndexState#BUILDING}. */

@@ -264,8 +264,8 @@ public final class GraphMaintenance {
                 throw e;
             }
             graph.deleteCheckpoint();
-            throw new VectorsException(
-                    Reason.CORRUPT_FILE, e.getMessage() + "; the graph will be rebuilt on restart", e);
+            // Not CORRUPT_FILE, which would invalidate the intact rows as well.
+            throw new VectorsException(Reason.IO_FAILED, e.getMessage() + "; the graph will be rebuilt on restart", e);
         }
     }
 

@@ -7,7 +7,6 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.MigrationReportDecoder;
 import io.grape.codecs.sbe.MigrationReportEncoder;
 import io.grape.raft.pipeline.PeerSender;
-import io.grape.shards.ShardGroup;
 import io.grape.shards.migration.MigrationTable;
 import io.grape.shards.migration.group.ShardViews;
 import io.grape.store.group.HostedGroup;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -84,7 +84,10 @@ final class MigrationPeers {
         HostedGroup group = groups.get(groupId);
         boolean isLocal =
                 group != null && (groups.isMember(groupId) || group.status().isLeader());
-        if (group != null && isLocal && group.state().commands() instanceof OwnedShards shards) {
+        if (group != null
+                && isLocal
+                && !group.isQuarantined()
+                && group.state().commands() instanceof OwnedShards shards) {
             // Read the views first. If the catalog revision were older than an observed seal, rows of a collection
             // created before the seal could be lost.
             ShardViews views = shards.views(entry.shard());
@@ -99,18 +102,15 @@ final class MigrationPeers {
         return last != null && last.migrationId() == entry.migration().migrationId() ? last.observation() : null;
     }
 
-    /** Returns whether the shard table lists the node as a member of the group. */
+    /** Returns whether the shard table lists the node as a member of the group, and its replica is usable. */
     boolean hostsReplica(int nodeId, int groupId) {
-        return members(groupId).contains(nodeId);
+        return groups.members(groupId).contains(nodeId)
+                && !quarantinedPeers(groupId).contains(nodeId);
     }
 
-    private List<Integer> members(int groupId) {
-        for (ShardGroup group : groups.router().table().groups()) {
-            if (group.groupId() == groupId) {
-                return group.members();
-            }
-        }
-        return List.of();
+    private Set<Integer> quarantinedPeers(int groupId) {
+        HostedGroup group = groups.get(groupId);
+        return group == null ? Set.of() : group.state().quarantine().peers();
     }
 
     /** If this node leads the group, reports the shard's state to the nodes that have no replica of it. */
@@ -120,6 +120,10 @@ final class MigrationPeers {
             return;
         }
         List<Integer> recipients = nonMembers(groupId);
+        if (!quarantinedPeers(groupId).isEmpty()) {
+            recipients = new ArrayList<>(recipients);
+            recipients.addAll(quarantinedPeers(groupId));
+        }
         if (recipients.isEmpty()) {
             return;
         }
@@ -164,7 +168,7 @@ final class MigrationPeers {
         }
         return nonMembersByGroup.computeIfAbsent(groupId, id -> {
             List<Integer> nodes = new ArrayList<>(cluster.nodes());
-            nodes.removeAll(members(groupId));
+            nodes.removeAll(groups.members(groupId));
             nodes.removeIf(node -> node == groups.nodeId());
             return nodes;
         });

@@ -101,6 +101,7 @@ final class ShardCopier {
                 return accepted;
             });
         } catch (VectorsException ex) {
+            source.state().quarantine().enterIfCorrupt(ex);
             LOG.info(
                     "Restarting copy round: shard={} migration={}: {}",
                     entry.shard(),

@@ -112,16 +112,6 @@ public record ClusterMonitor(
         return unreachable * 2 < group.members().size() || group.members().isEmpty();
     }
 
-    /** Returns whether the local rows of a shard differ from the group leader's. */
-    public boolean isCorrupt(int groupId, int shard) {
-        for (GroupDigests group : digests) {
-            if (group.groupId() == groupId && group.hasDiverged(shard)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Returns the number of shard digests that differed from the leader's. */
     public long digestMismatches() {
         return digests.stream().mapToLong(GroupDigests::mismatches).sum();

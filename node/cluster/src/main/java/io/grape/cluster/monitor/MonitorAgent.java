@@ -2,7 +2,10 @@ package io.grape.cluster.monitor;
 
 import io.grape.shards.migration.MigrationThrottle;
 import io.grape.store.digest.GroupDigests;
+import io.grape.store.group.HostedGroups;
+import io.grape.vectors.model.VectorsException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.Agent;
@@ -27,6 +30,7 @@ public final class MonitorAgent implements Agent {
     private static final int GROUPS_PER_INTERVAL = 64;
 
     private final List<GroupDigests> digests;
+    private final HostedGroups groups;
     private final LoadSampler sampler;
     private final MigrationThrottle throttle;
     private final RequestLatency latency;
@@ -40,6 +44,7 @@ public final class MonitorAgent implements Agent {
 
     /** @param isMigrating whether the local metadata state shows any unfinished migration */
     MonitorAgent(
+            HostedGroups groups,
             List<GroupDigests> digests,
             LoadSampler sampler,
             MigrationThrottle throttle,
@@ -47,6 +52,7 @@ public final class MonitorAgent implements Agent {
             BooleanSupplier isMigrating,
             NanoClock clock) {
         this.digests = List.copyOf(digests);
+        this.groups = groups;
         this.sampler = sampler;
         this.throttle = throttle;
         this.latency = latency;
@@ -85,7 +91,17 @@ public final class MonitorAgent implements Agent {
     private void scan(long nowNs) {
         isScanning = sampler.countRows(ROWS_PER_CYCLE, nowNs);
         for (GroupDigests group : digests) {
-            isScanning |= group.doWork(ROWS_PER_CYCLE) > 0;
+            try {
+                isScanning |= group.doWork(ROWS_PER_CYCLE) > 0;
+            } catch (VectorsException ex) {
+                if (!Objects.requireNonNull(groups.get(group.groupId()))
+                        .state()
+                        .quarantine()
+                        .enterIfCorrupt(ex)) {
+                    throw ex;
+                }
+                group.close();
+            }
         }
     }
 

@@ -89,7 +89,13 @@ public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
                 new RebalanceSettings(PlannerLimits.DEFAULT, settings.automatic()),
                 TimeUnit.SECONDS.toNanos(settings.consistencyCheckSeconds()));
         MonitorAgent agent = new MonitorAgent(
-                sources.digests(), sampler, throttle, sources.latency(), () -> isMigrating(groups.metadata()), clock);
+                groups,
+                sources.digests(),
+                sampler,
+                throttle,
+                sources.latency(),
+                () -> isMigrating(groups.metadata()),
+                clock);
         return new MonitorComponents(monitor, agent);
     }
 
@@ -126,7 +132,8 @@ public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
         List<GroupLoads> loads = new ArrayList<>();
         for (HostedGroup group : groups.dataGroups()) {
             if (group.state().commands() instanceof OwnedShards owned) {
-                ShardRowCounter rowCounter = new ShardRowCounter(shards, group.state()::catalog);
+                ShardRowCounter rowCounter = new ShardRowCounter(
+                        shards, group.state()::catalog, group.state().quarantine());
                 rowCounters.add(rowCounter);
                 loads.add(new GroupLoads(
                         group.groupId(),

@@ -355,6 +355,12 @@ public final class ConfigKeys {
                     "Interval between consistency checks of each group's replicas; 0 disables them",
                     config -> config.operation().balance().consistencyCheckSeconds()),
             new ConfigKey(
+                    "scrub",
+                    "mib-per-s",
+                    "MiB/s",
+                    "Maximum rate at which a node verifies stored points in the background; 0 disables the scrub",
+                    config -> config.operation().scrubMibPerSecond()),
+            new ConfigKey(
                     "http",
                     "enabled",
                     "true or false",

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Live: no thread has failed.
  *   <li>Started: the journal has been recovered and the threads are running.
- *   <li>Ready: live, started and not stopping, and every local replica participates in its group and has a leader
- *       and an apply lag of at most {@link #MAX_LAG_ENTRIES}.
+ *   <li>Ready: live, started and not stopping, and every local replica is intact, participates in its group
+ *       and has a leader and an apply lag of at most {@link #MAX_LAG_ENTRIES}.
  * </ul>
  */
 public final class NodeHealth {
@@ -67,6 +67,11 @@ public final class NodeHealth {
             reasons.add("the node is stopping");
         }
         List<GroupView> localGroups = groups();
+        localGroups.stream()
+                .filter(group -> group.state().quarantine().isActive())
+                .limit(MAX_LISTED_GROUPS)
+                .forEach(group -> reasons.add("the local replica of group " + group.groupId() + " is quarantined: "
+                        + group.state().quarantine().reason()));
         addGroupReasons(
                 reasons,
                 "no known leader for group ",

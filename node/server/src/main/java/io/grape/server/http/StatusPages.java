@@ -56,7 +56,10 @@ final class StatusPages {
 
     int cluster(String subPath, String query, JsonGenerator json) {
         ShardView view = shards.get();
-        List<String> reasons = health.readinessFailures();
+        List<String> reasons = new ArrayList<>(health.readinessFailures());
+        if (view != null) {
+            reasons.addAll(view.peerProblems());
+        }
         json.writeStartObject();
         json.writeNumberProperty("node", nodeId);
         json.writeStringProperty("health", clusterHealth(view, reasons).name().toLowerCase(Locale.ROOT));

@@ -9,6 +9,7 @@ import io.grape.codecs.sbe.ImportChunkDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MigrationReportDecoder;
 import io.grape.codecs.sbe.PlacementCommandDecoder;
+import io.grape.codecs.sbe.ReplicaHealthDecoder;
 import io.grape.codecs.sbe.ShardLoadsDecoder;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.InboundRing;
@@ -18,6 +19,7 @@ import io.grape.store.group.HostedGroups;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.NodeStreams;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
@@ -51,6 +53,7 @@ public final class InboundAgent implements Agent {
     private final MessageHandler onRaft = this::onRaft;
     private final MessageHandler onIngress = this::onIngress;
 
+    private ObjIntConsumer<DirectBuffer> healthReports = (frame, offset) -> {};
     private long nowNs;
     private volatile long malformedFrames;
     private volatile long ringFullCount;
@@ -122,6 +125,10 @@ public final class InboundAgent implements Agent {
                 ring.offerProposal(HostedGroups.METADATA, Ingress.NO_SESSION, 0, message, offset, length);
             case MigrationReportDecoder.TEMPLATE_ID, ImportChunkDecoder.TEMPLATE_ID ->
                 migrations.onPeerFrame(templateId, message, offset, length, nowNs);
+            case ReplicaHealthDecoder.TEMPLATE_ID -> {
+                healthReports.accept(message, offset);
+                yield true;
+            }
             case ShardLoadsDecoder.TEMPLATE_ID -> {
                 loads.onReport(message, offset, nowNs);
                 yield true;
@@ -161,6 +168,11 @@ public final class InboundAgent implements Agent {
             dispatcher.onInvalidFrame(message, offset, length, maxMessageLength, code);
         }
         return true;
+    }
+
+    /** Sets the receiver of {@code ReplicaHealth} frames and their offsets. Call before the agent starts. */
+    public void setHealthReportHandler(ObjIntConsumer<DirectBuffer> handler) {
+        healthReports = handler;
     }
 
     /** Returns the number of frames rejected before decoding. Thread-safe. */

@@ -210,6 +210,9 @@ final class RequestDispatcher {
             // This node is not a member of the group, so its local replica is stale or empty.
             return ErrorCode.NOT_LEADER;
         }
+        if (group.isQuarantined() && operation != Operation.STATUS) {
+            return groups.rejectQuarantined(request, group);
+        }
         return switch (operation.kind()) {
             case WRITE -> proposeWrite(group);
             case READ -> submitRead(group);

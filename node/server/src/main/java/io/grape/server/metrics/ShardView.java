@@ -18,6 +18,11 @@ public interface ShardView {
     /** Returns the health of a shard. */
     ShardHealth health(int shard);
 
+    /** Describes corruption that affects the cluster's health but not this node's readiness. */
+    default List<String> peerProblems() {
+        return List.of();
+    }
+
     /** Returns this node's role in a group. */
     default ReplicaRole localRole(int groupId) {
         return ReplicaRole.NONE;

@@ -24,6 +24,7 @@ public final class ErrorMessages {
                 "the group does not own all requested points; refresh the shard table and retry on the owner";
             case MIGRATING -> "the shard is migrating to another group; retry after retryAfterMs";
             case BACK_PRESSURE -> "the node has too many requests in flight; retry after retryAfterMs";
+            case QUARANTINED -> "this replica has found corruption; retry on another node";
             case NODE_STOPPING -> "the node is shutting down; retry on another node";
             case POSITION_NOT_REACHED ->
                 "this replica has not yet applied the requested log position; retry or read from the leader";
@@ -115,7 +116,7 @@ public final class ErrorMessages {
     /** Returns the suggested retry delay in milliseconds, or {@link #NO_RETRY}. */
     public static int retryAfterMs(ErrorCode code) {
         return switch (code) {
-            case NOT_LEADER, LEADERSHIP_LOST, NOT_OWNER -> 0;
+            case NOT_LEADER, QUARANTINED, LEADERSHIP_LOST, NOT_OWNER -> 0;
             case BACK_PRESSURE -> 10;
             case MIGRATING, POSITION_NOT_REACHED -> 50;
             case NODE_STOPPING, SESSION_LIMIT, STORAGE_FULL, MEMORY_LIMIT -> 1_000;

@@ -46,6 +46,7 @@ public class MetricsPageTest {
         new ProgressTimer(List.of(), new ReadySlots(0), () -> 0, (_, _, _, _) -> {}).register(registrar);
         new JournalMetrics(List.of(), "force").register(registrar);
         new StoreMetrics(List::of, new NodeBudget(1 << 20)).register(registrar);
+        new IntegrityMetrics(List::of, () -> 0).register(registrar);
         new CheckpointMetrics(List::of).register(registrar);
         new ShardMetrics(new ShardView() {
                     @Override

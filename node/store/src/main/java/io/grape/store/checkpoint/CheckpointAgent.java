@@ -76,6 +76,21 @@ final class CheckpointAgent implements Agent {
 
     @Override
     public int doWork() throws Exception {
+        if (machine.quarantine().isActive()) {
+            return 0;
+        }
+        try {
+            return runCycle();
+        } catch (VectorsException ex) {
+            if (ex.reason() != Reason.CORRUPT_FILE) {
+                throw ex;
+            }
+            machine.quarantine().enterIfCorrupt(verifier.diagnose(ex));
+            return 1;
+        }
+    }
+
+    private int runCycle() throws Exception {
         if (!machine.isApplying()) {
             if (barrier.shouldPause()) {
                 return 0;
@@ -84,7 +99,7 @@ final class CheckpointAgent implements Agent {
         }
         // Stays set if applying throws, so that a partially applied entry is never checkpointed.
         applying = true;
-        int work = applyEntries();
+        int work = applyAgent.doWork();
         applying = false;
         if (machine.isApplying()) {
             return work;
@@ -94,17 +109,6 @@ final class CheckpointAgent implements Agent {
             checkpointer.request();
         }
         return work + compactions.doWork() + captureIfDue();
-    }
-
-    private int applyEntries() throws Exception {
-        try {
-            return applyAgent.doWork();
-        } catch (VectorsException ex) {
-            if (ex.reason() == Reason.CORRUPT_FILE) {
-                throw verifier.diagnose(ex);
-            }
-            throw ex;
-        }
     }
 
     private int captureIfDue() {
@@ -181,6 +185,13 @@ final class CheckpointAgent implements Agent {
     public void onClose() {
         checkpointer.beginShutdown();
         compactions.abort();
+        if (machine.quarantine().isActive()) {
+            PreparedState unused = barrier.takePendingState();
+            if (unused != null) {
+                unused.close();
+            }
+            return;
+        }
         if (!applying && machine.isApplying()) {
             while (machine.isApplying()) {
                 machine.resume();

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Verifies every block of the checkpoint loaded at startup. Verification is normally throttled in the background, but
  * must finish before the next checkpoint, which would otherwise give corrupt data valid checksums.
  *
- * <p>A mismatch is recorded on disk for the next startup and thrown, which stops the node. Thread-safe.
+ * <p>A mismatch is recorded on disk for the next startup and thrown, which quarantines the replica. Thread-safe.
  */
 final class CheckpointVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointVerifier.class);
@@ -59,7 +59,7 @@ final class CheckpointVerifier {
         return done;
     }
 
-    /** Locates and records corruption that the apply thread encountered, and returns the exception to throw. */
+    /** Locates and records corruption that the apply thread encountered, and returns its description. */
     FaultException diagnose(VectorsException cause) {
         try {
             requireVerified();

@@ -117,7 +117,9 @@ final class CompactionScheduler {
         try {
             return job == null ? start(nowNs) : advance(job, nowNs);
         } catch (VectorsException ex) {
-            LOG.warn("Compaction failed and will be retried: error=\"{}\"", ex.getMessage());
+            if (!machine.quarantine().enterIfCorrupt(ex)) {
+                LOG.warn("Compaction failed and will be retried: error=\"{}\"", ex.getMessage());
+            }
             abort();
             nextCheckNs = nowNs + RETRY_DELAY_NS;
             return 1;

@@ -1,6 +1,7 @@
 package io.grape.store.checkpoint;
 
 import com.lmax.disruptor.Sequence;
+import io.grape.codecs.FaultException;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.SnapshotStore;
 import io.grape.raft.core.membership.Membership;
@@ -9,6 +10,7 @@ import io.grape.raft.journal.Journal;
 import io.grape.raft.pipeline.EntryApplier;
 import io.grape.store.state.StateMachine;
 import java.nio.file.Path;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -16,6 +18,8 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Entry point for one group's checkpoints, compaction and snapshots.
@@ -32,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Close this object after those threads stop and before closing the stores.
  */
 public final class GroupCheckpoints implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupCheckpoints.class);
+
     private final Setup setup;
     private final @Nullable Checkpoint recovered;
     private final CompactionScheduler compactions;
@@ -99,7 +105,7 @@ public final class GroupCheckpoints implements AutoCloseable {
                 new CheckpointWriter(directory, verifier, setup.stepListener(), setup.journal()::writtenPosition),
                 compactions::directories,
                 recovered,
-                setup.onFailure(),
+                this::onFailure,
                 setup.clock(),
                 setup.shared().writers(),
                 setup.name());
@@ -107,7 +113,8 @@ public final class GroupCheckpoints implements AutoCloseable {
             long ageMs = System.currentTimeMillis() - directory.writtenAtMs(recovered.index());
             checkpointer.counters().setDurableAt(setup.clock().nanoTime() - TimeUnit.MILLISECONDS.toNanos(ageMs));
         }
-        worker = new SnapshotWorker(setup.name() + "-blocks", setup.onFailure());
+        worker = new SnapshotWorker(setup.name() + "-blocks", this::onFailure);
+        setup.machine().quarantine().setListener(corruption -> onQuarantined(directory, corruption));
         receiver = new SnapshotReceiver(directory, recovery, checkpointer, worker, setup.stepListener(), setup.clock());
         snapshots = new GroupSnapshots(
                 checkpointer,
@@ -118,9 +125,30 @@ public final class GroupCheckpoints implements AutoCloseable {
                 setup.shared().sendLimiter(),
                 setup.shared().blockCache(),
                 setup.policy().trailing(),
+                setup.machine().quarantine(),
                 setup.stepListener());
         members = new MembershipTracker(
                 setup.machine(), recovered == null ? setup.initialMembers() : recovered.membership());
+    }
+
+    private void onFailure(Throwable failure) {
+        if (!setup.machine().quarantine().enterIfCorrupt(failure)) {
+            setup.onFailure().accept(failure);
+        }
+    }
+
+    /** Invalidates the checkpoints. Without a checkpoint there is nothing to mark, because startup replays the log. */
+    private void onQuarantined(CheckpointDirectory directory, FaultException corruption) {
+        LOG.error(
+                "Replica quarantined: node={} group={} error=\"{}\". Check the disk, then restart the node to rebuild the replica",
+                setup.journal().config().nodeId(),
+                setup.log().groupId(),
+                corruption.getMessage());
+        try {
+            worker.execute(() -> directory.markCorrupt(corruption));
+        } catch (RejectedExecutionException stopping) {
+            directory.markCorrupt(corruption);
+        }
     }
 
     /** Durably marks the log as under repair, so that the lost state is fetched from peers. */
@@ -154,7 +182,7 @@ public final class GroupCheckpoints implements AutoCloseable {
         checkpointer.counters().markRemoved();
     }
 
-    /** Schedules checksum verification of the recovered stores. A mismatch stops the node. */
+    /** Schedules checksum verification of the recovered stores. A mismatch quarantines the replica. */
     public void verifyInBackground() {
         if (recovered != null) {
             setup.shared().verifiers().execute(this::verify);
@@ -169,7 +197,7 @@ public final class GroupCheckpoints implements AutoCloseable {
             }
         } catch (RuntimeException | Error ex) {
             if (!closed) {
-                setup.onFailure().accept(ex);
+                onFailure(ex);
             }
         } finally {
             verificationLock.unlock();

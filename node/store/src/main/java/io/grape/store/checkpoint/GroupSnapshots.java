@@ -6,6 +6,7 @@ import io.grape.raft.core.SnapshotStore;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
+import io.grape.store.state.Quarantine;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -30,6 +31,7 @@ final class GroupSnapshots implements SnapshotStore {
     private final SnapshotBlockCache blockCache;
 
     private final CheckpointPolicy.Trailing trailing;
+    private final Quarantine quarantine;
     private final CheckpointStep.Listener stepListener;
     private @Nullable Checkpoint visible;
     private @Nullable SnapshotStream stream;
@@ -46,6 +48,7 @@ final class GroupSnapshots implements SnapshotStore {
             SnapshotSendLimiter sendLimiter,
             SnapshotBlockCache blockCache,
             CheckpointPolicy.Trailing trailing,
+            Quarantine quarantine,
             CheckpointStep.Listener stepListener) {
         this.checkpointer = checkpointer;
         this.receiver = receiver;
@@ -56,6 +59,7 @@ final class GroupSnapshots implements SnapshotStore {
         this.blockCache = blockCache;
 
         this.trailing = trailing;
+        this.quarantine = quarantine;
         this.stepListener = stepListener;
         this.visible = checkpointer.newest();
         checkpointer.retainForStreaming(visible);
@@ -134,6 +138,9 @@ final class GroupSnapshots implements SnapshotStore {
 
     @Override
     public boolean maySend(int peerNodeId, long offset, long nowNs) {
+        if (quarantine.isActive()) {
+            return false;
+        }
         if (visible == null) {
             return true;
         }
@@ -174,7 +181,7 @@ final class GroupSnapshots implements SnapshotStore {
 
     @Override
     public long startReceive(long index, long term, long totalLength) {
-        return receiver.begin(index, term, totalLength);
+        return quarantine.isActive() ? RETRY_LATER : receiver.begin(index, term, totalLength);
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.grape.vectors.model.VectorsException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>The apply thread calls {@link #onMark} and {@link #onLeaderResult}. A background thread calls {@link #doWork} and
  * {@link #close}. The other methods are thread-safe.
  */
-public final class GroupDigests implements ConsistencyCheckListener, AutoCloseable {
+public final class GroupDigests implements CheckResult, ConsistencyCheckListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupDigests.class);
 
     private final int groupId;
@@ -33,9 +32,9 @@ public final class GroupDigests implements ConsistencyCheckListener, AutoCloseab
     /** Leader digests whose local scan is still running or queued. */
     private final Set<LeaderDigest> pending = new HashSet<>();
 
-    private final AtomicIntegerArray diverged;
     private volatile @Nullable ShardDigestScan scan;
     private volatile ShardContents contents = ShardContents.NONE;
+    private volatile long divergedIndex = -1;
     private volatile long comparisons;
     private volatile long mismatches;
 
@@ -47,10 +46,9 @@ public final class GroupDigests implements ConsistencyCheckListener, AutoCloseab
     public GroupDigests(int groupId, int shardCount) {
         this.groupId = groupId;
         this.shardBits = Integer.numberOfTrailingZeros(shardCount);
-        this.diverged = new AtomicIntegerArray(shardCount);
     }
 
-    /** Returns the group id. */
+    @Override
     public int groupId() {
         return groupId;
     }
@@ -134,9 +132,10 @@ public final class GroupDigests implements ConsistencyCheckListener, AutoCloseab
         comparisons++;
         if (differs) {
             mismatches++;
+            divergedIndex = expected.markIndex();
             LOG.error(
                     "Replica diverged from the leader: group={} shard={} index={} rows={} leaderRows={}. "
-                            + "Compare both with a third replica and replace the one that differs",
+                            + "The one that differs from a majority will be quarantined",
                     groupId,
                     expected.shard(),
                     expected.markIndex(),
@@ -144,7 +143,7 @@ public final class GroupDigests implements ConsistencyCheckListener, AutoCloseab
                     expected.digest().rows());
             StoreEvents.shardDivergence(groupId, expected.shard(), expected.markIndex());
         }
-        diverged.set(expected.shard(), differs ? 1 : 0);
+
         return true;
     }
 
@@ -153,14 +152,14 @@ public final class GroupDigests implements ConsistencyCheckListener, AutoCloseab
         return nextScan.get() != null || scan != null;
     }
 
-    /** Returns the result of the last completed scan. */
+    @Override
     public ShardContents contents() {
         return contents;
     }
 
-    /** Returns whether the last comparison of a shard found a difference. */
-    public boolean hasDiverged(int shard) {
-        return diverged.get(shard) != 0;
+    @Override
+    public boolean differsFromLeader() {
+        return divergedIndex == contents.index();
     }
 
     /** Returns the number of comparisons that found a difference. */

@@ -29,4 +29,11 @@ public record ShardContents(long index, Map<Integer, ContentDigest> digests, Map
     public long bytes(int shard) {
         return bytes.getOrDefault(shard, 0L);
     }
+
+    /** Returns a 64-bit digest of all shards. */
+    public long combinedDigest() {
+        return digests.values().stream()
+                .mapToLong(digest -> digest.rows() + digest.high() + 31 * digest.low())
+                .sum();
+    }
 }

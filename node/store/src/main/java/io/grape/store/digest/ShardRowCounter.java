@@ -4,6 +4,7 @@ import io.grape.shards.ShardHash;
 import io.grape.store.state.Catalog;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
+import io.grape.store.state.Quarantine;
 import io.grape.store.state.StoreReader;
 import io.grape.vectors.PointReader.IdFilter;
 import io.grape.vectors.PointReader.IterationResult;
@@ -27,6 +28,7 @@ public final class ShardRowCounter implements AutoCloseable {
 
     private final int shardBits;
     private final Supplier<Catalog> catalog;
+    private final Quarantine quarantine;
     private final ArrayDeque<CollectionScan> remaining = new ArrayDeque<>();
     private RowCounts counts = new RowCounts();
     /** Filled by the current scan, then swapped with {@link #counts} for reuse. */
@@ -67,8 +69,10 @@ public final class ShardRowCounter implements AutoCloseable {
     /**
      * @param shardCount number of shards, a power of two
      * @param catalog supplies the group's current catalog
+     * @param quarantine receives any corruption found
      */
-    public ShardRowCounter(int shardCount, Supplier<Catalog> catalog) {
+    public ShardRowCounter(int shardCount, Supplier<Catalog> catalog, Quarantine quarantine) {
+        this.quarantine = quarantine;
         this.shardBits = Integer.numberOfTrailingZeros(shardCount);
         this.catalog = catalog;
     }
@@ -81,14 +85,14 @@ public final class ShardRowCounter implements AutoCloseable {
      */
     public boolean doWork(int maxRows, long nowNs) {
         try {
-            if (isScanning || isDue(nowNs)) {
+            if (isScanning || (!quarantine.isActive() && isDue(nowNs))) {
                 scan(maxRows, nowNs);
             }
         } catch (VectorsException ex) {
-            if (ex.reason() != Reason.STORE_CLOSED) {
+            if (ex.reason() != Reason.STORE_CLOSED && !quarantine.enterIfCorrupt(ex)) {
                 throw ex;
             }
-            // A collection was dropped or a snapshot was installed, so the partial counts are invalid.
+            // A store is closed or corrupt, so the partial counts are invalid.
             close();
         }
         return isScanning;

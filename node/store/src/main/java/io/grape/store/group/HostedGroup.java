@@ -1,5 +1,6 @@
 package io.grape.store.group;
 
+import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.store.state.StateMachine;
 import java.util.function.LongSupplier;
@@ -12,4 +13,10 @@ import java.util.function.LongSupplier;
  * @param appliedIndex last applied index; read it before the state, so that a response never overstates its freshness
  * @param status the replica's Raft status
  */
-public record HostedGroup(int groupId, StateMachine state, LongSupplier appliedIndex, GroupStatus status) {}
+public record HostedGroup(int groupId, StateMachine state, LongSupplier appliedIndex, GroupStatus status) {
+    /** Returns whether the replica has found corruption. Thread-safe. */
+    @HotPath
+    public boolean isQuarantined() {
+        return state.quarantine().isActive();
+    }
+}

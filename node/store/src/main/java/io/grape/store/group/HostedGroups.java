@@ -1,9 +1,12 @@
 package io.grape.store.group;
 
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
+import io.grape.store.state.Quarantine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +111,33 @@ public final class HostedGroups {
     @HotPath
     public boolean isCollectionPropagating(HostedGroup group, int collectionId) {
         return group.groupId() != METADATA && metadata().state().catalog().byId(collectionId) != null;
+    }
+
+    /** Returns the nodes that the latest table lists for a group. */
+    public List<Integer> members(int groupId) {
+        for (ShardGroup group : router.table().groups()) {
+            if (group.groupId() == groupId) {
+                return group.members();
+            }
+        }
+        return List.of();
+    }
+
+    /** Rejects a request to a quarantined replica. The error is retryable only if another replica may be intact. */
+    public ErrorCode rejectQuarantined(RequestView request, HostedGroup group) {
+        Quarantine quarantine = group.state().quarantine();
+        String problem = "the replica of group " + group.groupId() + " on node " + nodeId + " is quarantined: "
+                + quarantine.reason();
+        return members(group.groupId()).stream()
+                        .anyMatch(member ->
+                                member != nodeId && !quarantine.peers().contains(member))
+                ? request.reject(
+                        ErrorCode.QUARANTINED,
+                        problem + "; use another replica, and restart the node to rebuild this one")
+                : request.reject(
+                        ErrorCode.DATA_CORRUPT,
+                        problem
+                                + "; the group has no intact replica, so restart the node to replay its log, and restore a backup if that fails");
     }
 
     /** Returns the metadata group. */

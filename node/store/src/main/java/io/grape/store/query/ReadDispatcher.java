@@ -1,6 +1,7 @@
 package io.grape.store.query;
 
 import io.grape.codecs.HandlerRegistry;
+import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
@@ -29,14 +30,20 @@ final class ReadDispatcher implements ReadExecutor {
     @HotPath
     public ErrorCode execute(RequestView request, int groupId, WorkMeter meter) {
         HostedGroup group = Objects.requireNonNull(groups.get(groupId), "group");
+        if (group.isQuarantined() && request.operation() != Operation.STATUS) {
+            return groups.rejectQuarantined(request, group);
+        }
         ReadHandler handler = handlers.get(request.operation());
         if (handler.isSearch()) {
             counters.searches.incrementAndGet();
         }
         try {
             return handler.execute(request, group, meter);
-        } catch (VectorsException e) {
-            if (e.reason() != Reason.STORE_CLOSED) {
+        } catch (RuntimeException e) {
+            if (group.state().quarantine().enterIfCorrupt(e)) {
+                return groups.rejectQuarantined(request, group);
+            }
+            if (!(e instanceof VectorsException failure && failure.reason() == Reason.STORE_CLOSED)) {
                 throw e;
             }
             // The collection was dropped, or its store was replaced, after the handler looked it up.

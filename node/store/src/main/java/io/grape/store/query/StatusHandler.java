@@ -53,7 +53,8 @@ final class StatusHandler implements ReadHandler {
                 .isParticipating(status.isParticipating() ? BooleanType.TRUE : BooleanType.FALSE)
                 .syncPolicy(identity.syncPolicy())
                 .dataDirectory(identity.dataDirectory())
-                .version(identity.version());
+                .version(identity.version())
+                .corruption(group.state().quarantine().reason());
         replies.send(request.sessionId(), reply, MessageHeaderEncoder.ENCODED_LENGTH + statusReply.encodedLength());
         return ErrorCode.OK;
     }

@@ -31,6 +31,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     private final ExpectedVersionChecker versionChecker = new ExpectedVersionChecker();
     private final StoreFactory stores;
     private final GroupCommands commands;
+    private final Quarantine quarantine = new Quarantine();
     private final MigrationEventRecorder migrationEvents = new MigrationEventRecorder();
     private final HandlerRegistry<WriteHandler> handlers = WriteHandlers.create();
     private final RequestView request = new RequestView();
@@ -84,6 +85,11 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     /** Returns the collections as of the last applied entry. Thread-safe. */
     public Catalog catalog() {
         return catalog;
+    }
+
+    /** Returns the corruption status, which is not replicated. Thread-safe. */
+    public Quarantine quarantine() {
+        return quarantine;
     }
 
     /** Returns the limits as of the last applied entry. Thread-safe. */
@@ -342,6 +348,11 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
      * @return false if every attempt overlapped with an apply; the caller should retry
      */
     public boolean sample(StateSample sample) {
+        if (quarantine.isActive()) {
+            // An entry may be partly applied, so the state has no meaningful hash.
+            sample.set(version / 2, 0, catalog.points());
+            return true;
+        }
         for (int attempt = 0; attempt < 1_000; attempt++) {
             StateSample visible = visibleSample;
             if (visible != null) {

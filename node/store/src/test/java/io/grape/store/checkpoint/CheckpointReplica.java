@@ -1,6 +1,7 @@
 package io.grape.store.checkpoint;
 
 import com.lmax.disruptor.Sequence;
+import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.PlatformFiles;
 import io.grape.raft.core.RaftConfig;
@@ -168,8 +169,15 @@ final class CheckpointReplica implements AutoCloseable {
         return journal.syncedPosition();
     }
 
-    /** Runs one duty cycle of every agent, and rethrows any background failure. */
+    /** Runs one duty cycle of every agent, and rethrows any background failure or corruption. */
     void step() throws Exception {
+        if (machine.quarantine().isActive()) {
+            throw new FaultException(
+                    FaultException.Severity.FAIL_GROUP,
+                    ErrorCode.DATA_CORRUPT,
+                    machine.quarantine().reason(),
+                    null);
+        }
         Throwable thrown = failure.get();
         if (thrown instanceof RuntimeException exception) {
             throw exception;

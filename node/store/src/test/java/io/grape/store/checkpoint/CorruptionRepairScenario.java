@@ -229,7 +229,7 @@ class CorruptionRepairScenario {
 
     @ParameterizedTest(name = "(background verification: {0})")
     @ValueSource(booleans = {true, false})
-    void corruptBlockStopsNodeAndRepairReusesIntactBlocks(boolean verifyInBackground) throws Exception {
+    void corruptBlockQuarantinesReplicaAndRepairReusesIntactBlocks(boolean verifyInBackground) throws Exception {
         try (CheckpointCluster cluster =
                 new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 16_384)) {
             int corruptNode = compactedFollower(cluster);
@@ -281,7 +281,7 @@ class CorruptionRepairScenario {
     }
 
     @Test
-    void leaderThatDetectsCorruptionWhileStreamingStopsAndIsRepaired() throws Exception {
+    void leaderThatDetectsCorruptionWhileStreamingIsQuarantinedAndRepaired() throws Exception {
         try (CheckpointCluster cluster =
                 new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 4096)) {
             int laggingNode = compactedFollower(cluster);
@@ -306,14 +306,17 @@ class CorruptionRepairScenario {
         }
     }
 
-    /** Asserts that the node stops with an error that locates the corruption, whichever thread detects it. */
+    /** Asserts that a replica is quarantined with an error that locates the corruption, whichever thread detects it. */
     private static void assertFailure(CheckpointCluster cluster, String file, ThrowingCallable trigger) {
         assertThatThrownBy(() -> {
                     trigger.call();
                     cluster.runUntil("corruption to be detected", () -> false);
                 })
                 .isInstanceOfSatisfying(
-                        FaultException.class, fault -> assertThat(fault.code()).isEqualTo(ErrorCode.DATA_CORRUPT))
+                        FaultException.class,
+                        fault -> assertThat(fault)
+                                .extracting(FaultException::code, FaultException::severity)
+                                .containsExactly(ErrorCode.DATA_CORRUPT, FaultException.Severity.FAIL_GROUP))
                 .hasMessageContainingAll(file, "offset", "expected", "found");
     }
 

@@ -156,7 +156,7 @@ class GroupDigestsTest {
         while (!isOwned(corruptId)) {
             corruptId++;
         }
-        int shard = TABLE.shardOf(1, 0, corruptId);
+
         UnsafeBuffer corruptVector = new UnsafeBuffer(new byte[8]);
         corruptVector.putFloat(0, -1f, ByteOrder.LITTLE_ENDIAN);
         Replica diverged = replicas.getLast();
@@ -168,15 +168,13 @@ class GroupDigestsTest {
         runCheck(task, 3 * INTERVAL_NS);
         assertThat(replicas.getFirst().digests.mismatches()).isZero();
         assertThat(diverged.digests.mismatches()).isEqualTo(1);
-        for (int candidate = 0; candidate < TABLE.shardCount(); candidate++) {
-            assertThat(diverged.digests.hasDiverged(candidate)).isEqualTo(candidate == shard);
-        }
+        assertThat(diverged.digests.differsFromLeader()).isTrue();
 
         // Overwriting the row through the log makes the replicas agree again.
         upsert(corruptId, 5);
         runCheck(task, 5 * INTERVAL_NS);
         assertThat(diverged.digests.mismatches()).isEqualTo(1);
-        assertThat(diverged.digests.hasDiverged(shard)).isFalse();
+        assertThat(diverged.digests.differsFromLeader()).isFalse();
     }
 
     private void runCheck(ConsistencyCheckTask task, long nowNs) {

@@ -73,7 +73,7 @@ class ShardRowCounterTest {
                 100,
                 10,
                 new OwnedShards(1, InitialShardTable.of(SHARDS, 1, List.of(0))));
-        counter = new ShardRowCounter(SHARDS, machine::catalog);
+        counter = new ShardRowCounter(SHARDS, machine::catalog, machine.quarantine());
         setCatalog(
                 7, new CollectionSchema(1, "points", 2, Metric.DOT), new CollectionSchema(2, "others", 2, Metric.DOT));
     }
@@ -153,7 +153,7 @@ class ShardRowCounterTest {
     @Test
     void repeatedScanDoesNotAllocateForEmptyShards() {
         int shards = 4096;
-        counter = new ShardRowCounter(shards, machine::catalog);
+        counter = new ShardRowCounter(shards, machine::catalog, machine.quarantine());
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long minAllocatedBytes = Long.MAX_VALUE;
         for (int scan = 1; scan <= 5; scan++) {

@@ -15,6 +15,7 @@ import io.grape.store.state.CatalogEntry;
 import io.grape.store.state.CollectionSchema;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.MappedStore;
+import io.grape.store.state.Quarantine;
 import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.WireConversions;
@@ -93,7 +94,7 @@ class ShardRowsTest {
             Map<Integer, ContentDigest> before = digest(catalog, 3, 7, 11);
             assertThat(before.get(3).rows()).isPositive();
 
-            ShardRowCounter counter = new ShardRowCounter(1 << SHARD_BITS, () -> catalog);
+            ShardRowCounter counter = new ShardRowCounter(1 << SHARD_BITS, () -> catalog, new Quarantine());
             counter.doWork(POINTS / 2, 0);
             assertThat(digest(catalog, 3, 7, 11))
                     .as("half of the rows are indexed")

@@ -1,0 +1,25 @@
+package io.grape.server.metrics;
+
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Metrics of corruption detection.
+ *
+ * @param groups supplies the local replicas
+ * @param scrubbedBytes bytes verified in the background
+ */
+public record IntegrityMetrics(Supplier<List<GroupView>> groups, LongSupplier scrubbedBytes) {
+    /** Registers the integrity metrics. */
+    public void register(MetricRegistrar registrar) {
+        registrar.longGauge(
+                "grape_groups_quarantined",
+                "Local replicas that have found corruption and no longer serve requests.",
+                () -> groups.get().stream()
+                        .filter(group -> group.state().quarantine().isActive())
+                        .count());
+        registrar.counter(
+                "grape_scrubbed_bytes_total", "Stored bytes verified by the background scrub.", scrubbedBytes);
+    }
+}

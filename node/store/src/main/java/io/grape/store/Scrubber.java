@@ -1,0 +1,97 @@
+package io.grape.store;
+
+import io.grape.store.group.HostedGroup;
+import io.grape.store.state.CollectionStore;
+import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.VectorsException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Verifies the checksums of all stored data at a limited rate, so that corruption in rarely read points is found while
+ * other replicas are still intact. Runs on the monitor thread.
+ */
+public final class Scrubber implements Agent {
+    /** Keeps a node with little data mostly idle. */
+    static final long PAUSE_BETWEEN_PASSES_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long MAX_BURST_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long STEP_BYTES = 256 << 10;
+
+    private final List<HostedGroup> groups;
+    private final long bytesPerSecond;
+    private final NanoClock clock;
+    private final ArrayDeque<Target> remaining = new ArrayDeque<>();
+    private final AtomicLong verifiedBytes = new AtomicLong();
+    private long nextStepNs;
+
+    private record Target(HostedGroup group, CollectionStore store) {}
+
+    /**
+     * @param groups the local data groups
+     * @param bytesPerSecond maximum average rate, or 0 to verify nothing
+     * @param clock monotonic clock
+     */
+    public Scrubber(List<HostedGroup> groups, long bytesPerSecond, NanoClock clock) {
+        this.groups = groups;
+        this.bytesPerSecond = bytesPerSecond;
+        this.clock = clock;
+        this.nextStepNs = clock.nanoTime() + PAUSE_BETWEEN_PASSES_NS;
+    }
+
+    @Override
+    public int doWork() {
+        long nowNs = clock.nanoTime();
+        if (bytesPerSecond == 0 || nowNs - nextStepNs < 0) {
+            return 0;
+        }
+        if (remaining.isEmpty()) {
+            for (HostedGroup group : groups) {
+                group.state()
+                        .catalog()
+                        .all()
+                        .forEach(collection -> remaining.add(new Target(group, collection.store())));
+            }
+        }
+        nextStepNs = nowNs - Math.min(nowNs - nextStepNs, MAX_BURST_NS);
+        while (!remaining.isEmpty() && nowNs - nextStepNs >= 0) {
+            long bytes = step(remaining.getFirst());
+            if (bytes == 0) {
+                remaining.removeFirst();
+            }
+            verifiedBytes.addAndGet(bytes);
+            nextStepNs += TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;
+        }
+        if (remaining.isEmpty()) {
+            nextStepNs = nowNs + PAUSE_BETWEEN_PASSES_NS;
+        }
+        return 0;
+    }
+
+    /** Returns the bytes verified, or 0 if this pass is finished with the store. */
+    private static long step(Target target) {
+        try {
+            return target.group().isQuarantined() ? 0 : target.store().scrub(STEP_BYTES);
+        } catch (VectorsException ex) {
+            if (ex.reason() != Reason.STORE_CLOSED
+                    && !target.group().state().quarantine().enterIfCorrupt(ex)) {
+                throw ex;
+            }
+            return 0;
+        }
+    }
+
+    /** Returns the number of bytes verified so far. Thread-safe. */
+    public long verifiedBytes() {
+        return verifiedBytes.get();
+    }
+
+    @Override
+    public String roleName() {
+        return "scrub";
+    }
+}

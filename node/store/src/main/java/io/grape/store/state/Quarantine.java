@@ -1,0 +1,71 @@
+package io.grape.store.state;
+
+import io.grape.codecs.FaultException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.HotPath;
+import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.VectorsException;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records which replicas of a group are known to be corrupt.
+ *
+ * <p>Once the local replica is quarantined, it does not apply entries, serve requests, write checkpoints, exchange
+ * snapshots or seek leadership. The next start discards its stores and rebuilds them from the log or from its peers.
+ * Thread-safe.
+ */
+public final class Quarantine {
+    private final AtomicReference<@Nullable FaultException> cause = new AtomicReference<>();
+    private volatile Consumer<FaultException> listener = corruption -> {};
+    private volatile Set<Integer> peers = Set.of();
+
+    /** Sets the callback for the first corruption. It runs on the detecting thread and must not block. */
+    public void setListener(Consumer<FaultException> newListener) {
+        listener = newListener;
+    }
+
+    /** Quarantines the local replica if a failure or one of its causes reports corruption, and returns whether so. */
+    public boolean enterIfCorrupt(Throwable failure) {
+        for (Throwable link = failure; link != null; link = link.getCause()) {
+            if ((link instanceof VectorsException stored && stored.reason() == Reason.CORRUPT_FILE)
+                    || (link instanceof FaultException fault && fault.code() == ErrorCode.DATA_CORRUPT)) {
+                enter(String.valueOf(link.getMessage()));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Quarantines the local replica. Only the first reason is kept. */
+    public void enter(String reason) {
+        var corruption = new FaultException(FaultException.Severity.FAIL_GROUP, ErrorCode.DATA_CORRUPT, reason, null);
+        if (cause.compareAndSet(null, corruption)) {
+            listener.accept(corruption);
+        }
+    }
+
+    /** Returns whether the local replica is quarantined. */
+    @HotPath
+    public boolean isActive() {
+        return cause.get() != null;
+    }
+
+    /** Returns why the local replica is quarantined, or an empty string if it is not. */
+    public String reason() {
+        FaultException corruption = cause.get();
+        return corruption == null ? "" : String.valueOf(corruption.getMessage());
+    }
+
+    /** Returns the other nodes that have recently reported their replica as quarantined. */
+    public Set<Integer> peers() {
+        return peers;
+    }
+
+    /** Replaces the result of {@link #peers}. */
+    public void setPeers(Set<Integer> nodeIds) {
+        peers = Set.copyOf(nodeIds);
+    }
+}
