@@ -125,6 +125,7 @@ final class AllCommand implements Callable<Integer> {
         for (String name : List.of(
                 "balance",
                 "search-under-ingest",
+                "isolation",
                 "ingest",
                 "replication",
                 "snapshot-install",

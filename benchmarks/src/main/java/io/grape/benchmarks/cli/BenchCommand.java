@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
             CompareCommand.class,
             EmbedCommand.class,
             IngestBenchCommand.class,
+            IsolationCommand.class,
             FailoverCommand.class,
             ScaleOutCommand.class,
             SnapshotInstallCommand.class,

@@ -94,6 +94,13 @@ class BenchmarkSmokeScenario {
     }
 
     @ConcurrentTest
+    void isolationServesBothClients() throws Exception {
+        CommandResult result = bench("isolation --quick --dir DIR --work WORK");
+        assertThat(result.tableValue("beside exact batches", "exact queries/s")).isPositive();
+        assertThat(result.tableValue("beside exact batches", "failed")).isZero();
+    }
+
+    @ConcurrentTest
     void storesReachesRecall() throws Exception {
         CommandResult result = bench("stores --no-peers --set random-8 --rows 256 --seconds 0.2 --dir DIR --work WORK");
 
