@@ -47,9 +47,11 @@ public final class ShardAdmin {
     }
 
     /**
-     * Aborts a shard's migration. Has no effect once the change of ownership has been committed.
+     * Aborts a shard's migration.
      *
      * @param shard the shard number
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the shard is not migrating, or its change of
+     *     ownership has been committed
      */
     public void abortMigration(int shard) {
         client.checkNotPollingThread();

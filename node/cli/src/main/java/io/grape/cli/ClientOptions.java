@@ -4,6 +4,7 @@ import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.file.IoErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,7 +60,9 @@ final class ClientOptions {
                 key = Files.readString(keyFile).lines().findFirst().orElse("");
             } catch (IOException ex) {
                 throw new GrapeException(
-                        ErrorCode.INVALID_CONFIGURATION, "cannot read API key file " + keyFile + ": " + ex, ex);
+                        ErrorCode.INVALID_CONFIGURATION,
+                        "cannot read API key file " + keyFile + ": " + IoErrors.reason(ex),
+                        ex);
             }
         }
         if (keyFile != null && key != null && key.isBlank()) {

@@ -3,12 +3,12 @@ package io.grape.cli;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.platform.file.IoErrors;
 import io.grape.raft.core.BootstrapPolicy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ServiceLoader;
 import org.slf4j.Logger;
@@ -159,10 +159,6 @@ public final class GrapeCli implements Runnable {
 
     /** Describes an I/O error, adding the reason for exceptions whose message is only a file name. */
     private static String describe(IOException fault) {
-        return switch (fault) {
-            case NoSuchFileException missing -> missing.getFile() + ": no such file or directory";
-            case AccessDeniedException denied -> denied.getFile() + ": permission denied";
-            default -> fault.toString();
-        };
+        return (fault instanceof FileSystemException located ? located.getFile() + ": " : "") + IoErrors.reason(fault);
     }
 }

@@ -4,6 +4,7 @@ import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.DurableFile;
+import io.grape.platform.file.IoErrors;
 import io.grape.platform.file.LockFile;
 import io.grape.shards.ShardTable;
 import io.grape.store.checkpoint.LocalBackup;
@@ -99,7 +100,7 @@ public final class DataDirectory implements AutoCloseable {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "cannot open data directory " + path + ": " + ex,
+                    "cannot open data directory " + path + ": " + IoErrors.reason(ex),
                     ex);
         }
     }
@@ -252,7 +253,7 @@ public final class DataDirectory implements AutoCloseable {
             throw new FaultException(
                     FaultException.Severity.RETRY,
                     ErrorCode.IO_FAILURE,
-                    "cannot unlock data directory " + path + ": " + ex,
+                    "cannot unlock data directory " + path + ": " + IoErrors.reason(ex),
                     ex);
         }
     }

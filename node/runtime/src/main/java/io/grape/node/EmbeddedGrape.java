@@ -5,6 +5,7 @@ import io.grape.client.GrapeClient;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.NodeConfig;
+import io.grape.platform.file.IoErrors;
 import io.grape.transport.FreePorts;
 import io.grape.transport.SourceAddress;
 import java.io.IOException;
@@ -46,7 +47,7 @@ public final class EmbeddedGrape implements AutoCloseable {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "cannot find a free UDP port on the loopback interface: " + ex,
+                    "cannot find a free UDP port on the loopback interface: " + IoErrors.reason(ex),
                     ex);
         }
     }

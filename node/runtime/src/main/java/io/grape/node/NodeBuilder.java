@@ -23,6 +23,7 @@ import io.grape.node.config.NodeConfig;
 import io.grape.node.config.PlacementSettings;
 import io.grape.node.config.SecuritySettings;
 import io.grape.platform.file.FileOps;
+import io.grape.platform.file.IoErrors;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.raft.core.NodeIncarnation;
 import io.grape.raft.core.RaftConfig;
@@ -89,6 +90,7 @@ import io.grape.store.query.NodeIdentity;
 import io.grape.store.query.QueryContext;
 import io.grape.store.query.QueryPool;
 import io.grape.store.query.QueryWorker;
+import io.grape.store.state.DiskSpaceMonitor;
 import io.grape.store.state.NodeBudget;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateLimits;
@@ -222,7 +224,7 @@ final class NodeBuilder {
                 replicas.stream().map(Replica::appliedIndex).toList());
         PeerDiscovery addresses = PeerDiscovery.of(config.nodeId(), nodes, table, clock.nanoTime());
         PeerLink link = new PeerLink(transport, inbound.maxLength(), addresses, clock);
-        PipelinePorts ports = new PipelinePorts(link, new RequestReplies(replies(registry), queries), clock);
+        PipelinePorts ports = new PipelinePorts(link, requestReplies(registry, queries, journal), clock);
         ConsensusAgent consensus = new ConsensusAgent(
                 table, journal, inbound, durablePosition(journal, syncAgent), ports, PipelineConfig.defaults());
         boolean isNew = journal.group(HostedGroups.METADATA).lastIndex() == 0;
@@ -295,6 +297,15 @@ final class NodeBuilder {
                 clusterIdentity.clusterId(),
                 () -> rafts.stream().allMatch(raft -> raft.term() == 0 && raft.lastIndex() == 0),
                 clusterId -> ClusterIdentity.of(clusterId).write(config.dataDirectory()));
+    }
+
+    private RequestReplies requestReplies(SessionRegistry registry, QueryPool queries, Journal journal) {
+        DiskSpaceMonitor disk = telemetry.budget().disk();
+        return new RequestReplies(
+                replies(registry),
+                queries,
+                () -> "the next journal segment "
+                        + disk.describeShortage(journal.config().segmentBytes()));
     }
 
     private QueryPool newQueryPool(SessionRegistry registry) {
@@ -610,7 +621,7 @@ final class NodeBuilder {
         } catch (IOException ex) {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "security.cluster-secret-file: cannot read " + file + ": " + ex,
+                    "security.cluster-secret-file: cannot read " + file + ": " + IoErrors.reason(ex),
                     ex);
         }
     }

@@ -223,6 +223,11 @@ class RejectionMessagesTest {
                         "groups [1]",
                         "grape node drain 0"),
                 rejection(ErrorCode.INVALID_CONFIGURATION, () -> client.shards().move(16, 1), "shard 16", "0 and 15"),
+                rejection(
+                        ErrorCode.INVALID_CONFIGURATION,
+                        () -> client.shards().abortMigration(3),
+                        "shard 3",
+                        "no uncommitted migration"),
                 rejection(ErrorCode.INVALID_CONFIGURATION, () -> client.shards().move(1, 9), "group 9", "[1]"),
                 rejection(ErrorCode.INVALID_CONFIGURATION, () -> client.shards().move(1, -1), "group -1", "[1]"));
     }

@@ -24,11 +24,11 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Three in-process nodes on loopback, with one data group, the {@code force} sync policy and small journal segments.
+ * In-process nodes on loopback, with one data group, the {@code force} sync policy and small journal segments.
  * Not thread-safe.
  */
 final class TestNodes implements AutoCloseable {
-    private static final int COUNT = 3;
+    private final OperationSettings operation;
 
     private final Path directory;
     private final CheckpointSettings checkpoints;
@@ -37,9 +37,14 @@ final class TestNodes implements AutoCloseable {
 
     /** Configures nodes 1 to 3 without starting them. */
     TestNodes(Path directory, CheckpointSettings checkpoints) {
+        this(directory, checkpoints, 3, OperationSettings.embedded());
+    }
+
+    TestNodes(Path directory, CheckpointSettings checkpoints, int count, OperationSettings operation) {
+        this.operation = operation;
         this.directory = directory;
         this.checkpoints = checkpoints;
-        this.members = IntStream.rangeClosed(1, COUNT)
+        this.members = IntStream.rangeClosed(1, count)
                 .mapToObj(nodeId -> new MemberConfig(nodeId, "localhost:" + TestPorts.free()))
                 .toList();
     }
@@ -64,7 +69,7 @@ final class TestNodes implements AutoCloseable {
                 limits,
                 new GroupSettings(1024, 1),
                 IndexSettings.defaults(),
-                OperationSettings.embedded());
+                operation);
         running.put(nodeId, GrapeNode.launch(config));
     }
 

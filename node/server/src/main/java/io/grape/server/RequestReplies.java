@@ -6,6 +6,7 @@ import io.grape.raft.pipeline.RequestSink;
 import io.grape.server.session.ErrorMessages;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.store.query.QueryPool;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
 /**
@@ -15,12 +16,15 @@ import org.agrona.DirectBuffer;
 public final class RequestReplies implements RequestSink {
     private final ReplyPublisher replies;
     private final QueryPool queries;
+    private final Supplier<String> journalFull;
 
     /**
      * @param replies publisher owned by the pipeline thread
      * @param queries executes the reads
+     * @param journalFull supplies the error message for a journal that has no disk space
      */
-    public RequestReplies(ReplyPublisher replies, QueryPool queries) {
+    public RequestReplies(ReplyPublisher replies, QueryPool queries, Supplier<String> journalFull) {
+        this.journalFull = journalFull;
         this.replies = replies;
         this.queries = queries;
     }
@@ -34,7 +38,12 @@ public final class RequestReplies implements RequestSink {
             case TOO_LARGE -> ErrorCode.MESSAGE_TOO_LARGE;
             default -> ErrorCode.BACK_PRESSURE;
         };
-        replies.rejected(sessionId, correlationId, code, leaderNodeId, ErrorMessages.text(code));
+        replies.rejected(
+                sessionId,
+                correlationId,
+                code,
+                leaderNodeId,
+                reason == STORAGE_FULL ? journalFull.get() : ErrorMessages.text(code));
     }
 
     @Override

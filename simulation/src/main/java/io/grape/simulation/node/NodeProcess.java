@@ -122,8 +122,8 @@ final class NodeProcess {
         }
         ring = new InboundRing(settings.ringSlots(), settings.ringBytes());
         queries = new QueryPool(1, replies(registry), registry::isOpen, clock);
-        PipelinePorts ports =
-                new PipelinePorts(streams, new RequestReplies(replies(registry), queries), environment.clock());
+        PipelinePorts ports = new PipelinePorts(
+                streams, new RequestReplies(replies(registry), queries, () -> "the disk is full"), environment.clock());
         GroupTable table = GroupTable.of(
                 journal,
                 groups.stream().map(SimGroup::raft).toList(),

@@ -212,7 +212,7 @@ public final class MigrationDriver implements PeriodicTask {
             boolean canProceed = isMetadataLeader && isValidDestination(request.destination());
             if (isDone || !canProceed) {
                 ErrorCode error = isMetadataLeader ? ErrorCode.INVALID_CONFIGURATION : ErrorCode.NOT_LEADER;
-                request.complete(isDone ? ErrorCode.OK : error);
+                request.complete(isDone ? request.outcome(latestMigration(request.shard())) : error);
                 return true;
             }
             if (request.isAbort()) {

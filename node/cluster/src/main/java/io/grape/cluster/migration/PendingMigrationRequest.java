@@ -84,6 +84,12 @@ final class PendingMigrationRequest {
         return isAbort() ? !isSame || last.migration().isClosed() : isStarted;
     }
 
+    /** Returns the result of an applied request. An abort fails unless the latest migration was aborted. */
+    ErrorCode outcome(MigrationTable.@Nullable Entry last) {
+        boolean isAborted = last != null && last.migration().state() == MigrationRecord.State.ABORTED;
+        return isAbort() && !isAborted ? ErrorCode.INVALID_CONFIGURATION : ErrorCode.OK;
+    }
+
     /** Returns whether a first attempt or a retry is due, and if so records the attempt. */
     boolean tryStartAttempt(long nowNs, long retryIntervalNs) {
         boolean isDue = !wasProposed || nowNs - proposedNs >= retryIntervalNs;

@@ -4,6 +4,7 @@ import io.grape.cluster.MemberConfig;
 import io.grape.cluster.monitor.BalanceSettings;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.file.IoErrors;
 import io.grape.raft.journal.SyncPolicy;
 import io.grape.server.http.HttpSettings;
 import io.grape.shards.ring.ConsistentHashRing;
@@ -13,13 +14,13 @@ import io.grape.store.config.NodeLimits;
 import io.grape.transport.driver.IdleMode;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
@@ -67,12 +68,11 @@ public final class NodeConfigFile {
     public static NodeConfig load(Path file, Map<String, String> environment) {
         try {
             return parse(Files.readString(file), file.toAbsolutePath().resolveSibling(""), environment);
-        } catch (NoSuchFileException ex) {
-            throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "cannot read configuration file " + file + ": no such file", ex);
         } catch (IOException ex) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "cannot read configuration file " + file + ": " + ex, ex);
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "cannot read configuration file " + file + ": " + IoErrors.reason(ex),
+                    ex);
         }
     }
 
@@ -160,6 +160,38 @@ public final class NodeConfigFile {
     }
 
     private NodeConfig build() {
+        NodeConfig config = read();
+        OperationSettings operation = config.operation();
+        requireEffect(config, "http.", operation.http().enabled(), "http.enabled is false");
+        requireEffect(config, "index.", config.index().enabled(), "index.enabled is false");
+        requireEffect(config, "sync.interval-ms", config.syncPolicy() == SyncPolicy.ASYNC, "sync.policy is not async");
+        requireEffect(config, "cluster.max-groups", config.groups().isOnePerNode(), "cluster.groups is not 0");
+        requireEffect(config, "aeron.driver-threads", !config.aeron().external(), "aeron.external is true");
+        requireEffect(
+                config,
+                "security.failures-per-s",
+                operation.security().keysFile() != null,
+                "security.keys-file is not set");
+        return config;
+    }
+
+    /** Rejects the keys of a disabled feature. Default values pass, so that a printed configuration can be loaded. */
+    private void requireEffect(NodeConfig config, String keyPrefix, boolean hasEffect, String reason) {
+        if (hasEffect) {
+            return;
+        }
+        NodeConfig defaults = new NodeConfigFile(Map.of(), baseDirectory).read();
+        for (ConfigKey key : ConfigKeys.ALL) {
+            if (key.fullName().startsWith(keyPrefix)
+                    && !key.name().equals("enabled")
+                    && !Objects.equals(key.value().apply(config), key.value().apply(defaults))) {
+                throw NodeConfig.invalid(key.fullName() + ": " + key.value().apply(config) + " has no effect because "
+                        + reason + "; remove the key or change that setting");
+            }
+        }
+    }
+
+    private NodeConfig read() {
         int nodeId = integer("node", "id", 0);
         NodeTiming timing = NodeTiming.defaults();
         JournalSettings journal = JournalSettings.defaults();

@@ -9,6 +9,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.journal.SyncPolicy;
 import io.grape.shards.table.NodeSpec;
 import io.grape.store.config.NodeLimits;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeConfigFileTest {
     private static final Path BASE = Path.of("/base");
@@ -189,5 +191,27 @@ class NodeConfigFileTest {
         NodeConfig config = NodeConfig.single(directory, NodeConfig.DEFAULT_PORT);
         assertThat(config.endpoint()).isEqualTo("localhost:9410");
         assertThat(config.memberIds()).containsExactly(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "http: {enabled: false, port: 80}",
+                "index: {enabled: false, builders: 7}",
+                "sync: {interval-ms: 5}",
+                "cluster: {groups: 2, max-groups: 4}",
+                "aeron: {external: true, directory: x, driver-threads: shared}",
+                "security: {failures-per-s: 3}"
+            })
+    void keyOfDisabledFeatureIsRejected(String yaml) {
+        assertThatThrownBy(() -> NodeConfigFile.parse(yaml, BASE)).hasMessageContaining("has no effect because");
+    }
+
+    @Test
+    void readErrorsOmitExceptionNames() throws IOException {
+        Path binary = Files.write(directory.resolve("node.yaml"), new byte[] {-1});
+        assertThatThrownBy(() -> NodeConfigFile.load(binary)).hasMessageEndingWith("node.yaml: not UTF-8 text");
+        assertThatThrownBy(() -> NodeConfigFile.load(directory)).hasMessageNotContaining("Exception");
+        assertThatThrownBy(() -> NodeConfigFile.load(binary.resolve("x"))).hasMessageNotContaining("Exception");
     }
 }

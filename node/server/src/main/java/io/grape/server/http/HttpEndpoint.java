@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpsServer;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.file.IoErrors;
 import io.grape.server.metrics.ShardView;
 import io.grape.server.security.Authenticator;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -141,7 +142,7 @@ public final class HttpEndpoint implements AutoCloseable {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,
                     ErrorCode.IO_FAILURE,
-                    "the HTTP server cannot listen on " + address + ": " + ex,
+                    "the HTTP server cannot listen on " + address + ": " + IoErrors.reason(ex),
                     ex);
         }
     }

@@ -2,6 +2,7 @@ package io.grape.server.http;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.platform.file.IoErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -39,7 +40,7 @@ final class KeyStores {
             throw new GrapeException(
                     ErrorCode.INVALID_CONFIGURATION,
                     "http.tls-keystore: " + file + " cannot be read as PKCS #12 with the password in " + passwordFile
-                            + ": " + ex.getMessage(),
+                            + ": " + IoErrors.reason(ex),
                     ex);
         } finally {
             Arrays.fill(password, '\0');
@@ -51,7 +52,9 @@ final class KeyStores {
             return Files.readString(file).lines().findFirst().orElse("").toCharArray();
         } catch (IOException ex) {
             throw new GrapeException(
-                    ErrorCode.INVALID_CONFIGURATION, "http.tls-password-file: cannot read " + file + ": " + ex, ex);
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "http.tls-password-file: cannot read " + file + ": " + IoErrors.reason(ex),
+                    ex);
         }
     }
 }

@@ -56,9 +56,15 @@ final class InlineHandlers {
             long sessionId = request.sessionId();
             long correlationId = request.correlationId();
             request.decode(move);
+            int shard = move.shard();
+            boolean isAbort = move.destination() < 0;
             ErrorCode result = moves.request(move.shard(), move.destination(), code -> {
                 if (code == ErrorCode.OK) {
                     replies.written(sessionId, correlationId, 0, 1, false);
+                } else if (isAbort && code == ErrorCode.INVALID_CONFIGURATION) {
+                    String text = "shard " + shard
+                            + " has no uncommitted migration to abort; to undo a committed one, move the shard back";
+                    replies.rejected(sessionId, correlationId, code, -1, text);
                 } else {
                     replies.rejected(sessionId, correlationId, code);
                 }

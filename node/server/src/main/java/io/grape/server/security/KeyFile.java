@@ -4,6 +4,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.DurableFile;
+import io.grape.platform.file.IoErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -47,7 +48,8 @@ public final class KeyFile {
                     ex);
         } catch (IOException | RuntimeException | StackOverflowError ex) {
             // The YAML parser does not wrap every failure in its own exception type.
-            throw new GrapeException(ErrorCode.INVALID_CONFIGURATION, "cannot read key file " + file + ": " + ex, ex);
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION, "cannot read key file " + file + ": " + IoErrors.reason(ex), ex);
         }
         if (!(document instanceof Map<?, ?> map) || !(map.get("keys") instanceof List<?> entries)) {
             throw invalid(file, "expected a top-level 'keys' list");

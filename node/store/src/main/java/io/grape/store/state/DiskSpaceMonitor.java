@@ -62,6 +62,12 @@ public final class DiskSpaceMonitor implements Agent, DiskSpace {
         return freeBytes - reservedBytes >= bytes;
     }
 
+    /** Completes an error message whose subject needs bytes that do not {@linkplain #fits fit}. */
+    public String describeShortage(long bytes) {
+        return "needs " + bytes + " bytes of disk space plus a reserve of " + reservedBytes
+                + " (journal.min-free-mib), but the node has " + freeBytes + " bytes free; free some space and retry";
+    }
+
     /** Returns the free space at the last poll. */
     public long freeBytes() {
         return freeBytes;
