@@ -19,7 +19,7 @@ import org.roaringbitmap.RoaringBitmap;
  * <p>Owned by a {@link Searcher}, which holds a reader pin while scoring. Allocates only when k grows. Not
  * thread-safe.
  */
-final class ExactScorer {
+final class ExactScorer implements RowCollector {
     private static final int BLOCK_ROWS = 256;
 
     /**
@@ -40,6 +40,8 @@ final class ExactScorer {
     private boolean acceptsAll = true;
     private boolean complete;
     private long scanned;
+    private Segment[] visibleSegments = {};
+    private long visibleSequence;
 
     /**
      * Creates a scorer.
@@ -64,10 +66,28 @@ final class ExactScorer {
         topK.reset(k, maxKey(searchParams.scoreLimit()));
     }
 
-    /** Discards the collected results and restarts with the same parameters. */
-    @HotPath
-    void restart(int k) {
-        begin(k, parameters);
+    /** Sets the snapshot from which rows are collected. */
+    void snapshot(Segment[] segments, long sequence) {
+        visibleSegments = segments;
+        visibleSequence = sequence;
+    }
+
+    @Override
+    public boolean isVisible(int row) {
+        int index = rows.segment(row);
+        return index < visibleSegments.length
+                && rows.ordinal(row) < visibleSegments[index].rowsAcquire()
+                && isEligible(visibleSegments[index], rows.ordinal(row), visibleSequence);
+    }
+
+    @Override
+    public float collect(int row) {
+        return scoreAndOffer(visibleSegments[rows.segment(row)], rows.ordinal(row));
+    }
+
+    @Override
+    public void collectRange(int from, int to) {
+        scanRange(from, to, visibleSegments, visibleSequence);
     }
 
     /** Returns the collected results. */
@@ -260,7 +280,8 @@ final class ExactScorer {
      * collected, only the score limit bounds it.
      */
     @HotPath
-    float worstDistance() {
+    @Override
+    public float worstDistance() {
         return distance(topK.threshold());
     }
 

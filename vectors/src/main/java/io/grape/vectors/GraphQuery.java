@@ -2,214 +2,366 @@ package io.grape.vectors;
 
 import io.grape.platform.HotPath;
 import io.grape.vectors.graph.GraphSearcher;
+import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.graph.UnreachableNodes;
-import io.grape.vectors.segment.Segment;
+import io.grape.vectors.model.Metric;
+import io.grape.vectors.query.RowFilter;
+import io.grape.vectors.query.SearchPlanner;
+import io.grape.vectors.query.SearchStrategy;
+import io.grape.vectors.query.WorkMeter;
 import io.grape.vectors.unindexed.UnindexedScanner;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.BatchIterator;
+import org.roaringbitmap.ContainerPointer;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Runs the approximate part of a search: collects candidates from the graph by estimated distance, then rescores the
- * best of them at full precision.
+ * Runs an approximate search: finds candidates in the graph and among the unindexed rows, and passes those that may be
+ * competitive to a {@link RowCollector}.
  *
- * <p>Candidates are rescored in order of their estimates. Rescoring stops when the next estimate exceeds the current
- * k-th best distance by more than {@value #CUTOFF_STANDARD_ERRORS} times the root-mean-square estimation error
- * observed so far. If the error is as large as the differences between candidates, as in a tight cluster far from the
- * quantization centroid, all {@code ef} candidates are rescored.
+ * <p>The {@link SearchPlanner} assumes that matching and deleted rows are spread evenly. Each graph search is checked
+ * against that assumption before anything is collected, and is widened or replaced by a scan if it does not hold.
  *
- * <p>Not thread-safe. The caller must hold a reader pin during a search.
+ * <p>Not thread-safe. The caller must hold a reader pin. Unfiltered searches do not allocate.
  */
 final class GraphQuery implements AutoCloseable {
-    /** Rescoring stops at this many standard errors above the k-th best distance. */
+    /** Candidates are not rescored if they are this many standard errors above the k-th best distance. */
     private static final float CUTOFF_STANDARD_ERRORS = 3;
+
+    /** Rounding error of a distance derived from a float32 cosine. */
+    private static final float COSINE_TOLERANCE = 1e-6f;
 
     /** Minimum number of rows to rescore, needed to measure the estimation error. */
     private static final int MIN_RESCORED_ROWS = 8;
 
-    /** Number of rows prefetched as a batch before the first of them is scored. */
-    private static final int PREFETCH_ROWS = 16;
+    /** Maximum factor by which {@code ef} grows in advance for deleted nodes. Maintenance keeps their share low. */
+    private static final int MAX_EF_EXPANSION = 2;
 
+    /** Factor by which the local density of matches may differ from the expected one. */
+    private static final int DENSITY_TOLERANCE = 2;
+
+    private static final int WIDENING_FACTOR = 4;
+    private static final int BATCH_ROWS = 32;
     private static final int SPECULATIVE_PREFETCH_ROWS = 4;
 
     private final GraphSearcher searcher;
-    private final StoreRows rows;
-    private final int dimension;
     private final UnindexedScanner unindexedScan;
-    private long prefetchSink;
+    private final SearchPlanner planner;
+    private final RowVectors rows;
+    private final float tolerance;
+    private final int[] batch = new int[BATCH_ROWS];
+    private long[] matchBits = {};
+
+    private @Nullable RowFilter filter;
+    private WorkMeter meter = WorkMeter.UNLIMITED;
+    private int indexedRows;
+    private int effectiveEf;
+    private long scannedRows;
+    private long estimatedRows;
+    private long scoredBefore;
     /** Number of candidates from the last graph search that have been prefetched. */
     private int prefetchedCount;
 
-    GraphQuery(StoreGraph graph, StoreRows rows) {
+    private long prefetchSink;
+
+    GraphQuery(StoreGraph graph, RowVectors rows) {
         this.searcher = new GraphSearcher(graph.graph());
         this.unindexedScan = new UnindexedScanner(graph.unindexedCodes(), searcher);
+        this.planner = new SearchPlanner(graph.graph().config().dimension(), searcher.prefersCodes());
         this.rows = rows;
-        this.dimension = graph.graph().config().dimension();
+        this.tolerance = rows.metric() == Metric.COSINE ? COSINE_TOLERANCE : 0;
     }
 
-    /** Starts a search and returns the number of indexed rows it covers. Call before taking the read snapshot. */
+    /** Captures the state of the index for the next search, and returns the number of indexed rows. */
     @HotPath
     int begin() {
-        int indexedRows = searcher.begin();
+        indexedRows = searcher.begin();
         unindexedScan.begin(indexedRows);
+        effectiveEf = 0;
+        scannedRows = 0;
+        estimatedRows = 0;
+        scoredBefore = searcher.scoredCount();
         return indexedRows;
     }
 
-    /** Returns the number of graph nodes, including those of deleted rows. */
+    /**
+     * Collects the approximate nearest rows, each at most once. If k visible rows match, at least k are collected,
+     * unless the collector's score limit excludes them.
+     *
+     * @param query query vector; for cosine, of unit length or zero
+     * @param ef candidate list size without deletions or a filter, at least k
+     * @param liveRows number of live rows in the store
+     * @return the strategy that produced the results
+     */
     @HotPath
-    long nodeCount() {
-        return searcher.nodeCount();
+    SearchStrategy search(
+            float[] query,
+            int k,
+            int ef,
+            long liveRows,
+            @Nullable RowFilter rowFilter,
+            RowCollector out,
+            WorkMeter workMeter) {
+        filter = rowFilter;
+        meter = workMeter;
+        try {
+            return rowFilter == null
+                    ? searchAll(query, k, ef, liveRows, out)
+                    : searchFiltered(query, k, ef, liveRows, rowFilter, out);
+        } finally {
+            filter = null;
+        }
+    }
+
+    @HotPath
+    private SearchStrategy searchAll(float[] query, int k, int ef, long liveRows, RowCollector out) {
+        if (indexedRows == 0) {
+            out.collectRange(0, Integer.MAX_VALUE);
+            return SearchStrategy.EXACT_SCAN;
+        }
+        searcher.prepare(query);
+        boolean traversed = traverse(k, ef, nodesPerLiveRow(liveRows), indexedRows, out);
+        if (traversed) {
+            collectResults(k, out);
+        } else {
+            out.collectRange(0, indexedRows);
+        }
+        boolean pruned = scanUnindexed(Math.max(ef, effectiveEf), out);
+        if (traversed) {
+            return SearchStrategy.GRAPH;
+        }
+        return pruned ? SearchStrategy.QUANTIZED_SCAN : SearchStrategy.EXACT_SCAN;
+    }
+
+    private SearchStrategy searchFiltered(
+            float[] query, int k, int ef, long liveRows, RowFilter matching, RowCollector out) {
+        long matches = Math.max(1, Math.min(liveRows, matching.estimate()));
+        SearchStrategy plan = indexedRows == 0
+                ? SearchStrategy.EXACT_SCAN
+                : planner.choose(matches, liveRows, matching.isExact(), k, ef);
+        if (plan == SearchStrategy.EXACT_SCAN) {
+            scanMatches(matching.rows(), 0, false, out);
+            return plan;
+        }
+        searcher.prepare(query);
+        double nodesPerMatch = nodesPerLiveRow(liveRows) * liveRows / matches;
+        if (plan == SearchStrategy.ACORN && traverseMatches(k, ef, nodesPerMatch, matching.rows(), out)) {
+            collectResults(k, out);
+            scanMatches(matching.rows(), indexedRows, planner.hasCodes(), out);
+            return plan;
+        }
+        if ((plan == SearchStrategy.POST_FILTER
+                        || planner.isGraphCheaper(ef * nodesPerMatch, matches, indexedRows, matching.isExact()))
+                && traverse(k, ef, nodesPerMatch, matches, out)) {
+            collectResults(k, out);
+            scanUnindexed(effectiveEf, out);
+            return SearchStrategy.POST_FILTER;
+        }
+        SearchStrategy scan = planner.scan(matching.rows().getLongCardinality(), k);
+        scanMatches(matching.rows(), 0, scan == SearchStrategy.QUANTIZED_SCAN, out);
+        return scan;
+    }
+
+    @HotPath
+    private double nodesPerLiveRow(long liveRows) {
+        long live = Math.max(1, liveRows - Math.max(0, rows.rowCount() - indexedRows));
+        return Math.clamp((double) searcher.nodeCount() / live, 1, MAX_EF_EXPANSION);
     }
 
     /**
-     * Searches the graph and offers the visible candidates that pass the filters to the scorer.
+     * Searches the graph, widening the search until k eligible rows are among the candidates that it was sized for.
      *
-     * @param query query vector, normalized to unit length for cosine
-     * @param k number of results that the scorer keeps
-     * @param minCandidates number of candidates that the graph search must find
-     * @return the number of rows rescored
+     * @param nodesPerMatch expected number of nodes for each eligible one
+     * @param scanRows number of rows that a scan would score
+     * @return false if a scan should be used instead
      */
     @HotPath
-    int search(float[] query, int k, int minCandidates, int ef, ExactScorer scorer, Segment[] segments, long snapshot) {
-        float[] vector = searcher.vector();
-        System.arraycopy(query, 0, vector, 0, dimension);
-        Arrays.fill(vector, dimension, vector.length, 0);
-        searcher.prepare();
-        int candidateCount = 0;
-        // Usually one pass. If early termination left too few eligible candidates, repeat with the full ef.
-        for (int requiredCount = minCandidates; ; requiredCount = ef) {
-            candidateCount = searcher.search(ef, requiredCount);
-            prefetchedCount = 0;
-            if (!searcher.terminatedEarly() || hasEnoughEligible(k, candidateCount, scorer, segments, snapshot)) {
-                break;
+    private boolean traverse(int k, int ef, double nodesPerMatch, long scanRows, RowCollector out) {
+        double expansion = nodesPerMatch;
+        do {
+            effectiveEf = (int) Math.min(SearchPlanner.MAX_EF, Math.ceil(ef * expansion));
+            searcher.search(effectiveEf, (int) Math.min(effectiveEf, Math.ceil(k * expansion)), meter);
+            if (hasEligible(k, DENSITY_TOLERANCE * Math.max(k, MIN_RESCORED_ROWS) * expansion, out)) {
+                return true;
+            }
+            expansion *= WIDENING_FACTOR;
+        } while (planner.isGraphCheaper(ef * expansion, scanRows, indexedRows, filter == null || filter.isExact()));
+        return false;
+    }
+
+    /** Runs ACORN. Returns false if the matches near the query are too sparse or too clustered to rely on it. */
+    private boolean traverseMatches(int k, int ef, double nodesPerMatch, RoaringBitmap matches, RowCollector out) {
+        int probeEf = (int) (SearchPlanner.ACORN_PROBE_MATCHES * nodesPerMatch);
+        searcher.search(probeEf, 1, meter);
+        if (searcher.endedInRemoteCluster() || !hasEligible(1, probeEf, out)) {
+            return false;
+        }
+        effectiveEf = ef;
+        float density = searcher.searchMatches(ef, k, toBits(matches), meter);
+        return density * nodesPerMatch < DENSITY_TOLERANCE && searcher.count() == ef && hasEligible(k, ef, out);
+    }
+
+    /** Converts the indexed matches to a plain bit set, because ACORN tests hundreds of rows per expansion. */
+    private long[] toBits(RoaringBitmap matches) {
+        int containerWords = (1 << Character.SIZE) / Long.SIZE;
+        int words = ((indexedRows >>> Character.SIZE) + 1) * containerWords;
+        if (matchBits.length < words) {
+            matchBits = new long[words];
+        }
+        Arrays.fill(matchBits, 0);
+        for (ContainerPointer next = matches.getContainerPointer();
+                next.getContainer() != null && next.key() * containerWords < words;
+                next.advance()) {
+            next.getContainer().copyBitmapTo(matchBits, next.key() * containerWords);
+        }
+        meter.charge((long) words * Long.BYTES);
+        return matchBits;
+    }
+
+    /** Returns whether the first {@code limit} candidates include the k nearest eligible rows that were visited. */
+    @HotPath
+    private boolean hasEligible(int k, double limit, RowCollector out) {
+        prefetchedCount = 0;
+        int eligible = 0;
+        for (int i = 0; i < searcher.count() && i < limit; i++) {
+            prefetchFrom(i, k - eligible);
+            if (isEligible(searcher.row(i), out) && ++eligible == k) {
+                return !searcher.droppedCopiesBefore(i);
             }
         }
+        return false;
+    }
+
+    /**
+     * Rescores the candidates that may be competitive, judging by both the predicted and the observed estimation
+     * error. Then scores the rows that the graph cannot reach.
+     */
+    @HotPath
+    private void collectResults(int k, RowCollector out) {
         UnreachableNodes unreachable = searcher.unreachable();
-        int minRescored = Math.max(k, MIN_RESCORED_ROWS);
-        int rescoredCount = 0;
-        float squaredErrorSum = 0;
-        for (int i = 0; i < candidateCount; i++) {
-            if (rescoredCount >= minRescored
-                    && exceedsErrorBound(
-                            searcher.estimate(i) - scorer.worstDistance(), squaredErrorSum / rescoredCount)) {
-                break;
+        int rescored = 0;
+        double squaredErrorSum = 0;
+        for (int i = 0; i < searcher.count(); i++) {
+            if (rescored >= Math.max(k, MIN_RESCORED_ROWS)) {
+                float worst = threshold(out);
+                double gap = (searcher.estimate(i) - worst) / CUTOFF_STANDARD_ERRORS;
+                if (gap * gap * rescored > squaredErrorSum && gap > searcher.error(i, worst)) {
+                    if (rows.metric() != Metric.DOT) {
+                        break;
+                    }
+                    // The error of an inner product grows with the norm, so a later row may still be competitive.
+                    continue;
+                }
             }
-            prefetchFrom(i, minRescored, candidateCount, segments);
+            prefetchFrom(i, k - rescored);
             int row = searcher.row(i);
-            Segment segment = segments[rows.segment(row)];
-            int ordinal = rows.ordinal(row);
-            if (!unreachable.contains(row) && scorer.isEligible(segment, ordinal, snapshot)) {
-                float error = scorer.scoreAndOffer(segment, ordinal) - searcher.estimate(i);
+            if (!unreachable.contains(row) && isEligible(row, out)) {
+                double error = out.collect(row) - searcher.estimate(i);
                 squaredErrorSum += error * error;
-                rescoredCount++;
+                rescored++;
+                meter.charge(rows.strideBytes());
             }
         }
-        return rescoredCount;
-    }
-
-    /** Scores the rows of unreachable nodes, which {@link #search} skips. */
-    @HotPath
-    void scanUnreachable(ExactScorer scorer, Segment[] segments, long snapshot) {
-        UnreachableNodes unreachable = searcher.unreachable();
-        int count = unreachable.count();
-        for (int first = 0; first < count && !scorer.stopIfExpired(); first += PREFETCH_ROWS) {
-            int end = Math.min(count, first + PREFETCH_ROWS);
-            long sink = 0;
-            for (int i = first; i < end; i++) {
-                sink += rows.prefetch(unreachable.row(i));
-            }
-            prefetchSink = sink;
-            for (int i = first; i < end; i++) {
-                offer(unreachable.row(i), scorer, segments, snapshot);
-            }
-            scorer.addScanned(end - first);
+        for (int i = 0; i < unreachable.count(); i++) {
+            collectIfEligible(unreachable.row(i), out);
         }
     }
 
-    /**
-     * Scores the unindexed rows, pruning by their quantized codes where available. Must follow {@link #search}.
-     *
-     * @param indexedRows number of rows covered by the graph search
-     * @param ef candidate list size of the graph search
-     */
+    /** Collects the unindexed rows. Returns whether some were pruned by their quantized codes. */
     @HotPath
-    void scanUnindexed(int indexedRows, int ef, ExactScorer scorer, Segment[] segments, long snapshot) {
-        int next = indexedRows;
-        if (unindexedScan.from() < unindexedScan.end()) {
-            scorer.scanRange(indexedRows, unindexedScan.from(), segments, snapshot);
-            unindexedScan.prepare(ef);
-            while (unindexedScan.hasNext() && !scorer.stopIfExpired()) {
-                scoreCandidates(unindexedScan.nextCandidates(scorer.worstDistance()), scorer, segments, snapshot);
-            }
-            next = unindexedScan.end();
+    private boolean scanUnindexed(int ef, RowCollector out) {
+        if (unindexedScan.from() >= unindexedScan.end()) {
+            out.collectRange(indexedRows, Integer.MAX_VALUE);
+            return false;
         }
-        scorer.scanRange(next, Integer.MAX_VALUE, segments, snapshot);
-    }
-
-    /** Scores the eligible unindexed rows that survived pruning. */
-    @HotPath
-    private void scoreCandidates(int count, ExactScorer scorer, Segment[] segments, long snapshot) {
-        for (int first = 0; first < count; first += PREFETCH_ROWS) {
-            int end = Math.min(count, first + PREFETCH_ROWS);
-            long sink = 0;
-            for (int i = first; i < end; i++) {
-                sink += rows.prefetch(unindexedScan.candidate(i));
+        out.collectRange(indexedRows, unindexedScan.from());
+        unindexedScan.prepare(ef, meter);
+        while (unindexedScan.hasNext(threshold(out))) {
+            int count = unindexedScan.nextCandidates(threshold(out));
+            for (int i = 0; i < count; i++) {
+                prefetchSink += rows.prefetch(unindexedScan.candidate(i));
             }
-            prefetchSink = sink;
-            for (int i = first; i < end; i++) {
-                offer(unindexedScan.candidate(i), scorer, segments, snapshot);
+            for (int i = 0; i < count; i++) {
+                collectIfEligible(unindexedScan.candidate(i), out);
             }
         }
-        scorer.addScanned(count);
+        out.collectRange(unindexedScan.end(), Integer.MAX_VALUE);
+        return true;
     }
 
-    @HotPath
-    private void offer(int row, ExactScorer scorer, Segment[] segments, long snapshot) {
-        Segment segment = segments[rows.segment(row)];
-        if (scorer.isEligible(segment, rows.ordinal(row), snapshot)) {
-            scorer.scoreAndOffer(segment, rows.ordinal(row));
+    /** Collects the matches from row {@code first} onwards, optionally pruning those that have codes. */
+    private void scanMatches(RoaringBitmap matches, int first, boolean prunes, RowCollector out) {
+        int encodedRows = unindexedScan.hasInt4Codes() ? Math.max(indexedRows, unindexedScan.end()) : indexedRows;
+        int unprunedBatches = 0;
+        BatchIterator iterator = matches.getBatchIterator();
+        iterator.advanceIfNeeded(first);
+        while (iterator.hasNext()) {
+            int count = iterator.nextBatch(batch);
+            int retained = count;
+            // While the codes rule nothing out, try them exponentially less often.
+            if (prunes && count > 0 && batch[count - 1] < encodedRows && Integer.bitCount(unprunedBatches) <= 1) {
+                retained = searcher.retainWithin(batch, count, threshold(out));
+            }
+            unprunedBatches = retained == count ? unprunedBatches + 1 : 0;
+            for (int i = 0; i < retained; i++) {
+                if (out.isVisible(batch[i])) {
+                    out.collect(batch[i]);
+                }
+            }
+            scannedRows += retained;
+            estimatedRows += count - retained;
+            meter.charge((long) count * planner.dimension() + (long) retained * rows.strideBytes());
         }
     }
 
-    /** Returns whether at least k candidates are visible and pass the filters. */
     @HotPath
-    private boolean hasEnoughEligible(
-            int k, int candidateCount, ExactScorer scorer, Segment[] segments, long snapshot) {
-        UnreachableNodes unreachable = searcher.unreachable();
-        int visible = 0;
-        for (int i = 0; i < candidateCount && visible < k; i++) {
-            prefetchFrom(i, Math.max(k, MIN_RESCORED_ROWS), candidateCount, segments);
-            int row = searcher.row(i);
-            boolean isEligible = !unreachable.contains(row)
-                    && scorer.isEligible(segments[rows.segment(row)], rows.ordinal(row), snapshot);
-            visible += isEligible ? 1 : 0;
+    private void collectIfEligible(int row, RowCollector out) {
+        if (isEligible(row, out)) {
+            out.collect(row);
         }
-        return visible >= k;
+        scannedRows++;
+        meter.charge(rows.strideBytes());
     }
 
-    /** Returns whether a distance gap is too large to be explained by estimation error. */
     @HotPath
-    private static boolean exceedsErrorBound(float gap, float meanSquaredError) {
-        return gap > 0 && gap * gap > CUTOFF_STANDARD_ERRORS * CUTOFF_STANDARD_ERRORS * meanSquaredError;
+    private boolean isEligible(int row, RowCollector out) {
+        return out.isVisible(row) && (filter == null || filter.test(row));
     }
 
-    /**
-     * Prefetches a batch of candidates starting at index {@code i}, unless already done. Batches are smaller beyond
-     * the required count, because those rows may never be scored.
-     */
     @HotPath
-    private void prefetchFrom(int i, int requiredCount, int candidateCount, Segment[] segments) {
+    private float threshold(RowCollector out) {
+        return out.worstDistance() + tolerance;
+    }
+
+    /** Prefetches the candidates from index {@code i} that are likely to be rescored, unless already done. */
+    @HotPath
+    private void prefetchFrom(int i, int needed) {
         if (i < prefetchedCount) {
             return;
         }
-        int end = Math.min(
-                candidateCount,
-                i < requiredCount ? Math.min(requiredCount, i + PREFETCH_ROWS) : i + SPECULATIVE_PREFETCH_ROWS);
-        long sink = 0;
-        for (int next = i; next < end; next++) {
+        prefetchedCount = Math.min(searcher.count(), i + Math.clamp(needed, SPECULATIVE_PREFETCH_ROWS, BATCH_ROWS));
+        for (int next = i; next < prefetchedCount; next++) {
             int row = searcher.row(next);
-            sink += segments[rows.segment(row)].prefetch(rows.ordinal(row));
+            if (filter == null || (filter.isExact() && filter.test(row))) {
+                prefetchSink += rows.prefetch(row);
+            }
         }
-        prefetchSink = sink;
-        prefetchedCount = end;
+    }
+
+    /** Returns the candidate list size of the last graph search, or 0 if the graph was not used. */
+    int ef() {
+        return effectiveEf;
+    }
+
+    /** Returns the number of rows outside the graph's results that the last search collected one by one. */
+    long scannedRows() {
+        return scannedRows;
+    }
+
+    /** Returns the number of graph nodes and single rows that the last search scored, by estimate or exactly. */
+    long visitedRows() {
+        return searcher.scoredCount() - scoredBefore + estimatedRows + scannedRows;
     }
 
     /** Exposes the sum of the prefetch reads so that the JIT cannot eliminate them. */

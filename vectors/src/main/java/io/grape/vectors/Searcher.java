@@ -8,7 +8,9 @@ import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;
+import io.grape.vectors.query.SearchStrategy;
 import io.grape.vectors.segment.ReaderPins;
 import io.grape.vectors.segment.Segment;
 import java.lang.foreign.Arena;
@@ -34,15 +36,6 @@ public final class Searcher implements AutoCloseable {
     /** Default candidate list size. Twice k is used if that is larger. */
     public static final int DEFAULT_EF = 128;
 
-    /**
-     * Maximum factor by which {@code ef} grows to compensate for deleted nodes. Graph maintenance keeps their share
-     * low.
-     */
-    private static final int MAX_EF_EXPANSION = 2;
-
-    /** Cost model: the number of rows that can be scored exactly for the cost of one unit of {@code ef}. */
-    private static final int SCANNED_ROWS_PER_EF = 6;
-
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
 
     private final VectorValidator validator = new VectorValidator();
@@ -55,7 +48,7 @@ public final class Searcher implements AutoCloseable {
     private final ExactScorer scorer;
     private final SearchParameters defaultParams = new SearchParameters();
     private @Nullable GraphQuery graphQuery;
-    private boolean exact;
+    private SearchStrategy strategy = SearchStrategy.EXACT_SCAN;
     private int effectiveEf;
 
     Searcher(PointStore store, DistanceKernel kernel) {
@@ -111,7 +104,7 @@ public final class Searcher implements AutoCloseable {
         checkEf(searchParams.ef());
         prepareQuery(vector, offset);
         scorer.begin(k, searchParams);
-        exact = true;
+        strategy = SearchStrategy.EXACT_SCAN;
         effectiveEf = 0;
         store.enter(pin);
         try {
@@ -139,31 +132,31 @@ public final class Searcher implements AutoCloseable {
         Segment[] segments = store.rows().segmentsAcquire();
         RoaringBitmap allowed = searchParams.rows();
         long candidateCount = allowed == null ? store.rows().rowCount() : allowed.getLongCardinality();
-        int baseEf = graph == null || indexedRows == 0 ? 0 : baseEf(k, searchParams);
-        int ef = graph == null || indexedRows == 0
-                ? 0
-                : expandEfForFilter(
-                        expandEfForDeletions(baseEf, graph.nodeCount(), indexedRows), allowed, candidateCount);
-        if (graph == null || ef == 0) {
+        if (graph == null || indexedRows == 0 || scorer.stopIfExpired()) {
             scorer.scanAll(segments, snapshot, allowed, candidateCount);
             return;
         }
-        exact = false;
-        effectiveEf = ef;
-        // Oversample by the number of candidates that the filters are expected to reject.
-        int minCandidates = (int)
-                Math.min(MAX_K, (long) k * ef / baseEf + searchParams.ids().size());
-        int found = scorer.stopIfExpired()
-                ? 0
-                : graph.search(queryValues, k, minCandidates, ef, scorer, segments, snapshot);
-        // Scan after the graph search, whose results provide the bound for pruning unindexed rows.
-        graph.scanUnindexed(indexedRows, ef, scorer, segments, snapshot);
-        graph.scanUnreachable(scorer, segments, snapshot);
-        if (scorer.isComplete() && hasTooFewResults(k, found, searchParams, candidateCount)) {
-            scorer.restart(k);
-            scorer.scanAll(segments, snapshot, allowed, candidateCount);
-            exact = true;
-        }
+        scorer.snapshot(segments, snapshot);
+        strategy = graph.search(
+                queryValues,
+                k,
+                baseEf(k, searchParams),
+                store.size(),
+                allowed == null ? searchParams.filter() : RowFilter.of(allowed),
+                scorer,
+                searchParams.meter());
+        effectiveEf = graph.ef();
+        scorer.addScanned((int) graph.scannedRows());
+    }
+
+    /** Returns the strategy of the last search. */
+    public SearchStrategy strategy() {
+        return strategy;
+    }
+
+    /** Returns the number of rows that the last search through the index scored, by estimate or exactly. */
+    public long visitedRows() {
+        return graphQuery == null ? 0 : graphQuery.visitedRows();
     }
 
     @HotPath
@@ -171,38 +164,6 @@ public final class Searcher implements AutoCloseable {
         return searchParams.ef() == SearchParameters.DEFAULT_EF
                 ? Math.min(MAX_K, Math.max(DEFAULT_EF, 2 * k))
                 : Math.max(k, searchParams.ef());
-    }
-
-    /**
-     * Returns whether the approximate search found fewer points than may be available. Denied ids are not subtracted,
-     * because they may not exist in the store.
-     */
-    @HotPath
-    private boolean hasTooFewResults(int k, int found, SearchParameters searchParams, long candidateCount) {
-        long availablePoints = Math.min(store.size(), searchParams.rows() == null ? Long.MAX_VALUE : candidateCount);
-        return Math.max(found, scorer.topK().count()) < Math.min(k, availablePoints);
-    }
-
-    /** Scales {@code ef} so that the candidate list holds as many live nodes as it would without deletions. */
-    @HotPath
-    private int expandEfForDeletions(int ef, long nodes, int indexedRows) {
-        long unindexedRows = Math.max(0, store.rowCount() - indexedRows);
-        long live = Math.max(1, store.size() - unindexedRows);
-        return (int) Math.clamp((ef * nodes + live - 1) / live, ef, Math.min(MAX_K, MAX_EF_EXPANSION * (long) ef));
-    }
-
-    /**
-     * Scales {@code ef} so that the candidate list holds as many allowed nodes as it would without the filter.
-     * Returns 0 if scoring the allowed rows exactly is cheaper.
-     */
-    @HotPath
-    private int expandEfForFilter(int ef, @Nullable RoaringBitmap allowed, long candidateCount) {
-        if (allowed == null) {
-            return ef;
-        }
-        long expandedEf =
-                candidateCount == 0 ? MAX_K + 1 : (ef * store.rows().rowCount() + candidateCount - 1) / candidateCount;
-        return expandedEf > MAX_K || candidateCount <= expandedEf * SCANNED_ROWS_PER_EF ? 0 : (int) expandedEf;
     }
 
     private @Nullable GraphQuery graphQuery() {
@@ -275,7 +236,7 @@ public final class Searcher implements AutoCloseable {
 
     /** Returns whether the last search is guaranteed to have found the k nearest points that pass its filters. */
     public boolean isExact() {
-        return exact && scorer.isComplete();
+        return strategy == SearchStrategy.EXACT_SCAN && scorer.isComplete();
     }
 
     /** Returns whether the last search finished before its deadline. */

@@ -1,7 +1,6 @@
 package io.grape.vectors;
 
 import io.grape.platform.HotPath;
-import io.grape.vectors.graph.RowDistance;
 import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.segment.RowTable;
@@ -95,13 +94,13 @@ final class StoreRows implements RowVectors {
         if (metric == Metric.COSINE) {
             return segmentFor(row).inverseNorm(ordinal(row));
         }
-        return areInverted() ? RowDistance.inversionScale(address(row), strideBytes) : 1;
+        return 1;
     }
 
     @HotPath
     @Override
-    public boolean areInverted() {
-        return metric == Metric.DOT;
+    public Metric metric() {
+        return metric;
     }
 
     @Override

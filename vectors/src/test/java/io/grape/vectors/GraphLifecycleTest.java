@@ -9,6 +9,7 @@ import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.graph.GraphSearcher;
 import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.model.Metric;
+import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
@@ -56,9 +57,9 @@ class GraphLifecycleTest {
             try (GraphSearcher searcher =
                     new GraphSearcher(Objects.requireNonNull(store.graph()).graph())) {
                 searcher.begin();
-                System.arraycopy(clustered(random), 0, searcher.vector(), 0, DIMENSION);
-                searcher.prepare();
-                int found = searcher.search(400, 400);
+                searcher.prepare(clustered(random));
+                searcher.search(400, 400, WorkMeter.UNLIMITED);
+                int found = searcher.count();
                 int live = 0;
                 for (int i = 0; i < found; i++) {
                     live += store.rowVectors().isLiveAt(searcher.row(i), RowVectors.LATEST) ? 1 : 0;

@@ -206,7 +206,8 @@ class GraphRecoveryTest {
         try (Searcher searcher = store.newSearcher()) {
             for (int id = 0; id < POINTS; id++) {
                 assertThat(searcher.search(buffer(vector(id)), 0, 10, EF)).isEqualTo(10);
-                assertThat(searcher.isExact()).isFalse();
+                // A search may scan only if the graph reaches too few rows to fill the results.
+                assertThat(searcher.isExact() && searcher.visitedRows() >= 10).isFalse();
                 found += searcher.idLow(0) == id ? 1 : 0;
                 for (int i = 1; i < searcher.count(); i++) {
                     for (int j = 0; j < i; j++) {

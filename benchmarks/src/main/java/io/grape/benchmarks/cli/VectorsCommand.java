@@ -34,7 +34,8 @@ final class VectorsCommand implements Callable<Integer> {
             names = "--set",
             split = ",",
             defaultValue = "glove-100",
-            description = "Datasets: glove-100, glove-100-dot, minilm-384 or mnist-784 (default: ${DEFAULT-VALUE}).")
+            description = "Datasets: glove-100, glove-100-dot, minilm-384, mnist-784, or the generated two-sites,"
+                    + " near-duplicates, drift, unequal-scales or zero-placeholders (default: ${DEFAULT-VALUE}).")
     private List<String> datasetNames;
 
     @Option(

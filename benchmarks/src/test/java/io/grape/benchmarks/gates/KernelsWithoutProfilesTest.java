@@ -97,6 +97,8 @@ class KernelsWithoutProfilesTest {
             float[] distances = new float[1];
             awaitNoAllocation(() -> distances[0] += RowDistanceKernel.sumByRatio(address, address, 1, bytes)
                     + RowDistanceKernel.sumByRatio(address, address, 1, bytes + DistanceKernel.ROW_ALIGNMENT_BYTES)
+                    + RowDistanceKernel.dot(address, address, bytes)
+                    + RowDistanceKernel.manhattan(address, address, bytes)
                     + RowDistanceKernel.squaredWithScales(address, 1, address, 1, bytes));
             float[] vector = new float[TRANSFORM_LENGTH];
             int[] codes = new int[TRANSFORM_LENGTH];
@@ -122,7 +124,7 @@ class KernelsWithoutProfilesTest {
             float[] factors = new float[sums.length];
             int[] selected = new int[sums.length];
             awaitNoAllocation(() -> {
-                CentroidKernel.score(vector, centroids, scores, scores);
+                CentroidKernel.score(vector, centroids, scores);
                 LowerBoundFilter.select(sums, factors, factors, sums.length, 1, 1, 0, selected);
             });
         }

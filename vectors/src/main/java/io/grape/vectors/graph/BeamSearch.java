@@ -2,195 +2,283 @@ package io.grape.vectors.graph;
 
 import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import java.lang.foreign.Arena;
+import io.grape.vectors.query.WorkMeter;
 import java.util.Arrays;
 
 /**
- * Best-first graph search over quantized distances. The beam holds the {@code ef} nearest candidates. The search
- * expands the nearest unexpanded candidate until none remains or it terminates early. Each node is scored at most
- * once.
+ * Best-first graph search. It expands the nearest unexpanded candidate in the {@link Beam} until none remains or it
+ * terminates early. Two checks keep its recall independent of the shape of the data:
  *
- * <p>Not thread-safe. A searching thread must hold a reader pin; an inserter needs no extra pin. Allocates only when
- * the graph or {@code ef} has grown.
+ * <ul>
+ *   <li>It starts with estimated distances, and switches to exact ones when the candidates differ by little more than
+ *       the quantization error.
+ *   <li>If it ends in a cluster that does not contain the query, a nearer cluster may have no edge from there. It then
+ *       continues from a growing sample of all nodes.
+ * </ul>
+ *
+ * <p>Not thread-safe. The caller must hold a reader pin. Allocates only when the graph or {@code ef} has grown.
  */
-final class BeamSearch implements AutoCloseable {
+final class BeamSearch {
     private static final int MAX_DEGREE = NodeLayout.MAX_DEGREE;
-    /** Argument to {@link #run} that excludes no node. */
-    static final int NO_EXCLUSION = -1;
 
-    private static final int EXPANDED = 1;
     /** Number of beam positions examined to predict the next node to expand. */
     private static final int PREFETCH_LOOKAHEAD = 4;
 
-    /** A node is pruned if its estimate exceeds the threshold by this many standard errors. */
-    private static final float PRUNING_STANDARD_ERRORS = 2.5f;
+    /** Number of expansions between checks of the quantization error. */
+    private static final int CHECK_INTERVAL = 8;
 
+    /** Estimates suffice if the beam, without its nearest eighth, spans this many standard errors. */
+    private static final float MIN_SPREAD_STANDARD_ERRORS = 3f;
+
+    /** Nodes form a remote cluster if their distances are below this fraction of their distance from the query. */
+    private static final float REMOTE_CLUSTER_RATIO = 0.6f;
+
+    private static final int MIN_SAMPLES_PER_EF = 16;
+    private static final int MAX_SAMPLES_PER_EF = 64;
+
+    /** 2^32 divided by the golden ratio. Every prefix of its multiples is evenly spread modulo 2^32. */
+    private static final int GOLDEN_STEP = 0x9E3779B9;
+
+    /** A filtered expansion stops stepping over nodes once it has seen this many matches. */
+    private static final int FILTERED_DEGREE = 48;
+
+    private final VectorGraph graph;
     private final NodeFiles nodes;
-    private final boolean innerProduct;
-    private final Arena arena = Arena.ofShared();
-    private final QuantizedScorer scorer;
-    private final float[] vector;
+    private final NodeScorer scorer;
+    private final Beam beam;
     private final int[] entryNodes = new int[EntryPoints.CAPACITY];
     private final float[] groupDistances = new float[EntryGroups.GROUP_COUNT];
     private final int[] slots = new int[MAX_DEGREE];
+    private final long[] skippedLists = new long[MAX_DEGREE];
     private final int[] candidates = new int[MAX_DEGREE];
-    private final float[] estimates = new float[MAX_DEGREE + 1];
+    private final float[] distances = new float[MAX_DEGREE + 1];
+    private int candidateCount;
 
     private long[] visited = {};
     private int[] visitedNodes = new int[1 << 12];
     private int visitedCount;
+
+    private WorkMeter meter = WorkMeter.UNLIMITED;
+    private int bound;
+    private int ef;
+    private int maxCopies;
+    private int anchorRank;
+    private int minExpansions;
+    private float terminationFactor;
+    private boolean exact;
+    private boolean remote;
+    private long scoredCount;
+    private long prefetchSink;
+
+    BeamSearch(VectorGraph graph, NodeScorer scorer) {
+        this.graph = graph;
+        this.nodes = graph.nodes();
+        this.scorer = scorer;
+        this.beam = new Beam(scorer.space());
+    }
+
     /**
-     * Sorted candidates, each packing the estimate, the node and the expanded flag. Ties favor the newest node, which
-     * among many duplicate vectors leads to neighbor lists with free slots.
-     */
-    private long[] beam = {};
-
-    private int beamCount;
-    private int searchBound;
-    private int searchEf;
-    private int anchorRank = 1;
-    private int minExpansions = 1;
-    private float terminationFactor = Float.POSITIVE_INFINITY;
-    /** All beam positions before this index are expanded. */
-    private int cursor;
-
-    private int prefetchSink;
-
-    /**
-     * Creates a search over the given nodes.
+     * Sets the parameters of subsequent searches. They stop once the next candidate is farther than the one at
+     * {@code rank} by a factor that {@link DistanceGrowth} predicts (Al-Jazzazi et al., arXiv 2505.15636).
      *
-     * @param innerProduct whether rows are {@linkplain RowVectors#areInverted inverted} and estimates are negated inner
-     *     products instead of distances
-     */
-    BeamSearch(NodeFiles nodes, boolean innerProduct) {
-        this.nodes = nodes;
-        this.innerProduct = innerProduct;
-        this.scorer = new QuantizedScorer(nodes, arena, innerProduct);
-        this.vector = new float[nodes.layout().paddedDimension()];
-    }
-
-    /** Returns the query buffer. Fill it with the zero-padded vector, then call {@link #prepare}. */
-    float[] vector() {
-        return vector;
-    }
-
-    /** Transforms {@link #vector} in place and sets it as the query. */
-    @HotPath
-    void prepare(QuantizationTransform transform) {
-        transform.apply(vector);
-        scorer.prepare(vector);
-    }
-
-    /**
-     * Makes subsequent searches stop once the next candidate is farther than the n-th nearest by a given factor
-     * (distance-adaptive beam search; Al-Jazzazi et al., arXiv 2505.15636). Queries whose neighbors are tightly
-     * clustered stop soonest.
-     *
-     * @param rank n, the rank of the reference candidate
+     * @param capacity capacity of the beam
+     * @param copies maximum number of equal vectors in the beam
      */
     @HotPath
-    void configureEarlyTermination(int rank, int ef, DistanceGrowth growth) {
+    void configure(int capacity, int rank, int copies, WorkMeter workMeter) {
+        ef = capacity;
         anchorRank = rank;
+        maxCopies = copies;
+        meter = workMeter;
         // The distance growth model does not apply to inner products.
-        minExpansions = innerProduct ? ef : DistanceGrowth.minExpansions(ef, rank);
-        terminationFactor = growth.terminationFactor(ef, rank);
+        minExpansions = scorer.isInnerProduct() ? ef : DistanceGrowth.minExpansions(ef, rank);
+        terminationFactor = graph.growth().terminationFactor(ef, rank);
     }
 
-    /**
-     * Runs the search. Read the results, nearest first by estimate, with {@link #node}.
-     *
-     * @param bound exclusive upper bound on the node ids to visit
-     * @param ef capacity of the beam
-     * @param excludedNode node to skip, or {@link #NO_EXCLUSION}
-     * @return the number of results
-     */
+    /** Searches the nodes below {@code nodeBound} for the scorer's query. The results are in {@link #beam}. */
     @HotPath
-    int run(EntryPoints entries, int bound, int ef, int excludedNode) {
-        reset(bound, ef);
-        searchBound = bound;
-        searchEf = ef;
-        cursor = 0;
-        if (excludedNode != NO_EXCLUSION) {
-            visited[excludedNode >>> 6] = 1L << excludedNode;
-            visitedNodes[visitedCount++] = excludedNode;
-        }
-        // Entries are grouped by distance, so the best entry by inner product may belong to a head that scores poorly.
-        EntryGroups groups = innerProduct ? null : entries.groups();
-        if (groups == null) {
-            seedFromAllEntries(entries);
-        } else {
-            seedFromNearestGroups(groups);
-        }
-        return expand();
-    }
-
-    @HotPath
-    private int expand() {
-        int ef = searchEf;
-        int next = cursor;
-        while (next < beamCount) {
-            long best = beam[next];
-            if ((best & EXPANDED) != 0) {
-                next++;
-                continue;
-            }
-            if (next >= minExpansions && exceedsCutoff(estimate(next), estimate(anchorRank - 1))) {
+    void run(int nodeBound) {
+        bound = nodeBound;
+        exact = !scorer.prefersCodes();
+        remote = false;
+        reset();
+        seed();
+        converge();
+        int maxSamples = Math.min(
+                2 * bound, ef * Math.clamp((int) Math.sqrt(bound) / 8, MIN_SAMPLES_PER_EF, MAX_SAMPLES_PER_EF));
+        int sampled = 0;
+        while (sampled < maxSamples) {
+            remote = isRemoteCluster(0) || isRemoteCluster(Math.min(anchorRank, beam.count()) - 3);
+            if (!remote) {
                 break;
             }
-            beam[next] = best | EXPANDED;
-            int count = collectUnvisitedNeighbors(Integer.MAX_VALUE - ((int) best >>> 1), searchBound);
-            prefetchNext(next + 1);
-            next = Math.min(next + 1, offerAll(count, ef));
+            int end = Math.min(maxSamples, 2 * (sampled + ef));
+            seedFromSample(sampled, end);
+            // A switch to exact distances discards the samples that were ranked by estimate.
+            sampled = converge() ? 0 : end;
         }
-        cursor = next;
-        return beamCount;
     }
 
-    /** Tests the early termination condition, ignoring differences within the quantization error. */
+    /** Expands candidates until the search terminates. Returns whether it switched to exact distances. */
     @HotPath
-    private boolean exceedsCutoff(float estimate, float anchorEstimate) {
-        return estimate > anchorEstimate * terminationFactor && estimate > anchorEstimate + scorer.error();
+    private boolean converge() {
+        boolean switched = false;
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = expand();
+            if (!exact && !estimatesSeparateCandidates()) {
+                int nearest = beam.node(0);
+                exact = true;
+                reset();
+                add(nearest);
+                seed();
+                switched = true;
+                hasMore = true;
+            }
+        }
+        return switched;
     }
 
-    /** Returns whether the last search stopped before expanding the whole beam. */
+    /** Expands up to {@value #CHECK_INTERVAL} candidates, and returns whether more may remain. */
     @HotPath
-    boolean terminatedEarly() {
-        return cursor < beamCount;
+    private boolean expand() {
+        for (int i = 0; i < CHECK_INTERVAL; i++) {
+            int next = beam.firstUnexpanded();
+            if (isFinishedAt(next)) {
+                return false;
+            }
+            beam.markExpanded(next);
+            collectUnvisitedNeighbors(beam.node(next));
+            prefetchNext(next + 1);
+            offerCandidates(beam.threshold());
+        }
+        return true;
+    }
+
+    /** Tests the termination condition, ignoring differences within the quantization error. */
+    @HotPath
+    private boolean isFinishedAt(int position) {
+        if (position == beam.count()) {
+            return true;
+        }
+        if (position < minExpansions || remote) {
+            return false;
+        }
+        float distance = beam.distance(position);
+        float anchor = beam.distance(anchorRank - 1);
+        return distance > anchor * terminationFactor && distance > anchor + 2 * error(position, distance);
+    }
+
+    @HotPath
+    private boolean estimatesSeparateCandidates() {
+        if (beam.count() < Math.max(ef, CHECK_INTERVAL)) {
+            return true;
+        }
+        int near = ef / 8;
+        float far = beam.distance(ef - 1);
+        return far - beam.distance(near) > MIN_SPREAD_STANDARD_ERRORS * error(near, far);
+    }
+
+    /** Returns whether three consecutive candidates are much closer to each other than to the query. */
+    @HotPath
+    private boolean isRemoteCluster(int first) {
+        if (first < 0 || first + 3 > beam.count()) {
+            return false;
+        }
+        RowSpace space = scorer.space();
+        int node = beam.node(first);
+        // An inner product query is a point at infinity, which inversion maps to the origin.
+        float limit = REMOTE_CLUSTER_RATIO * (scorer.isInnerProduct() ? space.scale(node) : beam.distance(first));
+        return space.distance(node, beam.node(first + 1)) <= limit
+                && space.distance(node, beam.node(first + 2)) <= limit
+                && (limit > 0 || scorer.isInnerProduct());
     }
 
     /**
-     * Offers every entry point to the beam. Each costs one comparison, and together they reach clusters that are not
-     * connected to the nearest entry point.
+     * Continues the last search among the matching nodes only, stepping over the others (ACORN-1; Patel et al., SIGMOD
+     * 2024). It starts from the matching nodes that the last search visited.
+     *
+     * @param matches bit set that covers all nodes
+     * @return the fraction of the expanded nodes' edges that lead to a match
      */
     @HotPath
-    private void seedFromAllEntries(EntryPoints entries) {
-        int count = entries.copyBelow(searchBound, entryNodes);
-        int next = 0;
-        while (next < count) {
-            int candidateCount = 0;
-            while (next < count && candidateCount < MAX_DEGREE) {
-                candidateCount = addIfUnvisited(entryNodes[next++], candidateCount);
+    float runFiltered(long[] matches) {
+        int seedCount = visitedCount;
+        reset();
+        for (int i = 0; i < seedCount; i++) {
+            if (contains(matches, visitedNodes[i])) {
+                add(visitedNodes[i]);
             }
-            offerAll(candidateCount, searchEf);
         }
+        offerSeeds();
+        int edges = 0;
+        int matchingEdges = 0;
+        for (int next = beam.firstUnexpanded(); !isFinishedAt(next); next = beam.firstUnexpanded()) {
+            beam.markExpanded(next);
+            int found = addMatchingNeighbors(linksAddress(beam.node(next)), matches);
+            int skipped = 0;
+            for (int slot : slots) {
+                if (isInBounds(slot - 1) && !contains(matches, slot - 1)) {
+                    skippedLists[skipped++] = linksAddress(slot - 1);
+                }
+            }
+            edges += found + skipped;
+            matchingEdges += found;
+            prefetchSink = AddressSpace.prefetch(skippedLists, skipped, 0, NodeLayout.NEIGHBOR_LIST_BYTES);
+            for (int i = 0; i < skipped && found < FILTERED_DEGREE; i++) {
+                found += addMatchingNeighbors(skippedLists[i], matches);
+            }
+            offerCandidates(beam.threshold());
+        }
+        return (float) matchingEdges / Math.max(1, edges);
+    }
+
+    /** Adds the matching nodes of a list to the candidates, and returns their number, including visited ones. */
+    @HotPath
+    private int addMatchingNeighbors(long links, long[] matches) {
+        NodeFiles.readNeighbors(AddressSpace.ALL, links, slots);
+        int mask = 0;
+        for (int slot = 0; slot < MAX_DEGREE; slot++) {
+            int neighbor = slots[slot] - 1;
+            if (isInBounds(neighbor)) {
+                mask |= (int) (matches[neighbor >>> 6] >>> neighbor & 1) << slot;
+            }
+        }
+        for (int remaining = mask; remaining != 0; remaining &= remaining - 1) {
+            add(slots[Integer.numberOfTrailingZeros(remaining)] - 1);
+        }
+        return Integer.bitCount(mask);
+    }
+
+    @HotPath
+    private void seed() {
+        // Entries are grouped by distance, so the best entry by inner product may belong to a head that scores poorly.
+        EntryGroups groups = scorer.isInnerProduct() ? null : graph.entries().groups();
+        if (groups == null) {
+            int count = graph.entries().copyBelow(bound, entryNodes);
+            for (int i = 0; i < count; i++) {
+                add(entryNodes[i]);
+            }
+        } else {
+            offerSeeds();
+            seedFromNearestGroups(groups);
+        }
+        // Similar rows often arrive together, in a region that has no entry point yet.
+        addIfLinked(Math.min(bound, graph.indexedAcquire()) - 1);
+        offerSeeds();
     }
 
     /** Offers the group heads, then the members of the nearest groups. */
     @HotPath
     private void seedFromNearestGroups(EntryGroups groups) {
-        int heads = 0;
         for (int group = 0; group < EntryGroups.GROUP_COUNT; group++) {
-            int before = heads;
-            heads = addIfUnvisited(groups.head(group), heads);
-            groupDistances[group] = heads > before ? 0 : Float.POSITIVE_INFINITY;
+            groupDistances[group] = add(groups.head(group)) ? 0 : Float.POSITIVE_INFINITY;
         }
-        scorer.score(candidates, heads, Float.POSITIVE_INFINITY, estimates);
+        offerCandidates(Float.POSITIVE_INFINITY);
         int head = 0;
         for (int group = 0; group < EntryGroups.GROUP_COUNT; group++) {
             if (groupDistances[group] == 0) {
-                groupDistances[group] = estimates[head];
-                offer(candidates[head], estimates[head], searchEf);
-                head++;
+                groupDistances[group] = distances[head++];
             }
         }
         int members = 0;
@@ -200,76 +288,77 @@ final class BeamSearch implements AutoCloseable {
                 nearest = groupDistances[group] < groupDistances[nearest] ? group : nearest;
             }
             groupDistances[nearest] = Float.POSITIVE_INFINITY;
-            members += seedFromGroup(groups, nearest);
-        }
-    }
-
-    @HotPath
-    private int seedFromGroup(EntryGroups groups, int group) {
-        int size = groups.size(group);
-        int next = 0;
-        while (next < size) {
-            int candidateCount = 0;
-            while (next < size && candidateCount < MAX_DEGREE) {
-                candidateCount = addIfUnvisited(groups.member(group, next++), candidateCount);
+            for (int i = 0; i < groups.size(nearest); i++) {
+                add(groups.member(nearest, i));
             }
-            offerAll(candidateCount, searchEf);
+            members += groups.size(nearest);
         }
-        return size;
     }
 
-    /** Appends a node to the candidates unless it is visited or out of bounds. Returns the new candidate count. */
+    /** Offers a range of an evenly spread sequence of nodes, which is the same on every replica. */
     @HotPath
-    private int addIfUnvisited(int node, int candidateCount) {
-        if (node >= searchBound) {
-            return candidateCount;
+    private void seedFromSample(int from, int to) {
+        int indexed = Math.min(bound, graph.indexedAcquire());
+        // Draw more often if many rows have no node.
+        int draws = Math.clamp(indexed / Math.max(1, graph.nodeCount()), 1, MIN_SAMPLES_PER_EF);
+        for (int i = from * draws; i < Math.min(2L * indexed, (long) to * draws); i++) {
+            addIfLinked((int) ((Integer.toUnsignedLong(i * GOLDEN_STEP) * indexed) >>> Integer.SIZE));
         }
-        long word = visited[node >>> 6];
-        if ((word & 1L << node) != 0) {
-            return candidateCount;
+        offerSeeds();
+    }
+
+    /** Adds a candidate unless its first slot is empty, as it is for rows that were skipped or removed. */
+    @HotPath
+    private void addIfLinked(int node) {
+        if (node >= 0 && AddressSpace.ALL.get(NodeFiles.INT, linksAddress(node)) != 0) {
+            add(node);
         }
-        visited[node >>> 6] = word | 1L << node;
+    }
+
+    /** Adds a candidate unless it is visited or out of bounds, and returns whether it did. */
+    @HotPath
+    private boolean add(int node) {
+        if (node >= bound || contains(visited, node)) {
+            return false;
+        }
+        ensureVisitedCapacity();
+        visited[node >>> 6] |= 1L << node;
         visitedNodes[visitedCount++] = node;
-        candidates[candidateCount] = node;
-        return candidateCount + 1;
-    }
-
-    /**
-     * Scores the candidates and inserts the competitive ones. Returns the lowest insertion position, or {@code ef} if
-     * none was inserted.
-     */
-    @HotPath
-    private int offerAll(int candidateCount, int ef) {
-        int count = scorer.score(candidates, candidateCount, threshold(ef), estimates);
-        int first = ef;
-        for (int i = 0; i < count; i++) {
-            int position = offer(candidates[i], estimates[i], ef);
-            first = Math.min(first, position);
+        candidates[candidateCount++] = node;
+        if (candidateCount == MAX_DEGREE) {
+            offerSeeds();
         }
-        return first;
+        return true;
     }
 
-    /** Implements {@link GraphSearcher#retainWithin}. Does not modify the beam. */
+    /** Offers candidates that are mostly distant, so that even an exact search can rule them out by estimate. */
     @HotPath
-    int retainWithin(int[] nodeIds, int count, float threshold) {
-        int retained = 0;
-        for (int first = 0; first < count; first += MAX_DEGREE) {
-            int candidateCount = Math.min(MAX_DEGREE, count - first);
-            System.arraycopy(nodeIds, first, candidates, 0, candidateCount);
-            int scoredCount = scorer.score(candidates, candidateCount, threshold, estimates);
-            for (int i = 0; i < scoredCount; i++) {
-                nodeIds[retained] = candidates[i];
-                // A NaN estimate is retained.
-                retained += estimates[i] - PRUNING_STANDARD_ERRORS * scorer.error(i) > threshold ? 0 : 1;
+    private void offerSeeds() {
+        if (exact && scorer.prefersCodes() && beam.count() == ef) {
+            int retained = scorer.codes().retainWithin(candidates, candidateCount, beam.threshold(), distances);
+            scoredCount += candidateCount - retained;
+            candidateCount = retained;
+        }
+        offerCandidates(beam.threshold());
+    }
+
+    /** Scores the candidates and moves the competitive ones to the beam. */
+    @HotPath
+    private void offerCandidates(float threshold) {
+        int count = candidateCount;
+        candidateCount = 0;
+        scoredCount += count;
+        meter.charge((count + 1L) * (exact ? scorer.space().floatBytes() : scorer.vector().length));
+        if (exact) {
+            scorer.scoreExactly(candidates, count, distances);
+        } else {
+            count = scorer.codes().score(candidates, count, threshold, distances);
+        }
+        for (int i = 0; i < count; i++) {
+            if (!(distances[i] > threshold)) {
+                beam.offer(candidates[i], distances[i]);
             }
         }
-        return retained;
-    }
-
-    /** Returns the distance that a node must beat to enter the beam. */
-    @HotPath
-    private float threshold(int ef) {
-        return beamCount == ef ? estimate(ef - 1) : Float.POSITIVE_INFINITY;
     }
 
     /**
@@ -278,34 +367,26 @@ final class BeamSearch implements AutoCloseable {
      */
     @HotPath
     private void prefetchNext(int position) {
-        int end = Math.min(beamCount, position + PREFETCH_LOOKAHEAD);
+        int end = Math.min(beam.count(), position + PREFETCH_LOOKAHEAD);
         for (int i = position; i < end; i++) {
-            if ((beam[i] & EXPANDED) == 0) {
-                prefetchNeighbors(node(i));
+            if (!beam.isExpanded(i)) {
+                long links = linksAddress(beam.node(i));
+                prefetchSink = AddressSpace.ALL.get(NodeFiles.INT, links)
+                        ^ AddressSpace.ALL.get(NodeFiles.INT, links + NodeLayout.CACHE_LINE_BYTES);
                 return;
             }
         }
     }
 
+    /** Makes the unvisited neighbors of a node the candidates. */
     @HotPath
-    private void prefetchNeighbors(int node) {
-        long links = nodes.linksAddress(nodes.baseAddressesAcquire(), node);
-        prefetchSink = AddressSpace.ALL.get(NodeFiles.INT, links)
-                + AddressSpace.ALL.get(NodeFiles.INT, links + NodeLayout.CACHE_LINE_BYTES);
-    }
-
-    /** Collects the unvisited neighbors of a node as candidates, and returns their count. */
-    @HotPath
-    private int collectUnvisitedNeighbors(int node, int bound) {
-        if (visitedCount + MAX_DEGREE > visitedNodes.length) {
-            growVisitedNodes();
-        }
-        NodeFiles.readNeighbors(AddressSpace.ALL, nodes.linksAddress(nodes.baseAddressesAcquire(), node), slots);
+    private void collectUnvisitedNeighbors(int node) {
+        ensureVisitedCapacity();
+        NodeFiles.readNeighbors(AddressSpace.ALL, linksAddress(node), slots);
         int count = 0;
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
             int neighbor = slots[slot] - 1;
-            // An empty slot is -1, which fails the unsigned comparison.
-            if (Integer.compareUnsigned(neighbor, bound) < 0) {
+            if (isInBounds(neighbor)) {
                 long word = visited[neighbor >>> 6];
                 visited[neighbor >>> 6] = word | 1L << neighbor;
                 candidates[count] = neighbor;
@@ -314,80 +395,70 @@ final class BeamSearch implements AutoCloseable {
             }
         }
         visitedCount += count;
-        return count;
+        candidateCount = count;
     }
 
-    /** Inserts a node in sorted order. Returns its position, or {@code ef} if it is not competitive. */
+    /** An empty slot decodes to -1, which fails the unsigned comparison. */
     @HotPath
-    private int offer(int node, float estimate, int ef) {
-        int bits = Float.floatToRawIntBits(innerProduct ? estimate : Math.max(0, estimate));
-        long key = (long) sortableFloatBits(bits) << 32 | (long) (Integer.MAX_VALUE - node) << 1;
-        if (beamCount == ef && key >= beam[ef - 1]) {
-            return ef;
-        }
-        // Branchless binary search: a data-dependent branch would be mispredicted half the time.
-        int low = 0;
-        for (int length = beamCount; length > 0; ) {
-            int step = (length + 1) >>> 1;
-            low += beam[low + step - 1] <= key ? step : 0;
-            length -= step;
-        }
-        System.arraycopy(beam, low, beam, low + 1, Math.min(beamCount, ef - 1) - low);
-        beam[low] = key;
-        beamCount = Math.min(beamCount + 1, ef);
-        return low;
+    private boolean isInBounds(int node) {
+        return Integer.compareUnsigned(node, bound) < 0;
     }
 
-    /** Converts float bits to an int with the same sort order. The conversion is its own inverse. */
     @HotPath
-    private static int sortableFloatBits(int bits) {
-        return bits ^ (bits >> (Integer.SIZE - 1) >>> 1);
+    private long linksAddress(int node) {
+        return nodes.linksAddress(nodes.baseAddressesAcquire(), node);
     }
 
-    private void reset(int bound, int ef) {
+    @HotPath
+    private static boolean contains(long[] bits, int node) {
+        return (bits[node >>> 6] & 1L << node) != 0;
+    }
+
+    private void reset() {
         for (int i = 0; i < visitedCount; i++) {
             visited[visitedNodes[i] >>> 6] = 0;
         }
         visitedCount = 0;
-        beamCount = 0;
+        candidateCount = 0;
         int words = (bound >>> 6) + 1;
         if (visited.length < words) {
             visited = new long[Math.max(words, 2 * visited.length)];
         }
-        if (beam.length < ef) {
-            beam = new long[ef];
+        beam.reset(ef, maxCopies);
+    }
+
+    private void ensureVisitedCapacity() {
+        if (visitedCount + MAX_DEGREE > visitedNodes.length) {
+            visitedNodes = Arrays.copyOf(visitedNodes, 2 * visitedNodes.length);
         }
     }
 
-    private void growVisitedNodes() {
-        visitedNodes = Arrays.copyOf(visitedNodes, 2 * visitedNodes.length);
+    /** Returns the results of the last search. */
+    @HotPath
+    Beam beam() {
+        return beam;
     }
 
-    /** Returns the number of results of the last search. */
+    /** Returns the standard error of a distance in the beam, assuming that the node is within the given distance. */
     @HotPath
-    int resultCount() {
-        return beamCount;
+    float error(int position, float distance) {
+        return exact ? 0 : scorer.codes().error(beam.node(position), distance);
     }
 
-    /** Returns the node at beam position {@code i}. */
+    /** Returns whether the last search ended in a cluster that does not contain the query. */
     @HotPath
-    int node(int i) {
-        return Integer.MAX_VALUE - ((int) beam[i] >>> 1);
+    boolean endedInRemoteCluster() {
+        return remote;
     }
 
-    /** Returns the estimated squared distance at beam position {@code i}. */
+    /** Returns the number of nodes scored by all searches so far. */
     @HotPath
-    float estimate(int i) {
-        return Float.intBitsToFloat(sortableFloatBits((int) (beam[i] >>> 32)));
+    long scoredCount() {
+        return scoredCount;
     }
 
     /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
-    int prefetchSink() {
+    long prefetchSink() {
         return prefetchSink;
-    }
-
-    @Override
-    public void close() {
-        arena.close();
     }
 }

@@ -37,7 +37,7 @@ final class BinaryScorer {
 
     private static final int FRACTION_BITS = 16;
     /** Distance of the bound below the estimate, in standard errors: a one-sided 95% confidence bound. */
-    private static final float BOUND_STANDARD_ERRORS = 1.65f;
+    static final float BOUND_STANDARD_ERRORS = 1.65f;
 
     private final int planeBytes;
     private final int factorOffset;
@@ -51,7 +51,7 @@ final class BinaryScorer {
     private final float[] bounds = new float[NodeLayout.MAX_DEGREE];
 
     private float querySquaredNorm;
-    private float errorMargin;
+    private float queryError;
     private float productScale;
     private float halfLevelSum;
     private long prefetchSink;
@@ -86,7 +86,7 @@ final class BinaryScorer {
         float scale = quantizedSquaredNorm / Math.max(1, dot(query, levels));
         float varianceLoss = Math.max(0, scale * scale * dot(levels, levels) / quantizedSquaredNorm - 1);
         querySquaredNorm = squaredNorm;
-        errorMargin = BOUND_STANDARD_ERRORS * (float) Math.sqrt(squaredNorm * (1 + LOSS_WEIGHT * varianceLoss));
+        queryError = (float) Math.sqrt(squaredNorm * (1 + LOSS_WEIGHT * varianceLoss));
         // <q, s> is twice the sum of q over the set bits, minus the sum of all of q.
         productScale = 2 * step * scale;
         halfLevelSum = sum / 2f;
@@ -135,8 +135,8 @@ final class BinaryScorer {
      * @return the number of candidates retained
      */
     @HotPath
-    int retainCompetitive(int[] candidates, long[] addresses, int count, float threshold) {
-        float[] lower = lowerBounds(addresses, count);
+    int retainCompetitive(int[] candidates, long[] addresses, int count, float threshold, float standardErrors) {
+        float[] lower = lowerBounds(addresses, count, standardErrors);
         int retained = 0;
         for (int i = 0; i < count; i++) {
             candidates[retained] = candidates[i];
@@ -149,12 +149,13 @@ final class BinaryScorer {
     }
 
     /**
-     * Computes a 95% confidence lower bound on the distance of each code.
+     * Computes a lower bound on the distance of each code, the given number of standard errors below its estimate.
      *
      * @return an internal array that is valid until the next call
      */
     @HotPath
-    float[] lowerBounds(long[] addresses, int count) {
+    float[] lowerBounds(long[] addresses, int count, float standardErrors) {
+        float errorMargin = standardErrors * queryError;
         if (Kernels.isSimdEnabled()) {
             BinaryDotProduct.compute(planes.address(), planeBytes, addresses, count, products);
         } else {
@@ -165,10 +166,14 @@ final class BinaryScorer {
         for (int i = 0; i < count; i++) {
             float product = productScale * (products[i] - halfLevelSum);
             long factorAddress = AddressSpace.bounded(addresses[i] + factorOffset);
-            bounds[i] = querySquaredNorm
-                    + AddressSpace.ALL.get(FLOAT, factorAddress + 8)
-                    - 2 * AddressSpace.ALL.get(FLOAT, factorAddress) * product
-                    - errorMargin * AddressSpace.ALL.get(FLOAT, factorAddress + 4);
+            float norm = AddressSpace.ALL.get(FLOAT, factorAddress + 8);
+            // A row that was skipped as deleted has an all-zero code, which bounds nothing.
+            bounds[i] = norm == 0
+                    ? Float.NaN
+                    : querySquaredNorm
+                            + norm
+                            - 2 * AddressSpace.ALL.get(FLOAT, factorAddress) * product
+                            - errorMargin * AddressSpace.ALL.get(FLOAT, factorAddress + 4);
         }
         return bounds;
     }

@@ -28,12 +28,13 @@ final class DistanceGrowth {
 
     /** Returns the exponent observed in a search's results, or {@link #NO_SAMPLE}. */
     @HotPath
-    static double sample(BeamSearch search, int resultCount) {
+    static double sample(Beam beam) {
+        int resultCount = beam.count();
         if (resultCount <= 2 * REFERENCE_RANK) {
             return NO_SAMPLE;
         }
-        float near = search.estimate(REFERENCE_RANK - 1);
-        float far = search.estimate(resultCount - 1);
+        float near = beam.distance(REFERENCE_RANK - 1);
+        float far = beam.distance(resultCount - 1);
         return near > 0 && far < Float.POSITIVE_INFINITY
                 ? Math.log(far / near) / Math.log((double) resultCount / REFERENCE_RANK)
                 : NO_SAMPLE;

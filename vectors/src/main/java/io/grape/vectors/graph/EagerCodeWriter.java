@@ -3,6 +3,7 @@ package io.grape.vectors.graph;
 import io.grape.platform.HotPath;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
+import java.util.Arrays;
 
 /**
  * Writes the quantized codes of rows before they are inserted into the graph, so that searches can score unindexed
@@ -15,11 +16,13 @@ public final class EagerCodeWriter {
     private final VectorGraph graph;
     private final NodeFiles nodes;
     private final RowVectors rows;
+    private final RowSpace space;
 
     public EagerCodeWriter(VectorGraph graph, RowVectors rows) {
         this.graph = graph;
         this.nodes = graph.nodes();
         this.rows = rows;
+        this.space = new RowSpace(rows);
     }
 
     /**
@@ -43,6 +46,16 @@ public final class EagerCodeWriter {
         }
     }
 
+    /** Reads a row's rotated and centered vector, or zeros if it has none. Requires at least one indexed row. */
+    public void readTransformed(int row, float[] dest) {
+        if (rows.hasVector(row)) {
+            space.copy(row, dest);
+            graph.transform().apply(dest);
+        } else {
+            Arrays.fill(dest, 0);
+        }
+    }
+
     /**
      * Writes the code of a node whose space has been reserved.
      *
@@ -50,6 +63,6 @@ public final class EagerCodeWriter {
      */
     @HotPath
     public void write(int node, float[] vector) {
-        nodes.writeCode(node, vector);
+        nodes.writeCode(node, vector, space.distanceOffset(node));
     }
 }

@@ -20,9 +20,10 @@ final class EntryGroups {
 
     /** Groups the nodes, using the first {@value #GROUP_COUNT} as heads. */
     EntryGroups(int[] nodes, RowVectors rows) {
+        RowSpace space = new RowSpace(rows);
         int[] groups = new int[nodes.length];
         for (int i = 0; i < nodes.length; i++) {
-            groups[i] = i < GROUP_COUNT ? i : nearestGroup(nodes, i, rows);
+            groups[i] = i < GROUP_COUNT ? i : nearestGroup(nodes, i, space);
         }
         members = new int[nodes.length];
         int memberCount = 0;
@@ -38,16 +39,11 @@ final class EntryGroups {
         starts[GROUP_COUNT] = memberCount;
     }
 
-    private static int nearestGroup(int[] nodes, int node, RowVectors rows) {
+    private static int nearestGroup(int[] nodes, int node, RowSpace space) {
         int nearest = 0;
         float minDistance = Float.POSITIVE_INFINITY;
         for (int group = 0; group < GROUP_COUNT; group++) {
-            float distance = RowDistance.squared(
-                    rows.address(nodes[node]),
-                    rows.scale(nodes[node]),
-                    rows.address(nodes[group]),
-                    rows.scale(nodes[group]),
-                    rows.strideBytes());
+            float distance = space.distance(nodes[node], nodes[group]);
             if (distance < minDistance) {
                 minDistance = distance;
                 nearest = group;

@@ -19,7 +19,7 @@ public record GraphConfig(int dimension, int nodesPerFile, int efConstruction, i
     private static final long DEFAULT_SEED = 0x6772617065L;
 
     public GraphConfig {
-        require(dimension >= 1 && dimension <= 4096, "dimension", dimension);
+        require(dimension >= 1 && dimension <= 1 << 16, "dimension", dimension);
         require(nodesPerFile >= 16 && Integer.bitCount(nodesPerFile) == 1, "nodesPerFile", nodesPerFile);
         require(efConstruction >= NodeLayout.MAX_DEGREE && efConstruction <= 4096, "efConstruction", efConstruction);
         require(trainingRows >= 1 && trainingRows <= 1 << 16, "trainingRows", trainingRows);

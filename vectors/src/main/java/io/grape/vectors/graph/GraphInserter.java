@@ -1,6 +1,7 @@
 package io.grape.vectors.graph;
 
 import io.grape.platform.HotPath;
+import io.grape.vectors.query.WorkMeter;
 import java.lang.foreign.MemorySegment;
 
 /**
@@ -25,13 +26,16 @@ public final class GraphInserter implements AutoCloseable {
      */
     private static final int REVERSE_EDGES = 20;
 
+    /** Maximum number of equal vectors among the candidates. */
+    private static final int MAX_COPIES = 4;
+
     private final VectorGraph graph;
     private final NodeFiles nodes;
     private final RowVectors rows;
+    private final NodeScorer scorer;
     private final BeamSearch search;
     private final NeighborSelector selector;
     private final EdgeWriter writer;
-    private final int dimension;
     private final int efConstruction;
     private long prefetchSink;
     /** The {@link DistanceGrowth} sample from the last insertion. */
@@ -44,10 +48,10 @@ public final class GraphInserter implements AutoCloseable {
         this.graph = graph;
         this.nodes = nodes;
         this.rows = rows;
-        this.search = new BeamSearch(nodes, false);
+        this.scorer = new NodeScorer(nodes, rows, false);
+        this.search = new BeamSearch(graph, scorer);
         this.selector = new NeighborSelector(rows);
         this.writer = new EdgeWriter(nodes, locks, rows);
-        this.dimension = graph.config().dimension();
         this.efConstruction = graph.config().efConstruction();
     }
 
@@ -81,16 +85,16 @@ public final class GraphInserter implements AutoCloseable {
 
     /** Recomputes a node's code from its row. */
     void reencode(int node) {
-        rows.copy(node, dimension, search.vector());
-        graph.transform().apply(search.vector());
-        nodes.writeCode(node, search.vector());
+        if (rows.hasVector(node)) {
+            writeCode(node);
+        }
     }
 
     @HotPath
     private void insert(int node, long sequence) {
         writeCode(node);
         selectNeighbors(node, sequence);
-        growthSample = DistanceGrowth.sample(search, search.resultCount());
+        growthSample = DistanceGrowth.sample(search.beam());
         writer.writeNew(node, selector);
         addReverseEdges(node);
         if (nodes.inDegree(node) == 0) {
@@ -114,9 +118,14 @@ public final class GraphInserter implements AutoCloseable {
     /** Writes a node's code and sets its vector as the query for the next search. */
     @HotPath
     private void writeCode(int node) {
-        rows.copy(node, dimension, search.vector());
-        search.prepare(graph.transform());
-        nodes.writeCode(node, search.vector());
+        setQuery(node);
+        nodes.writeCode(node, scorer.vector(), scorer.space().distanceOffset(node));
+    }
+
+    @HotPath
+    private void setQuery(int node) {
+        scorer.space().copy(node, scorer.vector());
+        scorer.prepare(graph.transform());
     }
 
     /**
@@ -141,10 +150,9 @@ public final class GraphInserter implements AutoCloseable {
      */
     @HotPath
     private void selectNeighbors(int node, long sequence) {
-        search.configureEarlyTermination(MAX_DEGREE, efConstruction, graph.growth());
-        int resultCount = Math.min(
-                MAX_RESCORED_CANDIDATES,
-                search.run(graph.entries(), graph.claimed(), efConstruction, BeamSearch.NO_EXCLUSION));
+        search.configure(efConstruction, MAX_DEGREE, MAX_COPIES, WorkMeter.UNLIMITED);
+        search.run(graph.claimed());
+        int resultCount = Math.min(MAX_RESCORED_CANDIDATES, search.beam().count());
         selector.reset(node);
         addSearchResults(resultCount, node, sequence);
         if (selector.count() == 0) {
@@ -160,11 +168,11 @@ public final class GraphInserter implements AutoCloseable {
             int end = Math.min(resultCount, first + PREFETCH_BATCH_SIZE);
             long prefetched = 0;
             for (int i = first; i < end; i++) {
-                prefetched += rows.prefetch(search.node(i));
+                prefetched += rows.prefetch(search.beam().node(i));
             }
             prefetchSink = prefetched;
             for (int i = first; i < end; i++) {
-                int other = search.node(i);
+                int other = search.beam().node(i);
                 if (other != node && rows.isLiveAt(other, sequence)) {
                     selector.add(other);
                 }
@@ -220,8 +228,7 @@ public final class GraphInserter implements AutoCloseable {
         selector.select();
         selector.fillWithPruned();
         if (selector.selectedCount() == 0) {
-            rows.copy(node, dimension, search.vector());
-            search.prepare(graph.transform());
+            setQuery(node);
             selectNeighbors(node, sequence);
         }
         writer.replace(node, selector, sequence);
@@ -260,8 +267,7 @@ public final class GraphInserter implements AutoCloseable {
                 NodeFiles.setNeighborRelease(memory, links, slot, -1);
                 nodes.removeInEdge(neighbor);
                 if (nodes.inDegree(neighbor) == 0 && rows.isLiveAt(neighbor, sequence)) {
-                    rows.copy(neighbor, dimension, search.vector());
-                    search.prepare(graph.transform());
+                    setQuery(neighbor);
                     selectNeighbors(neighbor, sequence);
                     writer.ensureIncomingEdge(neighbor, selector);
                 }
@@ -277,6 +283,6 @@ public final class GraphInserter implements AutoCloseable {
     @Override
     public void close() {
         graph.unregister(this);
-        search.close();
+        scorer.close();
     }
 }

@@ -185,7 +185,7 @@ public final class GraphMaintenance {
                 return neighbor;
             }
         }
-        return fallbackEntry;
+        return rows.hasVector(fallbackEntry) ? fallbackEntry : deletedNode;
     }
 
     @HotPath

@@ -1,25 +1,24 @@
 package io.grape.vectors.graph;
 
 import io.grape.platform.HotPath;
+import io.grape.vectors.model.Metric;
+import io.grape.vectors.query.WorkMeter;
+import java.util.Arrays;
 
 /** Reusable searcher for one graph. Not thread-safe; the caller must hold a reader pin while searching. */
 public final class GraphSearcher implements AutoCloseable {
     private final VectorGraph graph;
     private final BeamSearch search;
+    private final NodeScorer scorer;
+    private final int[] batch = new int[NodeLayout.MAX_DEGREE];
+    private final float[] estimates = new float[NodeLayout.MAX_DEGREE + 1];
     private int indexed;
     private UnreachableNodes unreachable = UnreachableNodes.NONE;
 
     public GraphSearcher(VectorGraph graph) {
         this.graph = graph;
-        this.search = new BeamSearch(graph.nodes(), graph.usesInnerProduct());
-    }
-
-    /**
-     * Returns the query buffer. Write the query to its first {@code dimension} elements and zero the rest before
-     * calling {@link #prepare}.
-     */
-    public float[] vector() {
-        return search.vector();
+        this.scorer = new NodeScorer(graph.nodes(), graph.rows(), graph.rows().metric() == Metric.DOT);
+        this.search = new BeamSearch(graph, scorer);
     }
 
     /**
@@ -48,67 +47,120 @@ public final class GraphSearcher implements AutoCloseable {
         return unreachable;
     }
 
-    /** Sets the query from {@link #vector}, overwriting that buffer. Call after {@link #begin}. */
+    /** Sets the query. Requires that {@link #begin} reported at least one row. */
     @HotPath
-    public void prepare() {
-        if (indexed > 0) {
-            search.prepare(graph.transform());
-        }
+    public void prepare(float[] query) {
+        float[] vector = scorer.vector();
+        int dimension = graph.config().dimension();
+        System.arraycopy(query, 0, vector, 0, dimension);
+        Arrays.fill(vector, dimension, vector.length, 0);
+        scorer.prepare(graph.transform());
+    }
+
+    /** Returns the query, rotated and centered. */
+    public float[] transformedQuery() {
+        return scorer.vector();
+    }
+
+    /** Returns whether codes can estimate this graph's metric, and are cheaper to score than vectors. */
+    public boolean prefersCodes() {
+        return scorer.prefersCodes();
     }
 
     /**
-     * Finds the approximate nearest neighbors of the query.
-     *
-     * <p>Terminates early if distances grow faster with rank than is average for this graph; see
-     * {@link DistanceGrowth}.
+     * Finds the approximate nearest neighbors of the query. Read them with {@link #row}.
      *
      * @param ef size of the candidate list; larger values trade speed for recall
      * @param k number of results needed; pass {@code ef} to disable early termination
-     * @return the number of results, which are read with {@link #row}
      */
     @HotPath
-    public int search(int ef, int k) {
-        if (indexed == 0) {
-            return 0;
-        }
-        search.configureEarlyTermination(DistanceGrowth.anchorRank(k), ef, graph.growth());
-        return search.run(graph.entries(), indexed, ef, BeamSearch.NO_EXCLUSION);
+    public void search(int ef, int k, WorkMeter meter) {
+        configure(ef, k, meter);
+        search.run(indexed);
     }
 
     /**
-     * Filters rows in place, retaining those whose quantized estimate may be within the squared distance
-     * {@code threshold}. Call after {@link #prepare}.
+     * Continues the last {@link #search} among the matching rows only.
+     *
+     * @param matches bit set that covers all indexed rows
+     * @return the fraction of the results' neighbors that match
+     */
+    @HotPath
+    public float searchMatches(int ef, int k, long[] matches, WorkMeter meter) {
+        configure(ef, k, meter);
+        return search.runFiltered(matches);
+    }
+
+    @HotPath
+    private void configure(int ef, int k, WorkMeter meter) {
+        int rank = DistanceGrowth.anchorRank(k);
+        search.configure(ef, rank, rank, meter);
+    }
+
+    /**
+     * Filters rows in place, retaining those whose quantized estimate may be within the distance {@code threshold}.
+     * Call after {@link #prepare}.
      *
      * @param rows rows that are indexed or were encoded by {@link EagerCodeWriter}
      * @return the number of rows retained
      */
     @HotPath
     public int retainWithin(int[] rows, int count, float threshold) {
-        return search.retainWithin(rows, count, threshold);
+        int retained = 0;
+        for (int first = 0; first < count; first += batch.length) {
+            int length = Math.min(batch.length, count - first);
+            System.arraycopy(rows, first, batch, 0, length);
+            length = scorer.codes().retainWithin(batch, length, threshold, estimates);
+            System.arraycopy(batch, 0, rows, retained, length);
+            retained += length;
+        }
+        return retained;
     }
 
-    /** Returns whether the last search stopped before expanding all candidates. */
+    /** Returns the number of results. */
     @HotPath
-    public boolean terminatedEarly() {
-        return indexed > 0 && search.terminatedEarly();
+    public int count() {
+        return search.beam().count();
     }
 
     /** Returns the row of result {@code i}. Results are ordered by estimated distance, nearest first. */
     @HotPath
     public int row(int i) {
-        return search.node(i);
+        return search.beam().node(i);
     }
 
-    /**
-     * Returns the estimated squared distance of result {@code i}, or the negated inner product if rows are inverted.
-     */
+    /** Returns the estimated distance of result {@code i}, or its negated inner product. */
     @HotPath
     public float estimate(int i) {
-        return search.estimate(i);
+        return search.beam().distance(i);
+    }
+
+    /** Returns the standard error of {@link #estimate}, assuming that the row is within the given distance. */
+    @HotPath
+    public float error(int i, float distance) {
+        return search.error(i, distance);
+    }
+
+    /** Returns whether the search left out copies of a vector that is nearer than result {@code i}. */
+    @HotPath
+    public boolean droppedCopiesBefore(int i) {
+        return search.beam().nearestDroppedCopy() < estimate(i);
+    }
+
+    /** Returns whether the results are in a cluster that does not contain the query, which makes them less certain. */
+    @HotPath
+    public boolean endedInRemoteCluster() {
+        return search.endedInRemoteCluster();
+    }
+
+    /** Returns the number of nodes scored by all searches so far. */
+    @HotPath
+    public long scoredCount() {
+        return search.scoredCount();
     }
 
     @Override
     public void close() {
-        search.close();
+        scorer.close();
     }
 }

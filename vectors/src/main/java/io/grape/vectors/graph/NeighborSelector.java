@@ -18,7 +18,7 @@ final class NeighborSelector {
     private static final int[] GAPS = {701, 301, 132, 57, 23, 10, 4, 1};
 
     private final RowVectors rows;
-    private final int strideBytes;
+    private final RowSpace space;
     private long baseAddress;
     private float baseScale;
     private int[] nodes = new int[64];
@@ -36,7 +36,7 @@ final class NeighborSelector {
 
     NeighborSelector(RowVectors rows) {
         this.rows = rows;
-        this.strideBytes = rows.strideBytes();
+        this.space = new RowSpace(rows);
     }
 
     /** Clears the candidates and sets the base node. */
@@ -46,7 +46,7 @@ final class NeighborSelector {
         selectedCount = 0;
         diverseCount = 0;
         baseAddress = rows.address(node);
-        baseScale = rows.scale(node);
+        baseScale = space.scale(node);
     }
 
     /** Adds a candidate, which must differ from the base node and from all earlier candidates. */
@@ -56,8 +56,8 @@ final class NeighborSelector {
             grow();
         }
         long address = rows.address(node);
-        float scale = rows.scale(node);
-        float distance = RowDistance.squared(baseAddress, baseScale, address, scale, strideBytes);
+        float scale = space.scale(node);
+        float distance = space.distance(baseAddress, baseScale, address, scale);
         // Non-negative floats have the same order as their bit patterns.
         order[count] = (long) Float.floatToRawIntBits(distance) << 32 | count;
         nodes[count] = node;
@@ -141,8 +141,7 @@ final class NeighborSelector {
         float scale = scales[candidate];
         for (int i = 0; i < selectedCount; i++) {
             int other = selectedCandidates[i];
-            float distanceToSelected =
-                    RowDistance.squared(address, scale, addresses[other], scales[other], strideBytes);
+            float distanceToSelected = space.distance(address, scale, addresses[other], scales[other]);
             if (distanceToSelected < distance || (distance == 0 && distanceToSelected == 0)) {
                 return false;
             }

@@ -113,8 +113,8 @@ final class NodeFiles implements AutoCloseable {
 
     /** Encodes a rotated, centered vector for a node whose code space is allocated. */
     @HotPath
-    void writeCode(int node, float[] vector) {
-        RaBitQEncoder.encode(vector, mappings[fileIndex(node)], codeOffset(node), layout);
+    void writeCode(int node, float[] vector, float distanceOffset) {
+        RaBitQEncoder.encode(vector, distanceOffset, mappings[fileIndex(node)], codeOffset(node), layout);
     }
 
     /** Returns the neighbor in a slot, or -1 if the slot is empty. */

@@ -1,7 +1,7 @@
 package io.grape.vectors.graph;
 
-import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
+import io.grape.vectors.model.Metric;
 import java.util.Arrays;
 import java.util.BitSet;
 
@@ -28,26 +28,30 @@ final class QuantizationTransform {
      * shift the centroid so far that all other rows get nearly identical codes.
      */
     static float[] mean(RowVectors rows, GraphConfig config) {
-        if (rows.areInverted()) {
-            // Do not center inverted rows: their codes must preserve the norm.
+        BitSet included = new BitSet();
+        for (int row = 0; row < config.trainingRows(); row++) {
+            included.set(row, rows.hasVector(row));
+        }
+        // Do not center inverted rows: their codes must preserve the norm.
+        if (rows.metric() == Metric.DOT || included.isEmpty()) {
             return new float[config.dimension()];
         }
-        BitSet included = new BitSet();
-        included.set(0, config.trainingRows());
-        float[] mean = mean(rows, config.dimension(), included);
+        RowSpace space = new RowSpace(rows);
+        float[] mean = mean(space, config.dimension(), included);
         // Repeat, because one outlier can mask another.
-        while (excludeOutliers(rows, mean, included)) {
-            mean = mean(rows, config.dimension(), included);
+        while (excludeOutliers(space, mean, included)) {
+            mean = mean(space, config.dimension(), included);
         }
         return mean;
     }
 
-    private static float[] mean(RowVectors rows, int dimension, BitSet included) {
+    private static float[] mean(RowSpace space, int dimension, BitSet included) {
+        float[] vector = new float[dimension];
         double[] sums = new double[dimension];
         for (int row = included.nextSetBit(0); row >= 0; row = included.nextSetBit(row + 1)) {
-            long address = rows.address(row);
+            space.copy(row, vector);
             for (int i = 0; i < sums.length; i++) {
-                sums[i] += (double) AddressSpace.ALL.get(NodeFiles.FLOAT, address + 4L * i) * rows.scale(row);
+                sums[i] += (double) vector[i];
             }
         }
         float[] mean = new float[dimension];
@@ -58,11 +62,11 @@ final class QuantizationTransform {
     }
 
     /** Excludes outliers and returns whether there were any. At least half of the rows remain. */
-    private static boolean excludeOutliers(RowVectors rows, float[] mean, BitSet included) {
+    private static boolean excludeOutliers(RowSpace space, float[] mean, BitSet included) {
         int[] rowIds = included.stream().toArray();
         double[] distances = new double[rowIds.length];
         for (int i = 0; i < distances.length; i++) {
-            distances[i] = squaredDistance(rows, rowIds[i], mean);
+            distances[i] = squaredDistance(space, rowIds[i], mean);
         }
         double[] sorted = distances.clone();
         Arrays.sort(sorted);
@@ -73,12 +77,12 @@ final class QuantizationTransform {
         return sorted[sorted.length - 1] > cutoff;
     }
 
-    private static double squaredDistance(RowVectors rows, int row, float[] mean) {
-        long address = rows.address(row);
+    private static double squaredDistance(RowSpace space, int row, float[] mean) {
+        float[] vector = new float[mean.length];
+        space.copy(row, vector);
         double sum = 0;
         for (int i = 0; i < mean.length; i++) {
-            double difference =
-                    (double) AddressSpace.ALL.get(NodeFiles.FLOAT, address + 4L * i) * rows.scale(row) - mean[i];
+            double difference = (double) vector[i] - mean[i];
             sum += difference * difference;
         }
         return sum;

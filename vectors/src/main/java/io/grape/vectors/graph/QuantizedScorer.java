@@ -11,7 +11,7 @@ import java.nio.ByteOrder;
 
 /**
  * Estimates squared distances between a query and nodes from their 4-bit codes. For
- * {@linkplain RowVectors#areInverted inverted} rows, estimates the negated inner product with the original vector
+ * {@linkplain RowSpace inverted} rows, estimates the negated inner product with the original vector
  * instead.
  *
  * <p>The query is quantized to {@value #QUERY_LEVELS} levels on each side of zero, which adds about a tenth of the
@@ -21,6 +21,12 @@ import java.nio.ByteOrder;
  * <p>Not thread-safe. The caller must hold a reader pin and call {@link #prepare} before scoring.
  */
 final class QuantizedScorer {
+    /** Number of standard errors by which an estimate must exceed a distance to rule it out. */
+    static final float SAFE_STANDARD_ERRORS = 3;
+
+    /** Variance of the error from rounding to an integer. */
+    private static final double ROUNDING_VARIANCE = 1.0 / 12;
+
     private static final int SIMD_BYTES = Kernels.vectorBytes();
     private static final int LANES = SIMD_BYTES / Short.BYTES;
     private static final int NIBBLES = 4;
@@ -47,7 +53,7 @@ final class QuantizedScorer {
     private final short[] codeWords;
     private final long[] addresses = new long[NodeLayout.MAX_DEGREE + 1];
     private final int[] sums = new int[NodeLayout.MAX_DEGREE + 1];
-    private final float unitError;
+    private final float unitVariance;
     private final boolean hasBinaryCode;
     private final boolean innerProduct;
     private final BinaryScorer binaryScorer;
@@ -73,7 +79,7 @@ final class QuantizedScorer {
         this.quantizedQuery = new int[layout.paddedDimension()];
         this.shiftedWeights = new short[layout.paddedDimension()];
         this.codeWords = new short[words];
-        this.unitError = 4 * RaBitQEncoder.STANDARD_ERROR / (float) Math.sqrt(layout.paddedDimension());
+        this.unitVariance = RaBitQEncoder.STANDARD_ERROR * RaBitQEncoder.STANDARD_ERROR / layout.paddedDimension();
         this.binaryScorer = new BinaryScorer(layout, arena);
     }
 
@@ -136,13 +142,18 @@ final class QuantizedScorer {
      */
     @HotPath
     int score(int[] candidates, int count, float threshold, float[] estimates) {
+        return score(candidates, count, threshold, BinaryScorer.BOUND_STANDARD_ERRORS, estimates);
+    }
+
+    @HotPath
+    private int score(int[] candidates, int count, float threshold, float standardErrors, float[] estimates) {
         long[] bases = nodes.baseAddressesAcquire();
         for (int i = 0; i < count; i++) {
             addresses[i] = nodes.codeAddress(bases, candidates[i]);
         }
         prefetchSink = AddressSpace.prefetch(addresses, count, 0, headBytes);
         int remaining = hasBinaryCode && threshold < Float.POSITIVE_INFINITY
-                ? binaryScorer.retainCompetitive(candidates, addresses, count, threshold)
+                ? binaryScorer.retainCompetitive(candidates, addresses, count, threshold, standardErrors)
                 : count;
         if (!Kernels.isSimdEnabled()) {
             sumScalar(remaining);
@@ -191,18 +202,48 @@ final class QuantizedScorer {
         return -invertedProduct / Math.max(Float.MIN_NORMAL, AddressSpace.ALL.get(FLOAT, code + normOffset));
     }
 
-    /** Returns twice the standard error of an estimate near the query. */
+    /**
+     * Filters a batch of nodes in place, removing those that are almost certainly farther than the threshold.
+     *
+     * @param estimates scratch space
+     * @return the number of nodes retained
+     */
     @HotPath
-    float error() {
-        return unitError * querySquaredNorm;
+    int retainWithin(int[] candidates, int count, float threshold, float[] estimates) {
+        int scored = score(candidates, count, threshold, SAFE_STANDARD_ERRORS, estimates);
+        double margin = SAFE_STANDARD_ERRORS * SAFE_STANDARD_ERRORS * varianceFactor(threshold);
+        int retained = 0;
+        for (int i = 0; i < scored; i++) {
+            double gap = estimates[i] - threshold;
+            float norm = AddressSpace.ALL.get(FLOAT, addresses[i] + normOffset);
+            // NaN estimates and missing codes are retained.
+            if (!(gap > 0 && norm > 0 && gap * gap > variance(margin, norm))) {
+                candidates[retained++] = candidates[i];
+            }
+        }
+        return retained;
     }
 
-    /** Returns the standard error of estimate {@code i} from the last call to {@link #score}. */
+    /** Returns the standard error of a node's estimate, assuming that it is within the given distance. */
     @HotPath
-    float error(int i) {
-        return unitError
-                / 2
-                * (float) Math.sqrt((double) querySquaredNorm * AddressSpace.ALL.get(FLOAT, addresses[i] + normOffset));
+    float error(int node, float distance) {
+        float norm = AddressSpace.ALL.get(FLOAT, nodes.codeAddress(nodes.baseAddressesAcquire(), node) + normOffset);
+        return (float) Math.sqrt(variance(varianceFactor(distance), norm));
+    }
+
+    /**
+     * Returns the variance of a dot product with the code of a unit vector. A code's error is orthogonal to its vector,
+     * so it affects only the part of the query that is too, and that part is no longer than their distance.
+     */
+    @HotPath
+    private double varianceFactor(float distance) {
+        double orthogonal = innerProduct ? querySquaredNorm : Math.min(querySquaredNorm, Math.abs(distance));
+        return unitVariance * orthogonal + ROUNDING_VARIANCE * step * step;
+    }
+
+    @HotPath
+    private double variance(double factor, float squaredNorm) {
+        return innerProduct ? factor / squaredNorm : 4 * factor * squaredNorm;
     }
 
     /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */

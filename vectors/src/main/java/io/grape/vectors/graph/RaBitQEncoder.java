@@ -35,9 +35,13 @@ final class RaBitQEncoder {
 
     private RaBitQEncoder() {}
 
-    /** Encodes {@code vector}, whose length must be a multiple of four, into {@code memory} at the given offset. */
+    /**
+     * Encodes {@code vector}, whose length must be a multiple of four, into {@code memory} at the given offset.
+     *
+     * @param distanceOffset constant to add to every distance that is estimated from the code
+     */
     @HotPath
-    static void encode(float[] vector, MemorySegment memory, long offset, NodeLayout layout) {
+    static void encode(float[] vector, float distanceOffset, MemorySegment memory, long offset, NodeLayout layout) {
         float maxAbs = 0;
         float squaredNorm = 0;
         for (float component : vector) {
@@ -58,7 +62,7 @@ final class RaBitQEncoder {
             memory.set(SHORT, offset + layout.quantizedOffset() + 2L * word, (short) bits);
         }
         memory.set(NodeFiles.FLOAT, offset + layout.factorOffset(), product > 0 ? squaredNorm / product : 0);
-        memory.set(NodeFiles.FLOAT, offset + layout.normOffset(), squaredNorm);
+        memory.set(NodeFiles.FLOAT, offset + layout.normOffset(), squaredNorm + distanceOffset);
         if (layout.hasBinaryCode()) {
             writeBinaryCode(vector, squaredNorm, memory, offset, layout);
         }

@@ -8,13 +8,13 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * Computes the exact squared distance between two scaled rows. The result is symmetric, and exactly 0 for equal rows.
+ * Computes exact distances between float32 vectors. A distance is symmetric, and exactly 0 for equal rows.
  * Stateless.
  *
  * <p>The scalar and SIMD paths are bit-identical, because replicas switch to SIMD at different times and must still
  * select the same edges.
  */
-public final class RowDistance {
+final class RowDistance {
     private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
 
     private static final int SIMD_BYTES = Kernels.vectorBytes();
@@ -28,11 +28,11 @@ public final class RowDistance {
     private RowDistance() {}
 
     /**
-     * Returns the scale of an {@linkplain RowVectors#areInverted inverted} row: the reciprocal of its squared norm,
+     * Returns the scale of an {@linkplain RowSpace inverted} row: the reciprocal of its squared norm,
      * or 0 for a near-zero vector.
      */
     @HotPath
-    public static float inversionScale(long row, int bytes) {
+    static float inversionScale(long row, int bytes) {
         float squared = squaredByRatio(row, 1, row, 0, bytes);
         return squared < MIN_SQUARED_NORM ? 0 : 1 / squared;
     }
@@ -110,6 +110,43 @@ public final class RowDistance {
         for (int offset = lane; offset < bytes; offset += SIMD_BYTES) {
             float difference = load(a, offset) * aScale - load(b, offset) * bScale;
             sum = Math.fma(difference, difference, sum);
+        }
+        return sum;
+    }
+
+    @HotPath
+    static float manhattan(long a, long b, int bytes) {
+        return Kernels.isSimdEnabled()
+                ? RowDistanceKernel.manhattan(a, b, bytes)
+                : manhattan(a, b, bytes, 0, Float.BYTES);
+    }
+
+    @HotPath
+    private static float manhattan(long a, long b, int bytes, int lane, int laneStride) {
+        if (laneStride < SIMD_BYTES) {
+            return manhattan(a, b, bytes, lane, 2 * laneStride)
+                    + manhattan(a, b, bytes, lane + laneStride, 2 * laneStride);
+        }
+        float sum = 0;
+        for (int offset = lane; offset < bytes; offset += SIMD_BYTES) {
+            sum += Math.abs(load(a, offset) - load(b, offset));
+        }
+        return sum;
+    }
+
+    @HotPath
+    static float dot(long a, long b, int bytes) {
+        return Kernels.isSimdEnabled() ? RowDistanceKernel.dot(a, b, bytes) : dot(a, b, bytes, 0, Float.BYTES);
+    }
+
+    @HotPath
+    private static float dot(long a, long b, int bytes, int lane, int laneStride) {
+        if (laneStride < SIMD_BYTES) {
+            return dot(a, b, bytes, lane, 2 * laneStride) + dot(a, b, bytes, lane + laneStride, 2 * laneStride);
+        }
+        float sum = 0;
+        for (int offset = lane; offset < bytes; offset += SIMD_BYTES) {
+            sum = Math.fma(load(a, offset), load(b, offset), sum);
         }
         return sum;
     }

@@ -1,13 +1,10 @@
 package io.grape.vectors.graph;
 
-import io.grape.platform.AddressSpace;
-import io.grape.platform.HotPath;
-import java.util.Arrays;
+import io.grape.vectors.model.Metric;
 
 /**
  * The graph's view of the store's full-precision vectors, which are off-heap and zero-padded to a multiple of 64
- * bytes. The graph compares {@code scale * vector}, so a cosine store needs no normalized copies. Usable from any
- * thread that holds a reader pin.
+ * bytes. Usable from any thread that holds a reader pin.
  */
 public interface RowVectors {
     /** Sequence number that denotes the latest state in {@link #isLiveAt}. */
@@ -27,17 +24,20 @@ public interface RowVectors {
     /** Returns the address of a row's vector in {@code AddressSpace.ALL}. */
     long address(int row);
 
-    /** Returns the factor by which a row's vector is multiplied. */
+    /** Returns the inverse norm of a cosine row that is not stored normalized, 0 if it is zero, and otherwise 1. */
     float scale(int row);
 
-    /**
-     * Returns whether rows are inverted in the unit sphere (scaled by the reciprocal of their squared norm) for
-     * maximum inner product search. Inversion brings large-norm vectors, which are the likely results, close
-     * together, so that a Euclidean graph can guide an inner product search. See Zhou, Tan, Xu and Li, "Moebius
-     * transformation for fast inner product search on graph", NeurIPS 2019.
-     */
-    default boolean areInverted() {
-        return false;
+    /** Returns the metric by which searches rank the rows. */
+    Metric metric();
+
+    /** Returns the size of a vector element: 4 for float32, 2 for float16 or 1 for uint8. */
+    default int elementBytes() {
+        return Float.BYTES;
+    }
+
+    /** Returns whether a row has a vector. A row without one is never live, and has no address or scale. */
+    default boolean hasVector(int row) {
+        return true;
     }
 
     /** Returns the size of a padded vector. */
@@ -67,8 +67,10 @@ public interface RowVectors {
         long sampled = 0;
         long deleted = 0;
         for (long row = first; row < end; row += step) {
-            sampled++;
-            deleted += isLiveAt((int) row, sequence) ? 0 : 1;
+            if (hasVector((int) row)) {
+                sampled++;
+                deleted += isLiveAt((int) row, sequence) ? 0 : 1;
+            }
         }
         return 2 * deleted > sampled;
     }
@@ -78,15 +80,4 @@ public interface RowVectors {
 
     /** Returns a hash that distinguishes this row from rows of other stores. */
     long fingerprint(int row);
-
-    /** Copies a row's scaled vector and zero-fills the rest of the array. */
-    @HotPath
-    default void copy(int row, int dimension, float[] dest) {
-        long address = address(row);
-        float scale = scale(row);
-        for (int i = 0; i < dimension; i++) {
-            dest[i] = AddressSpace.ALL.get(NodeFiles.FLOAT, address + ((long) i << 2)) * scale;
-        }
-        Arrays.fill(dest, dimension, dest.length, 0);
-    }
 }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A single-layer proximity graph over a prefix of a store's rows. Node ids are row numbers.
  *
- * <p>Distances are squared Euclidean; other metrics are supported by scaling rows, see {@link RowVectors}. The graph
+ * <p>Distances between nodes are defined by {@link RowSpace}. The graph
  * is derived state: {@link #checkpoint} makes it durable, and it is rebuilt if it is corrupt or its parameters have
  * changed.
  *
@@ -169,15 +169,6 @@ public final class VectorGraph implements AutoCloseable {
     /** Returns the dimension of transformed vectors, including padding. */
     public int paddedDimension() {
         return nodes.layout().paddedDimension();
-    }
-
-    /**
-     * Rotates and centers a vector in place. The vector must be zero-padded to {@link #paddedDimension}. Thread-safe,
-     * but requires at least one indexed row.
-     */
-    @HotPath
-    public void applyTransform(float[] vector) {
-        transform().apply(vector);
     }
 
     /** Returns the construction parameters. */
@@ -446,10 +437,8 @@ public final class VectorGraph implements AutoCloseable {
         return nodes;
     }
 
-    /** Returns whether searches maximize the inner product. */
-    @HotPath
-    boolean usesInnerProduct() {
-        return rows.areInverted();
+    RowVectors rows() {
+        return rows;
     }
 
     /** Returns the transform, which exists once a row has been indexed. */

@@ -20,10 +20,9 @@ final class CentroidQueue {
 
     /** Scores all centroids against a rotated, centered query and restarts the iteration. */
     @HotPath
-    void reset(Centroids centroids, float[] query, float squaredNorm) {
+    void reset(Centroids centroids, float[] query) {
         centroids.score(query, distances);
         for (int centroid = 0; centroid < Centroids.COUNT; centroid++) {
-            distances[centroid] = Math.abs(squaredNorm + 2 * distances[centroid]);
             keys[centroid] = (Float.floatToRawIntBits(distances[centroid]) & ~INDEX_MASK) | centroid;
         }
         remaining = Centroids.COUNT;

@@ -28,7 +28,6 @@ final class Centroids {
     private final int rowCount;
     private final int sampleSize;
     private final float[] coordinates;
-    private final float[] halfSquaredNorms = new float[COUNT];
 
     /** Per-cluster coordinate sums, released when training ends. */
     private float[] sums;
@@ -70,19 +69,11 @@ final class Centroids {
                 coordinates[i * COUNT + centroid] = vector[i];
             }
         }
-        updateNorms();
     }
 
     /** Returns the number of rows at the start of training. */
     int rowCount() {
         return rowCount;
-    }
-
-    private void updateNorms() {
-        Arrays.fill(halfSquaredNorms, 0);
-        for (int i = 0; i < coordinates.length; i++) {
-            halfSquaredNorms[i % COUNT] += coordinates[i] * coordinates[i] / 2;
-        }
     }
 
     /**
@@ -117,20 +108,19 @@ final class Centroids {
         }
         Arrays.fill(sums, 0);
         Arrays.fill(counts, 0);
-        updateNorms();
         sampleRandom = new SplittableRandom(rowCount);
         sampleIndex = 0;
         iteration++;
     }
 
     /**
-     * Computes {@code |c|^2 / 2 - <q, c>} for each centroid c, which ranks centroids by distance from the query q.
+     * Computes the squared distance from the query to each centroid.
      *
      * @param dest receives {@link #COUNT} scores
      */
     @HotPath
     void score(float[] query, float[] dest) {
-        CentroidKernel.score(query, coordinates, halfSquaredNorms, dest);
+        CentroidKernel.score(query, coordinates, dest);
     }
 
     /** Returns coordinate {@code i} of a centroid. */

@@ -8,6 +8,7 @@ import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.kernel.FastScan;
 import io.grape.vectors.kernel.Kernels;
+import io.grape.vectors.model.Metric;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -43,10 +44,8 @@ public final class UnindexedCodes {
 
     private static final Window EMPTY = new Window(new Chunk[Centroids.COUNT][0], null, true, 0, 0);
 
-    private final VectorGraph graph;
     private final RowVectors rows;
     private final EagerCodeWriter codeWriter;
-    private final int dimension;
     private final int blockBytes;
     private final float[] vector;
     private final float[] scores = new float[Centroids.COUNT];
@@ -63,10 +62,8 @@ public final class UnindexedCodes {
     private volatile boolean wasScanned;
 
     public UnindexedCodes(VectorGraph graph, RowVectors rows) {
-        this.graph = graph;
         this.rows = rows;
         this.codeWriter = new EagerCodeWriter(graph, rows);
-        this.dimension = graph.config().dimension();
         this.vector = new float[graph.paddedDimension()];
         this.blockBytes = groupCount() * FastScan.GROUP_BYTES;
     }
@@ -144,9 +141,10 @@ public final class UnindexedCodes {
         return window;
     }
 
-    /** Enables encoding, except for inner product search, because these codes estimate only distances. */
+    /** Enables encoding, if the codes can estimate the metric and their 16-bit sums cannot overflow. */
     public void expectSearches() {
-        enabled = !rows.areInverted();
+        enabled = (rows.metric() == Metric.EUCLIDEAN || rows.metric() == Metric.COSINE)
+                && groupCount() * FastScan.MAX_ENTRY < 1 << Short.SIZE;
     }
 
     /**
@@ -223,7 +221,7 @@ public final class UnindexedCodes {
 
     private void trainCentroids(int end, int count) {
         if (trainingCentroids == null) {
-            trainingCentroids = new Centroids(this::readTransformed, end, vector.length);
+            trainingCentroids = new Centroids(codeWriter::readTransformed, end, vector.length);
         }
         if (trainingCentroids.train(count)) {
             centroids = trainingCentroids;
@@ -257,11 +255,6 @@ public final class UnindexedCodes {
         return current;
     }
 
-    private void readTransformed(int row, float[] dest) {
-        rows.copy(row, dimension, dest);
-        graph.applyTransform(dest);
-    }
-
     private static Window trimIndexed(Window current, int indexedRows) {
         Chunk[][] retained = new Chunk[current.clusters.length][];
         for (int i = 0; i < retained.length; i++) {
@@ -277,7 +270,7 @@ public final class UnindexedCodes {
 
     /** Encodes a row. Returns the same window, or a copy if a chunk had to be added. */
     private Window appendRow(Window current, int row) {
-        readTransformed(row, vector);
+        codeWriter.readTransformed(row, vector);
         if (current.hasInt4Codes) {
             codeWriter.write(row, vector);
         }

@@ -7,6 +7,7 @@ import io.grape.vectors.graph.GraphSearcher;
 import io.grape.vectors.graph.simd.LowerBoundFilter;
 import io.grape.vectors.kernel.FastScan;
 import io.grape.vectors.kernel.Kernels;
+import io.grape.vectors.query.WorkMeter;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Finds the unindexed rows that may be within a given distance of a query. It prunes in three stages of increasing
  * precision and cost: nearest clusters, binary codes, and 4-bit codes.
  *
- * <p>{@code ef} determines the fraction of rows scanned instead of the number of clusters, because cluster sizes vary
- * tenfold and latency would vary with them. Recall is similar to that of a graph search with the same {@code ef}.
+ * <p>{@code ef} determines the minimum fraction of rows scanned instead of the number of clusters, because cluster sizes vary
+ * tenfold and latency would vary with them. The scan goes further while results keep improving,
+ * which shows that the clusters fit the data poorly.
  *
  * <p>Not thread-safe. The caller must hold a reader pin. Does not allocate while searching.
  */
@@ -29,6 +31,12 @@ public final class UnindexedScanner implements AutoCloseable {
      * of the size.
      */
     private static final int FULL_SCAN_ROWS = 1 << 9;
+
+    /** The scan continues until it has covered this multiple of the rows after which the results last improved. */
+    private static final int PATIENCE = 3;
+
+    /** Limits the share of the budget that one cluster, such as a mass of duplicates, can use up. */
+    private static final int MIN_CLUSTERS = 8;
 
     /** In a full scan, a row is pruned if its estimate exceeds the threshold by this many standard errors. */
     private static final float MAX_STANDARD_ERRORS = 2.5f;
@@ -64,6 +72,7 @@ public final class UnindexedScanner implements AutoCloseable {
     private @Nullable FastScan kernel;
 
     private UnindexedCodes.Window window;
+    private WorkMeter meter = WorkMeter.UNLIMITED;
     private int from;
     private int end;
     private float querySquaredNorm;
@@ -71,7 +80,9 @@ public final class UnindexedScanner implements AutoCloseable {
     private float scale;
     private float shift;
     private int rowBudget;
-    private int remainingBudget;
+    private int scannedRows;
+    private int scannedRowsLimit;
+    private float lastThreshold;
 
     private UnindexedCodes.Chunk[] chunks = {};
     private int chunkIndex;
@@ -116,11 +127,18 @@ public final class UnindexedScanner implements AutoCloseable {
         return end;
     }
 
+    /** Returns whether the rows of the range have codes for {@link GraphSearcher#retainWithin}. */
+    @HotPath
+    public boolean hasInt4Codes() {
+        return window.hasInt4Codes;
+    }
+
     /** Prepares a scan for the graph searcher's current query. The range must not be empty. */
     @HotPath
-    public void prepare(int ef) {
+    public void prepare(int ef, WorkMeter workMeter) {
+        meter = workMeter;
         codes.markScanned();
-        float[] query = graph.vector();
+        float[] query = graph.transformedQuery();
         float squared = 0;
         float total = 0;
         for (float component : query) {
@@ -134,29 +152,33 @@ public final class UnindexedScanner implements AutoCloseable {
         shift = 2 * stepAndOffset[1] - total;
         double scanFraction = Math.max((double) ef / FULL_SCAN_EF, Math.sqrt((double) FULL_SCAN_ROWS / (end - from)));
         rowBudget = scanFraction < 1 ? (int) (scanFraction * (end - from)) : Integer.MAX_VALUE;
-        remainingBudget = rowBudget;
+        scannedRows = 0;
+        lastThreshold = Float.POSITIVE_INFINITY;
         standardErrors = MAX_STANDARD_ERRORS
                 + STANDARD_ERRORS_PER_HALVING * (float) (Math.log(Math.min(1, scanFraction)) / Math.log(2));
-        centroidQueue.reset(requireNonNull(window.centroids), query, squared);
+        centroidQueue.reset(requireNonNull(window.centroids), query);
         chunkIndex = chunks.length;
     }
 
-    /** Returns whether {@link #nextCandidates} has more rows to scan. Once started, a cluster is scanned to its end. */
+    /**
+     * Returns whether {@link #nextCandidates} has more rows to scan. Once started, a cluster is scanned to its end.
+     *
+     * @param threshold squared distance of the k-th result so far, or infinity
+     */
     @HotPath
-    public boolean hasNext() {
+    public boolean hasNext(float threshold) {
+        if (threshold < lastThreshold || threshold == Float.POSITIVE_INFINITY) {
+            rowBudget = Math.max(rowBudget, PATIENCE * scannedRows);
+            lastThreshold = threshold;
+        }
         while (chunkIndex == chunks.length) {
-            int cluster = remainingBudget > 0 ? centroidQueue.next() : CentroidQueue.NONE;
+            int cluster = scannedRows < rowBudget ? centroidQueue.next() : CentroidQueue.NONE;
             if (cluster == CentroidQueue.NONE) {
-                return false;
-            }
-            // Stop before a cluster that would mostly exceed the row budget; large clusters dominate tail latency.
-            int fullChunks = window.clusters[cluster].length - 1;
-            if (fullChunks * UnindexedCodes.Chunk.ROWS / 2 > remainingBudget && remainingBudget < rowBudget / 2) {
-                remainingBudget = 0;
                 return false;
             }
             chunks = window.clusters[cluster];
             chunkIndex = 0;
+            scannedRowsLimit = scannedRows + rowBudget / MIN_CLUSTERS;
             centroidDistance = centroidQueue.distance(cluster);
         }
         return true;
@@ -171,10 +193,10 @@ public final class UnindexedScanner implements AutoCloseable {
     @HotPath
     public int nextCandidates(float threshold) {
         int count = 0;
-        while (count < BATCH_ROWS && hasNext()) {
+        while (count < BATCH_ROWS && hasNext(threshold)) {
             count = scanChunk(chunks[chunkIndex++], threshold, count);
         }
-        return window.hasInt4Codes ? graph.retainWithin(candidates, count, threshold) : count;
+        return hasInt4Codes() ? graph.retainWithin(candidates, count, threshold) : count;
     }
 
     /** Appends the rows of a chunk that pass the binary stage to the candidates, and returns the new count. */
@@ -182,7 +204,8 @@ public final class UnindexedScanner implements AutoCloseable {
     private int scanChunk(UnindexedCodes.Chunk codeChunk, float threshold, int initialCount) {
         int count = codeChunk.countAcquire();
         int first = codeChunk.lowerBound(from, count);
-        remainingBudget -= count - first;
+        scannedRows = Math.min(scannedRows + count - first, scannedRowsLimit);
+        meter.charge((long) count * codes.groupCount());
         int blocks = Math.ceilDiv(count, FastScan.BLOCK_ROWS);
         kernel().scan(table, codeChunk.blocks, 0, codes.groupCount(), blocks, sums);
         float variance = BINARY_VARIANCE * centroidDistance + ROUNDING_VARIANCE * codes.groupCount() * scale * scale;

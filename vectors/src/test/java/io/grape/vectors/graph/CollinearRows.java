@@ -1,6 +1,7 @@
 package io.grape.vectors.graph;
 
 import io.grape.platform.AddressSpace;
+import io.grape.vectors.model.Metric;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -33,6 +34,11 @@ class CollinearRows implements RowVectors {
     @Override
     public float scale(int row) {
         return 1;
+    }
+
+    @Override
+    public Metric metric() {
+        return Metric.EUCLIDEAN;
     }
 
     @Override

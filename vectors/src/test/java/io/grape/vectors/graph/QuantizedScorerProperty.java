@@ -112,7 +112,7 @@ class QuantizedScorerProperty {
                 float[] vector = node == 0 ? query.clone() : gaussian(random, layout.paddedDimension());
                 nodeIds[node] = node;
                 distances[node] = squaredDistance(query, vector);
-                RaBitQEncoder.encode(vector, memory, nodes.codeOffset(node), layout);
+                RaBitQEncoder.encode(vector, 0, memory, nodes.codeOffset(node), layout);
             }
             QuantizedScorer scorer = new QuantizedScorer(nodes, arena, false);
             scorer.prepare(query);
@@ -133,7 +133,7 @@ class QuantizedScorerProperty {
             binaryScorer.prepare(quantized, maxAbs / 127, (float) dot(query, query));
             long[] codes = new long[NODES];
             Arrays.setAll(codes, node -> nodes.codeAddress(nodes.baseAddressesAcquire(), node));
-            float[] bounds = binaryScorer.lowerBounds(codes, NODES);
+            float[] bounds = binaryScorer.lowerBounds(codes, NODES, BinaryScorer.BOUND_STANDARD_ERRORS);
             int validBounds = 0;
             for (int node = 0; node < NODES; node++) {
                 validBounds += bounds[node] <= distances[node] ? 1 : 0;
@@ -165,7 +165,7 @@ class QuantizedScorerProperty {
             int[] nodeIds = new int[vectors.length];
             for (int node = 0; node < vectors.length; node++) {
                 nodeIds[node] = node;
-                RaBitQEncoder.encode(vectors[node], memory, nodes.codeOffset(node), layout);
+                RaBitQEncoder.encode(vectors[node], 0, memory, nodes.codeOffset(node), layout);
             }
             QuantizedScorer scorer = new QuantizedScorer(nodes, arena, false);
             scorer.prepare(query);

@@ -49,7 +49,7 @@ class ScalarFallbackProperty {
             for (int node = 0; node < NODES; node++) {
                 nodeIds[node] = node;
                 RaBitQEncoder.encode(
-                        gaussian(random, layout.paddedDimension()), memory, nodes.codeOffset(node), layout);
+                        gaussian(random, layout.paddedDimension()), 0, memory, nodes.codeOffset(node), layout);
                 if (random.nextBoolean()) {
                     NodeFiles.setNeighborRelease(memory, nodes.linksOffset(0), node, random.nextInt(NODES));
                 } else {

@@ -13,7 +13,7 @@ class CentroidQueueTest {
 
     @Test
     void returnsEachCentroidOnceNearestFirst() {
-        queue.reset(centroids, new float[] {0.3f, -0.4f}, 0.25f);
+        queue.reset(centroids, new float[] {0.3f, -0.4f});
         BitSet seen = new BitSet();
         double previousDistance = 0;
         for (int i = 0; i < Centroids.COUNT; i++) {
@@ -32,7 +32,7 @@ class CentroidQueueTest {
 
     @Test
     void returnsAllCentroidsWhenDistancesOverflow() {
-        queue.reset(centroids, new float[] {Float.MAX_VALUE, Float.MAX_VALUE}, Float.POSITIVE_INFINITY);
+        queue.reset(centroids, new float[] {Float.MAX_VALUE, Float.MAX_VALUE});
         BitSet seen = new BitSet();
         for (int centroid = queue.next(); centroid != CentroidQueue.NONE; centroid = queue.next()) {
             seen.set(centroid);

@@ -43,12 +43,7 @@ class CentroidsTest {
         for (int point = 0; point < 8; point++) {
             System.arraycopy(points, point * DIMENSION, vector, 0, DIMENSION);
             int nearest = centroids.nearest(vector, scores);
-            float squared = 0;
-            for (float component : vector) {
-                squared += component * component;
-            }
-            // The score is half the squared distance minus half the vector's squared norm.
-            assertThat(2 * scores[nearest] + squared).isBetween(-0.01f, 1f);
+            assertThat(scores[nearest]).isBetween(0f, 1f);
         }
     }
 

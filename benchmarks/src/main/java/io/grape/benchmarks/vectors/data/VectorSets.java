@@ -13,6 +13,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -54,6 +55,11 @@ public final class VectorSets {
      * @throws IOException if files cannot be read or written
      */
     public static VectorSet prepare(String name, Path dataDir, Path workDir, int maxRows) throws IOException {
+        for (HardShape shape : HardShape.values()) {
+            if (shape.setName().equals(name)) {
+                return hardShape(shape, workDir, Math.min(maxRows, HardShape.ROWS));
+            }
+        }
         return switch (name) {
             case "glove-100", "glove-100-dot" ->
                 glove(name, require(dataDir.resolve("glove.gvec"), "bin/fetch-data"), workDir, maxRows);
@@ -70,12 +76,21 @@ public final class VectorSets {
                 if (!name.matches(RANDOM_PREFIX + "[1-9][0-9]{0,3}")) {
                     throw new GrapeException(
                             ErrorCode.INVALID_CONFIGURATION,
-                            "unknown dataset " + name + "; expected one of " + NAMES + " or " + RANDOM_PREFIX
-                                    + "DIMENSION");
+                            "unknown dataset " + name + "; expected one of " + NAMES + ", "
+                                    + Arrays.stream(HardShape.values())
+                                            .map(HardShape::setName)
+                                            .toList() + " or " + RANDOM_PREFIX + "DIMENSION");
                 }
                 yield random(name, Integer.parseInt(name.substring(RANDOM_PREFIX.length())), workDir, maxRows);
             }
         };
+    }
+
+    private static VectorSet hardShape(HardShape shape, Path workDir, int rows) throws IOException {
+        return write(
+                describe(shape.setName(), shape.dimension(), shape.metric(), rows, workDir),
+                (row, target) -> System.arraycopy(shape.row(row, rows), 0, target, 0, target.length),
+                (row, target) -> System.arraycopy(shape.query(row), 0, target, 0, target.length));
     }
 
     /** Generates seeded Gaussian clusters around 1,000 centroids, for machines without the real datasets. */

@@ -16,29 +16,35 @@ public final class CentroidKernel {
     private CentroidKernel() {}
 
     /**
-     * Computes {@code bias - <vector, centroid>} for each centroid.
+     * Computes the squared distance to each centroid. Sums differences, because dot products lose all precision in a
+     * tight cluster far from the origin.
      *
      * @param coordinates centroid coordinates in dimension-major order
-     * @param biases one bias per centroid; the length must be a multiple of 64
-     * @param scores receives one score per centroid
+     * @param scores receives one distance per centroid; the length must be a multiple of 64
      */
     @HotPath
-    public static void score(float[] vector, float[] coordinates, float[] biases, float[] scores) {
-        int centroidCount = biases.length;
+    public static void score(float[] vector, float[] coordinates, float[] scores) {
+        int centroidCount = scores.length;
         for (int first = 0; first < centroidCount; first += CENTROIDS_PER_ITERATION) {
-            FloatVector a = FloatVector.fromArray(FLOATS, biases, first);
-            FloatVector b = FloatVector.fromArray(FLOATS, biases, first + LANES);
-            FloatVector c = FloatVector.fromArray(FLOATS, biases, first + 2 * LANES);
-            FloatVector d = FloatVector.fromArray(FLOATS, biases, first + 3 * LANES);
+            FloatVector a = FloatVector.zero(FLOATS);
+            FloatVector b = FloatVector.zero(FLOATS);
+            FloatVector c = FloatVector.zero(FLOATS);
+            FloatVector d = FloatVector.zero(FLOATS);
             for (int i = 0; i < vector.length; i++) {
-                FloatVector component = FloatVector.broadcast(FLOATS, -vector[i]);
+                FloatVector component = FloatVector.broadcast(FLOATS, vector[i]);
                 int offset = i * centroidCount + first;
-                a = FloatVector.fromArray(FLOATS, coordinates, offset).fma(component, a);
-                b = FloatVector.fromArray(FLOATS, coordinates, offset + LANES).fma(component, b);
-                c = FloatVector.fromArray(FLOATS, coordinates, offset + 2 * LANES)
-                        .fma(component, c);
-                d = FloatVector.fromArray(FLOATS, coordinates, offset + 3 * LANES)
-                        .fma(component, d);
+                FloatVector difference =
+                        FloatVector.fromArray(FLOATS, coordinates, offset).sub(component);
+                a = difference.fma(difference, a);
+                difference = FloatVector.fromArray(FLOATS, coordinates, offset + LANES)
+                        .sub(component);
+                b = difference.fma(difference, b);
+                difference = FloatVector.fromArray(FLOATS, coordinates, offset + 2 * LANES)
+                        .sub(component);
+                c = difference.fma(difference, c);
+                difference = FloatVector.fromArray(FLOATS, coordinates, offset + 3 * LANES)
+                        .sub(component);
+                d = difference.fma(difference, d);
             }
             a.intoArray(scores, first);
             b.intoArray(scores, first + LANES);

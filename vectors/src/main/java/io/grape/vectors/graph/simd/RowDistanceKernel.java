@@ -9,7 +9,7 @@ import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * SIMD kernels for squared distances between rows. Lanes are summed in a fixed order so that replicas select the same
+ * SIMD kernels for distances between rows. Lanes are summed in a fixed order so that replicas select the same
  * edges.
  */
 public final class RowDistanceKernel {
@@ -47,6 +47,26 @@ public final class RowDistanceKernel {
             FloatVector difference =
                     load(a, offset).mul(aScale).sub(load(b, offset).mul(bScale));
             sum = difference.fma(difference, sum);
+        }
+        return LaneSum.of(sum);
+    }
+
+    /** Returns the Manhattan distance. */
+    @HotPath
+    public static float manhattan(long a, long b, int bytes) {
+        FloatVector sum = FloatVector.zero(SPECIES);
+        for (int offset = 0; offset < bytes; offset += SIMD_BYTES) {
+            sum = sum.add(load(a, offset).sub(load(b, offset)).abs());
+        }
+        return LaneSum.of(sum);
+    }
+
+    /** Returns the dot product. */
+    @HotPath
+    public static float dot(long a, long b, int bytes) {
+        FloatVector sum = FloatVector.zero(SPECIES);
+        for (int offset = 0; offset < bytes; offset += SIMD_BYTES) {
+            sum = load(a, offset).fma(load(b, offset), sum);
         }
         return LaneSum.of(sum);
     }

@@ -1,0 +1,203 @@
+package io.grape.benchmarks.vectors;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.vectors.GraphIndexer;
+import io.grape.vectors.PointStore;
+import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.Searcher;
+import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.model.Metric;
+import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.query.SearchParameters;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.apache.lucene.index.VectorSimilarityFunction;
+import org.apache.lucene.search.TopKnnCollector;
+import org.apache.lucene.util.hnsw.HnswGraph;
+import org.apache.lucene.util.hnsw.HnswGraphBuilder;
+import org.apache.lucene.util.hnsw.HnswGraphSearcher;
+import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
+import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
+
+/** A store with default settings, and its recall@10 against exact search. Equal distances count as hits. */
+final class RecallFixture implements AutoCloseable {
+    private static final int K = 10;
+
+    private final Metric metric;
+    private final int dimension;
+    private final PointStoreConfig config;
+    private final Map<Long, float[]> points = new LinkedHashMap<>();
+    private PointStore store;
+    private GraphIndexer indexer;
+
+    /** Averages over the queries. */
+    record Result(double recall, long visitedRows) {}
+
+    RecallFixture(Path directory, int dimension, Metric metric) {
+        this.metric = metric;
+        this.dimension = dimension;
+        this.config = PointStoreConfig.of(directory, new VectorParams(dimension, metric), 1L << 32);
+        open();
+    }
+
+    private void open() {
+        store = PointStore.open(config);
+        indexer = store.newIndexer(GraphConfig.of(dimension));
+    }
+
+    void put(long id, float[] vector) {
+        UnsafeBuffer buffer = buffer(vector);
+        store.upsert(0, id, 1, buffer, 0, buffer, 0, 0);
+        points.remove(id);
+        points.put(id, vector);
+    }
+
+    void delete(long id) {
+        store.delete(0, id, 2);
+        points.remove(id);
+    }
+
+    /** Indexes a few rows and quantizes the others, which is the state soon after a bulk load. */
+    void quantizeBacklog() {
+        indexer.expectSearches();
+        indexer.buildWork(300);
+        for (int i = 0; i < 40; i++) {
+            indexer.quantizeUnindexedRows();
+        }
+    }
+
+    void index() {
+        while (indexer.buildWork(1_000) > 0) {
+            Thread.onSpinWait();
+        }
+    }
+
+    void restart() {
+        store.checkpoint(1);
+        close();
+        open();
+    }
+
+    Result measure(List<float[]> queries) {
+        double hits = 0;
+        long visited = 0;
+        try (Searcher searcher = store.newSearcher()) {
+            for (float[] query : queries) {
+                double limit = kthDistance(searcher, query);
+                assertThat(searcher.search(buffer(query), 0, K, new SearchParameters()))
+                        .isEqualTo(K);
+                visited += searcher.isExact() ? points.size() : searcher.visitedRows();
+                hits += IntStream.range(0, K)
+                        .mapToLong(searcher::idLow)
+                        .distinct()
+                        .filter(id -> distance(query, points.get(id)) <= limit)
+                        .count();
+            }
+        }
+        return new Result(hits / (K * queries.size()), visited / queries.size());
+    }
+
+    /** Returns the recall of a new full-precision Lucene HNSW graph of the live points, with M=16 and ef=64. */
+    double luceneRecall(List<float[]> queries) throws IOException {
+        List<float[]> vectors = List.copyOf(points.values());
+        HnswGraph graph = HnswGraphBuilder.create(new LuceneScorer(vectors, vectors.getFirst()), 16, 100, 1)
+                .build(vectors.size());
+        double hits = 0;
+        try (Searcher searcher = store.newSearcher()) {
+            for (float[] query : queries) {
+                double limit = kthDistance(searcher, query);
+                var collector = new TopKnnCollector(64, Integer.MAX_VALUE);
+                HnswGraphSearcher.search(new LuceneScorer(vectors, query), collector, graph, null);
+                hits += Arrays.stream(collector.topDocs().scoreDocs)
+                        .limit(K)
+                        .filter(hit -> distance(query, vectors.get(hit.doc)) <= limit)
+                        .count();
+            }
+        }
+        return hits / (K * queries.size());
+    }
+
+    private double kthDistance(Searcher searcher, float[] query) {
+        return IntStream.range(0, searcher.search(buffer(query), 0, K))
+                .mapToDouble(i -> distance(query, points.get(searcher.idLow(i))))
+                .max()
+                .orElseThrow();
+    }
+
+    private double distance(float[] query, float[] vector) {
+        double sum = 0;
+        double squaredNorm = Double.MIN_NORMAL;
+        for (int i = 0; i < dimension; i++) {
+            double value = vector[i];
+            squaredNorm += value * value;
+            sum += switch (metric) {
+                case DOT, COSINE -> -value * query[i];
+                case EUCLIDEAN -> (value - query[i]) * (value - query[i]);
+                case MANHATTAN -> Math.abs(value - query[i]);
+            };
+        }
+        return metric == Metric.COSINE ? sum / Math.sqrt(squaredNorm) : sum;
+    }
+
+    private static UnsafeBuffer buffer(float[] vector) {
+        UnsafeBuffer buffer = new UnsafeBuffer(new byte[vector.length * Float.BYTES]);
+        for (int i = 0; i < vector.length; i++) {
+            buffer.putFloat(i * Float.BYTES, vector[i]);
+        }
+        return buffer;
+    }
+
+    @Override
+    public void close() {
+        indexer.close();
+        store.close();
+    }
+
+    private final class LuceneScorer implements RandomVectorScorerSupplier, UpdateableRandomVectorScorer {
+        private final List<float[]> vectors;
+        private float[] query;
+
+        LuceneScorer(List<float[]> vectors, float[] query) {
+            this.vectors = vectors;
+            this.query = query;
+        }
+
+        @Override
+        public float score(int node) {
+            float[] vector = vectors.get(node);
+            return switch (metric) {
+                case DOT -> VectorSimilarityFunction.MAXIMUM_INNER_PRODUCT.compare(query, vector);
+                case COSINE -> VectorSimilarityFunction.COSINE.compare(query, vector);
+                case EUCLIDEAN -> VectorSimilarityFunction.EUCLIDEAN.compare(query, vector);
+                case MANHATTAN -> (float) (1 / (1 + distance(query, vector)));
+            };
+        }
+
+        @Override
+        public int maxOrd() {
+            return vectors.size();
+        }
+
+        @Override
+        public void setScoringOrdinal(int node) {
+            query = vectors.get(node);
+        }
+
+        @Override
+        public LuceneScorer scorer() {
+            return copy();
+        }
+
+        @Override
+        public LuceneScorer copy() {
+            return new LuceneScorer(vectors, query);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.grape.vectors.graph;
+
+import io.grape.platform.AddressSpace;
+import io.grape.platform.HotPath;
+import io.grape.vectors.model.Metric;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+
+/**
+ * Scores nodes against a query, by estimate or at full precision. Scores are {@link RowSpace} distances or negated
+ * inner products. Not thread-safe; the caller must hold a reader pin.
+ */
+final class NodeScorer implements AutoCloseable {
+    /** A vector of up to this many dimensions fits in a cache line, so its code is no cheaper to score. */
+    private static final int MAX_UNQUANTIZED_DIMENSION = 16;
+
+    private static final int MAX_PREFETCH_BYTES = 512;
+
+    private final RowVectors rows;
+    private final RowSpace space;
+    private final boolean innerProduct;
+    private final boolean prefersCodes;
+    private final Arena arena = Arena.ofShared();
+    private final QuantizedScorer codes;
+    private final MemorySegment query;
+    private final float[] vector;
+    private final long[] addresses = new long[NodeLayout.MAX_DEGREE];
+    private long prefetchSink;
+
+    NodeScorer(NodeFiles nodes, RowVectors rows, boolean innerProduct) {
+        this.rows = rows;
+        this.space = new RowSpace(rows);
+        this.innerProduct = innerProduct;
+        this.prefersCodes = rows.metric() != Metric.MANHATTAN && nodes.layout().dimension() > MAX_UNQUANTIZED_DIMENSION;
+        this.codes = new QuantizedScorer(nodes, arena, innerProduct);
+        this.query = arena.allocate(space.floatBytes(), NodeLayout.CACHE_LINE_BYTES);
+        this.vector = new float[nodes.layout().paddedDimension()];
+    }
+
+    /** Returns the query buffer. Fill it with the zero-padded vector, then call {@link #prepare}. */
+    float[] vector() {
+        return vector;
+    }
+
+    /** Sets {@link #vector} as the query, and transforms it in place. */
+    @HotPath
+    void prepare(QuantizationTransform transform) {
+        MemorySegment.copy(vector, 0, query, NodeFiles.FLOAT, 0, vector.length);
+        transform.apply(vector);
+        codes.prepare(vector);
+    }
+
+    boolean isInnerProduct() {
+        return innerProduct;
+    }
+
+    /** Returns whether codes can estimate this metric, and are cheaper to score than vectors. */
+    boolean prefersCodes() {
+        return prefersCodes;
+    }
+
+    QuantizedScorer codes() {
+        return codes;
+    }
+
+    RowSpace space() {
+        return space;
+    }
+
+    /** Scores up to {@link NodeLayout#MAX_DEGREE} nodes at full precision. */
+    @HotPath
+    void scoreExactly(int[] nodes, int count, float[] scores) {
+        for (int i = 0; i < count; i++) {
+            addresses[i] = rows.address(nodes[i]);
+        }
+        prefetchSink = AddressSpace.prefetch(addresses, count, 0, Math.min(MAX_PREFETCH_BYTES, rows.strideBytes()));
+        for (int i = 0; i < count; i++) {
+            scores[i] = innerProduct
+                    ? -space.dot(query.address(), addresses[i])
+                    : space.distanceFrom(query.address(), 1, addresses[i], space.scale(nodes[i]));
+        }
+    }
+
+    /** Exposes the prefetched data so that the JIT cannot eliminate the loads. */
+    long prefetchSink() {
+        return prefetchSink;
+    }
+
+    @Override
+    public void close() {
+        arena.close();
+    }
+}
