@@ -200,6 +200,8 @@
             <validValue name="COMPACTED" description="The requested log position or read snapshot is no longer retained">74</validValue>
             <validValue name="MEMORY_LIMIT" description="The node's memory budget for vectors is exhausted">80</validValue>
             <validValue name="STORAGE_FULL" description="Not enough disk space for the write">81</validValue>
+            <validValue name="UNKNOWN_POINT" description="A listed point does not exist">85</validValue>
+            <validValue name="PAYLOAD_CONFLICT" description="A stored value cannot be incremented or appended to">86</validValue>
             <validValue name="PORT_IN_USE" description="A listen address is already in use">100</validValue>
             <validValue name="DATA_OWNED_BY_OTHER_NODE" description="The data directory belongs to another node id or cluster">101</validValue>
             <validValue name="DATA_FORMAT_UNSUPPORTED" description="The data directory has a newer format">102</validValue>
@@ -463,6 +465,33 @@
     </sbe:message>
 
     <!-- Replies -->
+    <sbe:message name="Update" id="230" sinceVersion="4" description="Applies a list of write operations to some shards, in order and atomically">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
+        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
+        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
+        <field name="knownIndex" id="6" type="int64" description="Highest log index seen before the first attempt"/>
+        <field name="tableEpoch" id="7" type="int64" description="Epoch of the shard table used for routing"/>
+        <field name="storageLimit" id="8" type="int64" description="Set by the leader: limit on the total bytes written by the group's updates"/>
+        <field name="groupId" id="9" type="int32" description="Target group; may be null if there is one data group"/>
+        <field name="collectionId" id="10" type="int32" description="Collection id"/>
+        <field name="vectorPoints" id="11" type="int32" description="Number of points that carry vectors, for indexing back-pressure"/>
+        <field name="isDiskLimit" id="12" type="BooleanType" description="Set by the leader: whether storageLimit comes from free disk space instead of a budget"/>
+        <data name="shards" id="13" type="varDataEncoding" description="Bit set of the target shards, lowest bit first; the group must own them all"/>
+        <data name="operations" id="14" type="varDataEncoding" description="CBOR array of operations"/>
+    </sbe:message>
+
+    <sbe:message name="UpdateReply" id="231" sinceVersion="4" description="Confirms that an Update is committed and applied">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
+        <field name="groupId" id="3" type="int32" description="Group that committed the write"/>
+        <field name="index" id="4" type="int64" description="Log index; pass it as minPosition to read this write"/>
+        <field name="changed" id="5" type="int32" description="Points written or deleted, counted once per operation"/>
+        <field name="inserted" id="6" type="int32" description="Upserted points that did not exist"/>
+        <field name="replaced" id="7" type="int32" description="Upserted points that existed"/>
+    </sbe:message>
+
     <sbe:message name="WriteReply" id="40" description="Confirms that a write is committed and applied">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
@@ -931,10 +960,10 @@
         <field name="index" id="4" type="int64" description="Replica's last applied index"/>
         <field name="nextIndex" id="5" type="int64" description="Next fromIndex; index + 1 when caught up"/>
         <group name="changes" id="6" dimensionType="groupSizeEncoding" description="One element per log entry">
-            <field name="index" id="7" type="int64" description="Log index, which is the version of the points written"/>
+            <field name="index" id="7" type="int64" description="Log index"/>
             <field name="length" id="8" type="int32" description="Frame length in bytes"/>
         </group>
-        <data name="frames" id="9" type="varDataEncoding" description="Concatenated frames with headers: Upsert, Delete, CreateCollection, DropCollection, RenameCollection, and GroupMigrationCommand when a shard is gained (OWN) or lost (DROP)"/>
+        <data name="frames" id="9" type="varDataEncoding" description="Concatenated frames with headers: Upsert (with the assigned version in expectedVersion), Delete, Update, CreateCollection, DropCollection, RenameCollection, and GroupMigrationCommand when a shard is gained (OWN) or lost (DROP)"/>
     </sbe:message>
 
     <!-- Replica placement -->

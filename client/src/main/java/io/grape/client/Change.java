@@ -1,22 +1,22 @@
 package io.grape.client;
 
+import io.grape.model.update.Update;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A committed change, as reported by a {@link ChangeFeed}.
  *
- * <p>The version of an upserted point is reported as the change's log index. Once the point's shard has migrated, this
- * differs from the stored version, so read the point to obtain a version for a conditional write.
- *
  * @param position position of the change's log entry
  * @param kind the type of change
  * @param collectionId id of the affected collection; -1 for shard migrations and for {@link Kind#CREATED}, whose log
  *     entry does not contain the id
  * @param name new name of a created or renamed collection; otherwise empty
- * @param points upserted points with their vectors and payloads, or deleted points with only their ids; otherwise
- *     empty
+ * @param points upserted points with their versions and their vectors and payloads as sent, or deleted points with only
+ *     their ids; otherwise empty
  * @param move details of a shard migration; otherwise {@code null}
+ * @param batch the operations of an {@link Kind#UPDATED} change; otherwise {@code null}
  */
 public record Change(
         Position position,
@@ -24,13 +24,16 @@ public record Change(
         int collectionId,
         String name,
         List<StoredPoint> points,
-        @Nullable ShardMove move) {
+        @Nullable ShardMove move,
+        @Nullable Batch batch) {
     /** The type of a change. */
     public enum Kind {
         /** Points were inserted or replaced. */
         UPSERTED,
         /** Points were deleted. The change lists every requested id, including those that did not exist. */
         DELETED,
+        /** A part of {@link CollectionClient#update(List)} changed at least one point; see {@link Batch}. */
+        UPDATED,
         /** A collection was created. */
         CREATED,
         /** A collection and its points were dropped. */
@@ -53,9 +56,18 @@ public record Change(
      */
     public record ShardMove(int shard, long shardEpoch, int otherGroup) {}
 
-    /** Creates a change that is not a shard migration. */
+    /**
+     * Operations that were applied together. The log holds operations, not their results: it does not tell which points
+     * a filter, mode or condition selected. Applying them to the same shards of an identical copy gives the same points.
+     *
+     * @param operations the operations in order, without their version conditions, which all held
+     * @param shards the shards to which the operations were confined; must not be modified
+     */
+    public record Batch(List<Update> operations, BitSet shards) {}
+
+    /** Creates a change without a shard migration or operations. */
     public Change(Position position, Kind kind, int collectionId, String name, List<StoredPoint> points) {
-        this(position, kind, collectionId, name, points, null);
+        this(position, kind, collectionId, name, points, null, null);
     }
 
     /** Creates a change with an unmodifiable copy of {@code points}. */

@@ -10,10 +10,15 @@ import io.grape.codecs.sbe.GroupMigrationAction;
 import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
+import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.model.json.UpdateBatches;
+import io.grape.model.update.Update;
+import io.grape.model.update.Updates;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -130,6 +135,8 @@ public final class ChangeFeed {
         MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, frameOffset);
         return switch (header.templateId()) {
             case UpsertDecoder.TEMPLATE_ID -> decodeUpsert(buffer, frameOffset, header, position);
+            case UpdateDecoder.TEMPLATE_ID ->
+                decodeUpdate(new UpdateDecoder().wrapAndApplyHeader(buffer, frameOffset, header), position);
             case DeleteDecoder.TEMPLATE_ID -> {
                 DeleteDecoder delete = new DeleteDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
                 int collectionId = delete.collectionId();
@@ -164,10 +171,22 @@ public final class ChangeFeed {
                         -1,
                         "",
                         List.of(),
-                        new Change.ShardMove(migration.shard(), migration.shardEpoch(), migration.otherGroup()));
+                        new Change.ShardMove(migration.shard(), migration.shardEpoch(), migration.otherGroup()),
+                        null);
             }
             default -> throw new IllegalArgumentException("unknown change template " + header.templateId());
         };
+    }
+
+    private static Change decodeUpdate(UpdateDecoder update, Position position) {
+        byte[] shards = new byte[update.shardsLength()];
+        update.getShards(shards, 0, shards.length);
+        byte[] body = new byte[update.operationsLength()];
+        update.getOperations(body, 0, body.length);
+        List<Update> operations =
+                UpdateBatches.decode(body).stream().map(Updates::unconditional).toList();
+        Change.Batch batch = new Change.Batch(operations, BitSet.valueOf(shards));
+        return new Change(position, Change.Kind.UPDATED, update.collectionId(), "", List.of(), null, batch);
     }
 
     private static Change decodeUpsert(
@@ -178,11 +197,13 @@ public final class ChangeFeed {
         int count = point.count();
         long[] idsHigh = new long[count];
         long[] idsLow = new long[count];
+        long[] versions = new long[count];
         int[] payloadLengths = new int[count];
         for (int i = 0; i < count; i++) {
             point.next();
             idsHigh[i] = point.id().high();
             idsLow[i] = point.id().low();
+            versions[i] = point.expectedVersion(); // The node puts the assigned version here.
             payloadLengths[i] = point.payloadLength();
         }
         int vectorsOffset = upsert.limit() + UpsertDecoder.vectorsHeaderLength();
@@ -199,7 +220,7 @@ public final class ChangeFeed {
                 buffer.getBytes(payloadOffset, payload);
                 payloadOffset += payloadLengths[i];
             }
-            points.add(new StoredPoint(idsHigh[i], idsLow[i], position.index(), vector, payload));
+            points.add(new StoredPoint(idsHigh[i], idsLow[i], versions[i], vector, payload));
         }
         return new Change(position, Change.Kind.UPSERTED, upsert.collectionId(), "", points);
     }

@@ -30,7 +30,9 @@ import io.grape.codecs.sbe.ScrollEncoder;
 import io.grape.codecs.sbe.SearchBatchEncoder;
 import io.grape.codecs.sbe.SearchEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
+import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.model.json.UpdateBatches;
 import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
@@ -125,6 +127,15 @@ final class ClientRequest {
             points.id().high(idsHigh == null ? 0 : idsHigh[i]).low(ids[i]);
         }
         return finishEncoding(delete.limit()).inCollection(collection).asBatch(ids.length, maxBatchPoints);
+    }
+
+    ClientRequest update(CollectionInfo collection, UpdateSplitter.Part part) {
+        byte[] shards = part.shards.toByteArray();
+        byte[] operations = UpdateBatches.join(part.encoded);
+        var encoder = new UpdateEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.storageLimit(0).isDiskLimit(BooleanType.FALSE).vectorPoints(part.vectorPoints());
+        encoder.putShards(shards, 0, shards.length).putOperations(operations, 0, operations.length);
+        return finishEncoding(encoder.limit()).inCollection(collection);
     }
 
     @HotPath

@@ -1,6 +1,8 @@
 package io.grape.client;
 
 import io.grape.codecs.GrapeException;
+import io.grape.model.Point;
+import io.grape.model.update.Update;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -278,5 +280,49 @@ public final class CollectionClient {
         client.checkNotPollingThread();
         GrapeClient.await(router.call(router.request().renameCollection(collection, name), ReplyDecoder::write));
         return client.collection(name);
+    }
+
+    /** Inserts points, or replaces them whole; see {@link #update(List)}. */
+    public UpdateResult upsert(Point... points) {
+        return upsert(List.of(points));
+    }
+
+    /** Inserts points, or replaces them whole; see {@link #update(List)}. */
+    public UpdateResult upsert(List<Point> points) {
+        return update(Update.upsert(points));
+    }
+
+    /** Asynchronous version of {@link #upsert(List)}; see {@link #updateAsync}. */
+    public CompletableFuture<UpdateResult> upsertAsync(List<Point> points) {
+        return updateAsync(List.of(Update.upsert(points)));
+    }
+
+    /** Applies write operations in order; see {@link #update(List)}. */
+    public UpdateResult update(Update... operations) {
+        return update(List.of(operations));
+    }
+
+    /**
+     * Applies write operations in order, each exactly once.
+     *
+     * <p>The operations are divided into parts by Raft group and then by size, at 256 KiB. Each part is atomic and has
+     * its own request timeout. The update as a whole is not atomic.
+     *
+     * @param operations any number of operations on any number of points
+     * @return the totals of all operations
+     * @throws UpdateException if a part fails; it reports the outcome of every part
+     * @throws GrapeException of another class if an operation is invalid, in which case nothing was sent
+     */
+    public UpdateResult update(List<? extends Update> operations) {
+        client.checkNotPollingThread();
+        return GrapeClient.await(updateAsync(operations));
+    }
+
+    /**
+     * Asynchronous version of {@link #update(List)}. Concurrent updates are not ordered. Do not modify the vectors or
+     * payloads before the future completes. Cancelling it does not undo the parts that were sent.
+     */
+    public CompletableFuture<UpdateResult> updateAsync(List<? extends Update> operations) {
+        return router.update(collection, List.copyOf(operations));
     }
 }

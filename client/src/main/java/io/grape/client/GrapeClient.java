@@ -533,6 +533,10 @@ public final class GrapeClient implements AutoCloseable {
                     "interrupted while waiting for a response; the outcome is unknown",
                     interrupted);
         } catch (ExecutionException | CompletionException failure) {
+            if (failure.getCause() instanceof UpdateException partial) {
+                partial.fillInStackTrace();
+                throw partial;
+            }
             if (failure.getCause() instanceof GrapeException cause) {
                 throw new GrapeException(cause.code(), String.valueOf(cause.getMessage()), cause);
             }

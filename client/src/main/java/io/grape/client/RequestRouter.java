@@ -8,9 +8,11 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Operation;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.update.Update;
 import io.grape.platform.HotPath;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -91,6 +93,11 @@ final class RequestRouter {
         FutureReply<T> reply = new FutureReply<>(request.operation().replyTemplateId(), decoder);
         new ScatterGather(core, this, request, selector, reply, timeoutNs).start();
         return reply;
+    }
+
+    /** Validates and sends general write operations. Requires a router that may wait. */
+    CompletableFuture<UpdateResult> update(CollectionInfo collection, List<Update> operations) {
+        return new UpdateCall(core, this, collection, timeoutNs).start(operations);
     }
 
     /** Sends a write with a caller-assigned sequence number. Such a write is never split. */

@@ -60,6 +60,8 @@ public enum RetryAdvice {
             case SESSION_EXPIRED -> READ_BACK;
             case SEQUENCE_OUT_OF_WINDOW,
                     VERSION_MISMATCH,
+                    UNKNOWN_POINT,
+                    PAYLOAD_CONFLICT,
                     COMPACTED,
                     MALFORMED_MESSAGE,
                     MESSAGE_TOO_LARGE,

@@ -23,8 +23,11 @@ class ChangeFeedScenario extends ClientFixture {
         List<byte[]> frames = new ArrayList<>();
         PointBatch batch = new PointBatch(2)
                 .add(1, new float[] {1, 2}, new byte[] {7, 8})
+                .ifVersion(12)
                 .add(new UUID(3, 4), new float[] {5, 6}, null)
-                .add(5, new float[] {7, 8}, new byte[] {9});
+                .ifVersion(12)
+                .add(5, new float[] {7, 8}, new byte[] {9})
+                .ifVersion((1L << 44) + 12);
         frames.add(encode(request.createCollection("words", 2, Metric.COSINE)));
         frames.add(encode(request.upsert(WORDS, batch)));
         frames.add(encode(request.delete(WORDS, null, new long[] {1, 9}, null)));
@@ -70,7 +73,7 @@ class ChangeFeedScenario extends ClientFixture {
             List<StoredPoint> stored = changes.get(1).points();
             assertThat(stored).extracting(StoredPoint::idHigh).containsExactly(0L, 3L, 0L);
             assertThat(stored).extracting(StoredPoint::idLow).containsExactly(1L, 4L, 5L);
-            assertThat(stored).extracting(StoredPoint::version).containsOnly(12L);
+            assertThat(stored).extracting(StoredPoint::version).containsExactly(12L, 12L, (1L << 44) + 12);
             assertThat(stored.get(0).vector()).containsExactly(1, 2);
             assertThat(stored.get(1).vector()).containsExactly(5, 6);
             assertThat(stored.get(2).vector()).containsExactly(7, 8);

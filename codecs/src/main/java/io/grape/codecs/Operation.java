@@ -29,6 +29,8 @@ import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.StatusDecoder;
 import io.grape.codecs.sbe.StatusReplyDecoder;
+import io.grape.codecs.sbe.UpdateDecoder;
+import io.grape.codecs.sbe.UpdateReplyDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
 import io.grape.platform.HotPath;
@@ -63,6 +65,15 @@ public enum Operation {
             Merge.SUM,
             "delete"),
 
+    /** Applies general write operations. The client divides them by shard and addresses each part to its group. */
+    UPDATE(
+            UpdateDecoder.TEMPLATE_ID,
+            UpdateReplyDecoder.TEMPLATE_ID,
+            Kind.WRITE,
+            Role.WRITE,
+            Routing.ALL_SHARDS,
+            Merge.NONE,
+            "update"),
     /** Reads points by id. */
     GET(
             GetDecoder.TEMPLATE_ID,

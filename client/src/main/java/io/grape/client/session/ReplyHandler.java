@@ -35,6 +35,9 @@ public interface ReplyHandler {
      */
     void onError(ErrorCode code, String message);
 
+    /** Called just before {@link #onError} if the request is a write that may have been applied nevertheless. */
+    default void onOutcomeUnknown() {}
+
     /**
      * Returns whether this handler retries {@code NOT_OWNER} errors itself. If so, the session reports the error
      * instead of rerouting the request, whose contents are specific to its original group.

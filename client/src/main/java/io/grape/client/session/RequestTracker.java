@@ -430,8 +430,22 @@ final class RequestTracker implements SessionPool.Listener {
         if (slot.isUnsentWrite) {
             unsentWrites.remove(slot);
         }
+        if (slot.isWrite && mayHaveBeenApplied(slot, code)) {
+            handler.onOutcomeUnknown();
+        }
         finish(slot);
         handler.onError(code, message);
+    }
+
+    private static boolean mayHaveBeenApplied(RequestSlot slot, ErrorCode code) {
+        return switch (code) {
+            case NOT_OWNER -> false;
+            case SESSION_EXPIRED, LEADERSHIP_LOST -> true;
+            default -> {
+                boolean isUnanswered = slot.state == RequestSlot.State.SENT && code != slot.lastCode;
+                yield isUnanswered || (slot.isUncertain && !RetryPolicy.isDeterministic(code));
+            }
+        };
     }
 
     void finish(RequestSlot slot) {

@@ -96,7 +96,7 @@ final class RetryPolicy {
                     EMPTY_BATCH,
                     PAYLOAD_TOO_LARGE -> true;
             // The state machine records this outcome, so every attempt receives the same one.
-            case VERSION_MISMATCH -> true;
+            case VERSION_MISMATCH, UNKNOWN_POINT, PAYLOAD_CONFLICT -> true;
             default -> false;
         };
     }

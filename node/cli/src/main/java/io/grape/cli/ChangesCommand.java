@@ -8,6 +8,8 @@ import io.grape.client.PointIds;
 import io.grape.client.Position;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.json.Trees;
+import io.grape.model.json.UpdateCodec;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,20 +115,34 @@ final class ChangesCommand implements Callable<Integer> {
         List<String> ids = change.points().stream()
                 .map(point -> PointIds.format(point.idHigh(), point.idLow()))
                 .toList();
+        Change.Batch batch = change.batch();
+        List<String> operations = batch == null
+                ? List.of()
+                : batch.operations().stream()
+                        .map(operation -> Trees.toJson(UpdateCodec.encode(operation)))
+                        .toList();
         if (output.isJson()) {
             OutputOptions.print(out, json -> {
                 json.writeStartObject();
                 json.writeNumberProperty("group", change.position().groupId());
                 json.writeNumberProperty("index", change.position().index());
                 json.writeStringProperty("kind", kind);
-                json.writeArrayPropertyStart("ids");
-                ids.forEach(json::writeString);
+                if (batch == null) {
+                    json.writeArrayPropertyStart("ids");
+                    ids.forEach(json::writeString);
+                } else {
+                    int[] shards = batch.shards().stream().toArray();
+                    json.writeName("shards").writeArray(shards, 0, shards.length);
+                    json.writeArrayPropertyStart("operations");
+                    operations.forEach(json::writeRawValue);
+                }
                 json.writeEndArray();
                 json.writeEndObject();
             });
         } else {
             out.println("group " + change.position().groupId() + "  index "
-                    + change.position().index() + "  " + kind + "  " + String.join(" ", ids));
+                    + change.position().index() + "  " + kind + "  "
+                    + String.join(" ", batch == null ? ids : operations));
         }
         out.flush();
     }

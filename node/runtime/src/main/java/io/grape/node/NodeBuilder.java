@@ -466,8 +466,8 @@ final class NodeBuilder {
         LogChangeReader.Page page = new LogChangeReader.Page();
         for (int groupId = 0; groupId < replicas.size(); groupId++) {
             Replica replica = replicas.get(groupId);
-            changes.add(new LogChangeReader(
-                    journal.group(groupId), replica.state().effects(), replica.appliedIndex()::get, page));
+            changes.add(
+                    new LogChangeReader(journal.group(groupId), replica.state(), replica.appliedIndex()::get, page));
         }
         return new IngressContext(
                 config.limits(),

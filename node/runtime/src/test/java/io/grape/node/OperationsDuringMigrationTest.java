@@ -13,7 +13,13 @@ import io.grape.client.Position;
 import io.grape.client.SearchHit;
 import io.grape.client.SearchResult;
 import io.grape.client.StoredPoint;
+import io.grape.client.UpdateResult;
 import io.grape.codecs.sbe.Metric;
+import io.grape.model.Payloads;
+import io.grape.model.Point;
+import io.grape.model.filter.Filter;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
 import io.grape.shards.ShardTable;
 import io.grape.store.testing.TestPayloads;
 import io.grape.store.testing.Wait;
@@ -29,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -108,6 +115,57 @@ class OperationsDuringMigrationTest {
         migrator.join();
         assertThat(failure).hasNullValue();
         assertThat(migrated).hasValue(MIGRATIONS);
+    }
+
+    @Test
+    void incrementsByIdAndByFilterAreAppliedExactlyOnce() throws InterruptedException {
+        CollectionInfo info = client.createCollection("counters", 1, Metric.EUCLIDEAN);
+        CollectionClient counters = client.on(info);
+        long[] ids = LongStream.range(0, POINTS).toArray();
+        counters.upsert(LongStream.of(ids)
+                .mapToObj(id -> Point.of(id, new float[] {id}))
+                .toList());
+        AtomicInteger rounds = new AtomicInteger();
+
+        runDuringMigrations(48, () -> {
+            UpdateResult result = counters.update(
+                    Update.increment(Selector.where(Filter.all()), "a", 1),
+                    Update.increment(Selector.ids(ids), "b", 1));
+            assertThat(result.changed()).isEqualTo(2 * POINTS);
+            rounds.incrementAndGet();
+        });
+
+        assertThat(client.get(info, ids, true, Consistency.LINEARIZABLE).points())
+                .extracting(point -> Payloads.parse(point.payload()))
+                .containsOnly(Payloads.of(Map.of("a", rounds.get(), "b", rounds.get())));
+        assertThat(counters.update(Update.delete(Selector.where(Filter.all()))).changed())
+                .isEqualTo(POINTS);
+    }
+
+    @Test
+    void changeFeedReportsStoredVersions() throws InterruptedException {
+        CollectionInfo info = client.createCollection("versions", 1, Metric.EUCLIDEAN);
+        long[] ids = LongStream.range(0, 40).toArray();
+        PointBatch batch = new PointBatch(1);
+        LongStream.of(ids).forEach(id -> batch.add(id, new float[] {id}));
+        List<Long> stored = new ArrayList<>();
+
+        runDuringMigrations(49, () -> {
+            client.upsert(info, batch);
+            client.get(info, ids, false, Consistency.LINEARIZABLE)
+                    .points()
+                    .forEach(point -> stored.add(point.version()));
+        });
+
+        assertThat(Stream.of(1, 2)
+                        .flatMap(group -> readChanges(group).stream())
+                        .filter(change -> change.collectionId() == info.id())
+                        .flatMap(change -> change.points().stream())
+                        .map(StoredPoint::version)
+                        .sorted()
+                        .toList())
+                .isEqualTo(stored.stream().sorted().toList())
+                .anyMatch(version -> version > 1L << 44);
     }
 
     private static List<Long> allIds() {
@@ -230,6 +288,9 @@ class OperationsDuringMigrationTest {
         for (Change change : log) {
             if (change.move() != null) {
                 epochs.put(change.move().shard(), change.move().shardEpoch());
+            }
+            if (change.collectionId() != points.id()) {
+                continue;
             }
             for (StoredPoint point : change.points()) {
                 int shard = client.shards().table().shardOf(points.id(), 0, point.idLow());

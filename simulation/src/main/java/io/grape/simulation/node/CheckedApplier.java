@@ -13,6 +13,7 @@ import io.grape.simulation.world.ChunkLoss;
 import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StateSample;
+import io.grape.store.state.UpdateCounts;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -152,6 +153,14 @@ final class CheckedApplier implements EntryApplier, Replies {
             observer.onExecuted(nodeId, groupId, index, clientId, sequence);
         }
         replies.written(sessionId, correlationId, index, changed, duplicate);
+    }
+
+    @Override
+    public void updated(long sessionId, long correlationId, long index, UpdateCounts counts, boolean duplicate) {
+        if (!duplicate) {
+            observer.onExecuted(nodeId, groupId, index, clientId, sequence);
+        }
+        replies.updated(sessionId, correlationId, index, counts, duplicate);
     }
 
     @Override

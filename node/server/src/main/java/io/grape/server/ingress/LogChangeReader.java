@@ -8,12 +8,16 @@ import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.ReadChangesDecoder;
+import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.raft.journal.GroupLog;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.state.AppliedEffects;
 import io.grape.store.state.Rejections;
+import io.grape.store.state.StateMachine;
+import io.grape.store.state.VersionHistory;
+import java.nio.ByteOrder;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -36,6 +40,7 @@ public final class LogChangeReader implements ChangeReader {
 
     private final GroupLog log;
     private final AppliedEffects effects;
+    private final VersionHistory versions;
     private final LongSupplier appliedIndex;
     private final Page page;
     private final ReadChangesDecoder decoder = new ReadChangesDecoder();
@@ -91,13 +96,14 @@ public final class LogChangeReader implements ChangeReader {
 
     /**
      * @param log the group's log; {@link #read} must be called on its owning thread
-     * @param effects records which entries modified state
+     * @param state tells which entries modified it and which versions they assigned
      * @param appliedIndex supplies the last applied index
      * @param page scratch buffers shared by the journal's groups
      */
-    public LogChangeReader(GroupLog log, AppliedEffects effects, LongSupplier appliedIndex, Page page) {
+    public LogChangeReader(GroupLog log, StateMachine state, LongSupplier appliedIndex, Page page) {
         this.log = log;
-        this.effects = effects;
+        this.effects = state.effects();
+        this.versions = state.versions();
         this.appliedIndex = appliedIndex;
         this.page = page;
     }
@@ -157,10 +163,29 @@ public final class LogChangeReader implements ChangeReader {
                 log.copyPayload(index, page.frames, page.bytes);
                 if (page.isClientRequest(page.bytes)) {
                     page.frames.setMemory(page.bytes + IDENTITY_OFFSET, IDENTITY_LENGTH, (byte) 0);
+                    putVersions(index);
                 }
                 page.add(index, length, effects.migratedShards(index));
             }
         }
         return end + 1;
+    }
+
+    /** If the frame just copied is an upsert, replaces each expected version with the version that was assigned. */
+    private void putVersions(long index) {
+        MessageHeaderDecoder header = page.frameHeader.wrap(page.frames, page.bytes);
+        if (header.templateId() != UpsertDecoder.TEMPLATE_ID
+                || header.version() < UpsertDecoder.PointsDecoder.expectedVersionSinceVersion()) {
+            return;
+        }
+        UpsertDecoder upsert = new UpsertDecoder().wrapAndApplyHeader(page.frames, page.bytes, header);
+        for (UpsertDecoder.PointsDecoder point : upsert.points()) {
+            int start = upsert.limit() - point.actingBlockLength();
+            page.frames.putLong(
+                    start + UpsertDecoder.PointsDecoder.expectedVersionEncodingOffset(),
+                    versions.versionAt(
+                            upsert.collectionId(), point.id().high(), point.id().low(), index),
+                    ByteOrder.LITTLE_ENDIAN);
+        }
     }
 }

@@ -39,6 +39,8 @@ public final class ErrorMessages {
                 "the client's deduplication state has expired, so the outcome of this write is unknown; "
                         + "read the points to check it (later writes are accepted)";
             case VERSION_MISMATCH -> "a point does not have the expected version; the batch was not applied";
+            case UNKNOWN_POINT -> "a listed point does not exist; upsert it first";
+            case PAYLOAD_CONFLICT -> "a stored value has the wrong type or would overflow; set it first";
             case COMPACTED ->
                 "the requested position has been compacted; read the points again and resume from the "
                         + "position in that response";

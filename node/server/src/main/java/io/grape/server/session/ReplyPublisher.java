@@ -1,15 +1,18 @@
 package io.grape.server.session;
 
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.UpdateReplyEncoder;
 import io.grape.codecs.sbe.WriteReplyEncoder;
 import io.grape.platform.HotPath;
 import io.grape.server.metrics.ReplyRecorder;
 import io.grape.store.state.ResponseSender;
+import io.grape.store.state.UpdateCounts;
 import io.grape.transport.SendOutcome;
 import java.nio.ByteOrder;
 import java.util.function.LongSupplier;
@@ -84,6 +87,25 @@ public final class ReplyPublisher implements ResponseSender {
                 .changed(changed)
                 .duplicate(duplicate ? BooleanType.TRUE : BooleanType.FALSE);
         offer(session, buffer, MessageHeaderEncoder.ENCODED_LENGTH + writeReply.encodedLength());
+    }
+
+    @Override
+    public void updated(long sessionId, long correlationId, long index, UpdateCounts counts, boolean duplicate) {
+        UpdateReplyEncoder reply = new UpdateReplyEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .sessionId(sessionId)
+                .correlationId(correlationId)
+                .groupId(groupId)
+                .index(index)
+                .changed(counts.changed())
+                .inserted(counts.inserted())
+                .replaced(counts.replaced());
+        send(sessionId, buffer, reply.limit());
+    }
+
+    @Override
+    public void rejected(long sessionId, long correlationId, GrapeException reason) {
+        rejected(sessionId, correlationId, reason.code(), -1, String.valueOf(reason.getMessage()));
     }
 
     @Override

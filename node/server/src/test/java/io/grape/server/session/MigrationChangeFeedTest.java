@@ -83,7 +83,7 @@ class MigrationChangeFeedTest {
                 .maxBytes(4096);
         RequestView view = new RequestView();
         view.tryWrap(request, 0, MessageHeaderEncoder.ENCODED_LENGTH + ReadChangesEncoder.BLOCK_LENGTH);
-        return new LogChangeReader(log, stateMachine.effects(), () -> index, new LogChangeReader.Page())
+        return new LogChangeReader(log, stateMachine, () -> index, new LogChangeReader.Page())
                 .read(view, new ReplyPublisher(registry, 1));
     }
 

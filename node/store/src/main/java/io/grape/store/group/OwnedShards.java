@@ -115,12 +115,12 @@ public final class OwnedShards implements GroupCommands {
         staged.bind(groupRows);
     }
 
-    /** Returns the number of shards in the cluster. */
+    @Override
     public int shardCount() {
         return 1 << shardBits;
     }
 
-    /** Returns the shard of a point. */
+    @Override
     @HotPath
     public int shardOf(int collectionId, long idHigh, long idLow) {
         return ShardHash.shardOf(ShardHash.hash(collectionId, idHigh, idLow), shardBits);
@@ -168,8 +168,13 @@ public final class OwnedShards implements GroupCommands {
     @Override
     @HotPath
     public ErrorCode checkOwnership(int collectionId, long idHigh, long idLow) {
-        ShardAccess access = shards.access(shardOf(collectionId, idHigh, idLow));
-        return switch (access) {
+        return checkShard(shardOf(collectionId, idHigh, idLow));
+    }
+
+    @Override
+    @HotPath
+    public ErrorCode checkShard(int shard) {
+        return switch (shards.access(shard)) {
             case OWNED -> ErrorCode.OK;
             case SEALED -> ErrorCode.MIGRATING;
             case NOT_OWNED -> ErrorCode.NOT_OWNER;
@@ -181,6 +186,11 @@ public final class OwnedShards implements GroupCommands {
     @HotPath
     public long versionOf(int collectionId, long idHigh, long idLow, long index) {
         return hasMigrated ? versionOf(epochs[shardOf(collectionId, idHigh, idLow)], index) : index;
+    }
+
+    @Override
+    public long versionBase(int shard) {
+        return versionOf(epochs[shard], 0);
     }
 
     /** Returns the version of a point written at the given shard epoch and log index. */

@@ -58,6 +58,11 @@ public interface CollectionStore extends AutoCloseable {
     @HotPath
     ErrorCode checkCapacity(long points, long payloadBytes);
 
+    /** Like {@link #checkCapacity}, but only for the limits that all stores on the node share. */
+    default ErrorCode checkNodeCapacity(long bytes) {
+        return ErrorCode.OK;
+    }
+
     /**
      * Returns whether a write must wait for indexing to catch up. If not, its points are counted as admitted and must
      * be written. Must always be called from the same thread.

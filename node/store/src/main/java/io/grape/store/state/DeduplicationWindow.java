@@ -35,6 +35,7 @@ final class DeduplicationWindow {
     private long[] sequences = new long[INITIAL_LENGTH];
     private long[] indices = new long[INITIAL_LENGTH];
     private int[] changedCounts = new int[INITIAL_LENGTH];
+    private long[] details = new long[INITIAL_LENGTH];
     private short[] codes = new short[INITIAL_LENGTH];
     private long acknowledgedThrough;
     private long lastUsedIndex;
@@ -110,6 +111,12 @@ final class DeduplicationWindow {
     /** Stores an outcome. */
     @HotPath
     void put(long sequence, long index, int changedPoints, short code) {
+        put(sequence, index, changedPoints, code, 0);
+    }
+
+    /** Stores an outcome with a value whose meaning depends on the operation. */
+    @HotPath
+    void put(long sequence, long index, int changedPoints, short code, long detail) {
         int slot = slotOf(sequence);
         while (sequences[slot] != EMPTY && sequences[slot] != sequence && sequences.length < LENGTH) {
             grow();
@@ -119,6 +126,7 @@ final class DeduplicationWindow {
         indices[slot] = index;
         changedCounts[slot] = changedPoints;
         codes[slot] = code;
+        details[slot] = detail;
         outcomesHash += outcomeHash(slot);
     }
 
@@ -127,11 +135,13 @@ final class DeduplicationWindow {
         long[] oldIndices = indices;
         int[] oldChangedCounts = changedCounts;
         short[] oldCodes = codes;
+        long[] oldDetails = details;
         int length = 2 * oldSequences.length;
         sequences = new long[length];
         indices = new long[length];
         changedCounts = new int[length];
         codes = new short[length];
+        details = new long[length];
         for (int sourceSlot = 0; sourceSlot < oldSequences.length; sourceSlot++) {
             int slot = slotOf(oldSequences[sourceSlot]);
             if (oldSequences[sourceSlot] != EMPTY) {
@@ -139,6 +149,7 @@ final class DeduplicationWindow {
                 indices[slot] = oldIndices[sourceSlot];
                 changedCounts[slot] = oldChangedCounts[sourceSlot];
                 codes[slot] = oldCodes[sourceSlot];
+                details[slot] = oldDetails[sourceSlot];
             }
         }
     }
@@ -173,7 +184,8 @@ final class DeduplicationWindow {
                         sequence,
                         isVersionMismatch ? other.indices[sourceSlot] : index,
                         other.changedCounts[sourceSlot],
-                        other.codes[sourceSlot]);
+                        other.codes[sourceSlot],
+                        other.details[sourceSlot]);
             }
         }
     }
@@ -193,6 +205,11 @@ final class DeduplicationWindow {
         return codes[slotOf(sequence)];
     }
 
+    /** Returns the operation-specific value of a stored outcome. */
+    long detail(long sequence) {
+        return details[slotOf(sequence)];
+    }
+
     long clientId() {
         return clientId;
     }
@@ -209,8 +226,8 @@ final class DeduplicationWindow {
 
     /**
      * Serializes the window, little-endian: {@code long horizon, long acknowledgedThrough, long lastUsedIndex, long
-     * lastUsedMs, int count}, then {@code long sequence, long index, int changed, int code} for each outcome by
-     * ascending sequence.
+     * lastUsedMs, int count}, then {@code long sequence, long index, int changed, int code, long detail} for each
+     * outcome by ascending sequence.
      *
      * @return the offset after the last byte written
      */
@@ -229,7 +246,8 @@ final class DeduplicationWindow {
                 out.putLong(position + 8, index(sequence), ByteOrder.LITTLE_ENDIAN);
                 out.putInt(position + 16, changedCount(sequence), ByteOrder.LITTLE_ENDIAN);
                 out.putInt(position + 20, code(sequence), ByteOrder.LITTLE_ENDIAN);
-                position += 24;
+                out.putLong(position + 24, detail(sequence), ByteOrder.LITTLE_ENDIAN);
+                position += 32;
                 count++;
             }
         }
@@ -245,7 +263,7 @@ final class DeduplicationWindow {
         window.lastUsedMs = in.getLong();
         int count = in.getInt();
         for (int i = 0; i < count; i++) {
-            window.put(in.getLong(), in.getLong(), in.getInt(), (short) in.getInt());
+            window.put(in.getLong(), in.getLong(), in.getInt(), (short) in.getInt(), in.getLong());
         }
         return window;
     }
@@ -259,7 +277,8 @@ final class DeduplicationWindow {
 
     @HotPath
     private long outcomeHash(int slot) {
-        return mix(sequences[slot] + mix(indices[slot] + mix(((long) changedCounts[slot] << 16) + codes[slot])));
+        return mix(sequences[slot]
+                + mix(indices[slot] + mix(((long) changedCounts[slot] << 16) + codes[slot] + mix(details[slot]))));
     }
 
     /** Applies one step of SplitMix64 (Steele, Lea and Flood, 2014). */

@@ -80,6 +80,26 @@ public interface GroupCommands {
         return index;
     }
 
+    /** Returns the number that {@link #versionOf} currently adds to the log index for the points of a shard. */
+    default long versionBase(int shard) {
+        return 0;
+    }
+
+    /** Returns the number of shards in the cluster. Thread-safe. */
+    default int shardCount() {
+        return 1;
+    }
+
+    /** Returns the shard of a point. Thread-safe. */
+    default int shardOf(int collectionId, long idHigh, long idLow) {
+        return 0;
+    }
+
+    /** Like {@link #checkOwnership}, for all points of a shard. Thread-safe. */
+    default ErrorCode checkShard(int shard) {
+        return ErrorCode.OK;
+    }
+
     /** Provides access to the group's points and deduplication state. Called once, before any other method. */
     default void bind(GroupRows rows) {}
 

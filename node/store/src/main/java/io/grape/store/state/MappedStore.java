@@ -137,6 +137,11 @@ public final class MappedStore implements CollectionStore {
     }
 
     @Override
+    public ErrorCode checkNodeCapacity(long bytes) {
+        return budget.checkCapacity(bytes);
+    }
+
+    @Override
     @HotPath
     public boolean shouldThrottle(int points) {
         return gate.shouldThrottle(collection, points);

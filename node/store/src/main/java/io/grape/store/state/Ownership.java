@@ -3,8 +3,9 @@ package io.grape.store.state;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import java.util.BitSet;
 
-/** Checks that a group owns every point that a write lists. */
+/** Checks that a group owns every point or shard that a write lists. */
 final class Ownership {
     /** The table epoch of a retry whose earlier attempt may already be in the log. */
     private static final long CHECK_AT_APPLY_ONLY = 0;
@@ -31,5 +32,20 @@ final class Ownership {
             }
         }
         return ErrorCode.OK;
+    }
+
+    /** Returns {@code OK}, or the error for the first shard that the group cannot write. */
+    static ErrorCode check(RequestView request, BitSet shards, GroupCommands group) {
+        if (shards.length() > group.shardCount()) {
+            return request.reject(
+                    ErrorCode.MALFORMED_MESSAGE,
+                    "the request names shard " + (shards.length() - 1) + ", but the cluster has " + group.shardCount()
+                            + " shards; correct the client's encoder");
+        }
+        return shards.stream()
+                .mapToObj(group::checkShard)
+                .filter(code -> code != ErrorCode.OK)
+                .findFirst()
+                .orElse(ErrorCode.OK);
     }
 }

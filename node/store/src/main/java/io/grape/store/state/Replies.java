@@ -1,5 +1,6 @@
 package io.grape.store.state;
 
+import io.grape.codecs.GrapeException;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 
@@ -16,6 +17,16 @@ public interface Replies {
      *     original values
      */
     void written(long sessionId, long correlationId, long index, int changed, boolean duplicate);
+
+    /** Like {@link #written}, for an {@code Update}. */
+    default void updated(long sessionId, long correlationId, long index, UpdateCounts counts, boolean duplicate) {
+        written(sessionId, correlationId, index, counts.changed(), duplicate);
+    }
+
+    /** Reports that a committed write was rejected. Override to use the message. */
+    default void rejected(long sessionId, long correlationId, GrapeException reason) {
+        rejected(sessionId, correlationId, reason.code());
+    }
 
     /** Reports that a committed write was rejected by the state machine. */
     void rejected(long sessionId, long correlationId, ErrorCode code);

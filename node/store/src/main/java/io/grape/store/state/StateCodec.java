@@ -22,6 +22,7 @@ import org.agrona.ExpandableArrayBuffer;
  *      +     4  commandBytes      length of the next field
  *      +     *  commands          group-specific state, see GroupCommands
  *      +     *  clients           see DeduplicationTable
+ *      +     8  updatedBytes      see StorageAllowance
  *      +     8  limits            int maxClients, int maxCollections
  * </pre>
  *
@@ -71,6 +72,7 @@ public final class StateCodec {
             Catalog catalog,
             byte[] commands,
             DeduplicationTable clients,
+            long updatedBytes,
             StateLimits limits) {
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(4096 + commands.length);
         List<Collection> collections = catalog.all();
@@ -91,6 +93,8 @@ public final class StateCodec {
         position = putInt(out, position, commands.length);
         out.putBytes(position, commands);
         position = clients.encode(out, position + commands.length);
+        out.putLong(position, updatedBytes, ByteOrder.LITTLE_ENDIAN);
+        position += Long.BYTES;
         position = putInt(out, position, limits.maxClients());
         position = putInt(out, position, limits.maxCollections());
         byte[] bytes = new byte[position];

@@ -16,7 +16,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     private final StoreFactory stores;
     private final GroupCommands commands;
     private final Quarantine quarantine = new Quarantine();
+    private final VersionHistory versions;
     private final MigrationEventRecorder migrationEvents = new MigrationEventRecorder();
     private final HandlerRegistry<WriteHandler> handlers = WriteHandlers.create();
     private final RequestView request = new RequestView();
@@ -51,6 +54,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     /** The state before the unfinished entry, which is what readers see. Null if no entry is unfinished. */
     private volatile @Nullable StateSample visibleSample;
 
+    private final AtomicLong updatedBytes = new AtomicLong();
     private final StateSample sampleBeforeEntry = new StateSample();
     private @Nullable EntryTask task;
     private long index;
@@ -71,6 +75,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     public StateMachine(
             StoreFactory stores, Replies replies, int maxClients, int maxCollections, GroupCommands commands) {
         this.commands = commands;
+        this.versions = new VersionHistory(commands);
         this.stores = stores;
         this.deduplicator = new WriteDeduplicator(new DeduplicationTable(maxClients), replies);
         this.limits = new StateLimits(maxClients, maxCollections);
@@ -100,6 +105,20 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     /** Returns the record of which entries changed the state. Any thread may query it for applied entries. */
     public AppliedEffects effects() {
         return deduplicator.effects();
+    }
+
+    /** Returns the versions that applied entries assigned. Thread-safe. */
+    public VersionHistory versions() {
+        return versions;
+    }
+
+    /** Returns the estimated storage used by all {@code Update} entries so far; see {@link StorageAllowance}. Thread-safe. */
+    long updatedBytes() {
+        return updatedBytes.get();
+    }
+
+    void addUpdatedBytes(long bytes) {
+        updatedBytes.addAndGet(bytes);
     }
 
     /** Returns the group-specific state. Its methods document their own thread safety. */
@@ -132,7 +151,13 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     /** Serializes the state held outside the collection stores. Apply thread only. */
     public byte[] save() {
         return StateCodec.encode(
-                nextCollectionId, catalogRevision, catalog, commands.save(), deduplicator.clients(), limits);
+                nextCollectionId,
+                catalogRevision,
+                catalog,
+                commands.save(),
+                deduplicator.clients(),
+                updatedBytes.get(),
+                limits);
     }
 
     /**
@@ -155,7 +180,9 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         version = 2 * appliedIndex - 1;
         deduplicator.effects().reset(appliedIndex);
         commands.load(StateCodec.decodeCommands(bytes));
+        IntStream.range(0, commands.shardCount()).forEach(shard -> versions.record(shard, appliedIndex));
         deduplicator.load(bytes);
+        updatedBytes.set(bytes.getLong());
         setLimits(StateCodec.decodeLimits(bytes));
         nextCollectionId = StateCodec.nextCollectionId(state);
         catalog = next;
@@ -251,6 +278,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
                     return false;
                 }
                 deduplicator.effects().recordMigration(index, commands.migratedShards());
+                commands.migratedShards().forEach(shard -> versions.record(shard, index));
                 return true;
             });
             return;
@@ -372,7 +400,8 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     }
 
     private void sampleAt(long seqlockVersion, StateSample sample) {
-        long hash = commands.hash() * 31 + catalogRevision * 0xBF58_476D_1CE4_E5B9L + limits.hash();
+        long hash =
+                commands.hash() * 31 + catalogRevision * 0xBF58_476D_1CE4_E5B9L + limits.hash() + updatedBytes.get();
         sample.set(seqlockVersion / 2, catalog.hash() + deduplicator.clients().hash() + hash, catalog.points());
     }
 

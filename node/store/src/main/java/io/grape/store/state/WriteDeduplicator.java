@@ -1,5 +1,7 @@
 package io.grape.store.state;
 
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
@@ -86,7 +88,9 @@ final class WriteDeduplicator {
         // A late duplicate of an acknowledged write is dropped without a reply.
         if (!window.isAcknowledged(sequence)) {
             window.acknowledge(Math.min(request.acknowledgedThrough(), sequence - 1));
-            if (window.contains(sequence)) {
+            if (window.contains(sequence) && request.operation() == Operation.UPDATE) {
+                replayUpdate(window);
+            } else if (window.contains(sequence)) {
                 replayOutcome(window);
             } else if (window.isBeyondWindow(sequence)) {
                 replies.rejected(request, Rejections.sequenceOutOfWindow(request));
@@ -112,6 +116,31 @@ final class WriteDeduplicator {
         } else {
             replies.rejected(sessionId, correlationId, ErrorCode.get(code));
         }
+    }
+
+    private void replayUpdate(DeduplicationWindow window) {
+        ErrorCode code = ErrorCode.get(window.code(sequence));
+        if (code == ErrorCode.OK) {
+            UpdateCounts counts = UpdateCounts.of(window.changedCount(sequence), window.detail(sequence));
+            replies.updated(sessionId, correlationId, window.index(sequence), counts, true);
+        } else {
+            replies.rejected(sessionId, correlationId, code);
+        }
+    }
+
+    /** Records the success of an {@code Update} and replies with its counts. */
+    void finish(UpdateCounts counts) {
+        currentWindow().put(sequence, index, counts.changed(), (short) ErrorCode.OK.value(), counts.detail());
+        effects.record(index, counts.changed() > 0);
+        endWrite();
+        replies.updated(sessionId, correlationId, index, counts, false);
+    }
+
+    /** Like {@link #finishRejected(ErrorCode)}, but does not read the request, so an {@link EntryTask} may call it. */
+    void finishRejected(GrapeException reason) {
+        currentWindow().put(sequence, index, 0, (short) reason.code().value());
+        endWrite();
+        replies.rejected(sessionId, correlationId, reason);
     }
 
     /** Records success and replies with the number of changes, or with the id of a new collection. */

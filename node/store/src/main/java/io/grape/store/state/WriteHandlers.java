@@ -11,6 +11,7 @@ final class WriteHandlers {
     static HandlerRegistry<WriteHandler> create() {
         return HandlerRegistry.<WriteHandler>builder(Operation.Kind.WRITE)
                 .add(Operation.UPSERT, new UpsertHandler())
+                .add(Operation.UPDATE, new UpdateHandler())
                 .add(Operation.DELETE, new DeleteHandler())
                 .add(Operation.CREATE_COLLECTION, new CreateCollectionHandler())
                 .add(Operation.DROP_COLLECTION, new DropCollectionHandler())

@@ -1,0 +1,39 @@
+package io.grape.client;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The result of committed write operations. A point counts once for each operation that applied to it; points that a
+ * mode or condition skipped are not counted.
+ *
+ * @param changed points written or deleted, including the inserted and replaced ones
+ * @param inserted upserted points that did not exist
+ * @param replaced upserted points that existed
+ * @param positions the last log position in each group involved; pass these to {@link Consistency#atLeast(List)} to
+ *     read the changes from any replica
+ */
+public record UpdateResult(long changed, long inserted, long replaced, List<Position> positions) {
+    /** The result of no operations. */
+    public static final UpdateResult EMPTY = new UpdateResult(0, 0, 0, List.of());
+
+    /** Creates a result with an unmodifiable copy of {@code positions}. */
+    public UpdateResult {
+        positions = List.copyOf(positions);
+    }
+
+    /** Returns the sum of both results, with the later position in each group. */
+    public UpdateResult plus(UpdateResult other) {
+        Map<Integer, Position> latest = new TreeMap<>();
+        Stream.concat(positions.stream(), other.positions.stream())
+                .forEach(position ->
+                        latest.merge(position.groupId(), position, (a, b) -> a.index() > b.index() ? a : b));
+        return new UpdateResult(
+                changed + other.changed,
+                inserted + other.inserted,
+                replaced + other.replaced,
+                List.copyOf(latest.values()));
+    }
+}

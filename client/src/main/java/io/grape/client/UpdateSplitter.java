@@ -1,0 +1,124 @@
+package io.grape.client;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PointId;
+import io.grape.model.json.UpdateBatches;
+import io.grape.model.update.Update;
+import io.grape.model.update.Updates;
+import io.grape.shards.ShardTable;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Divides write operations by owning group and then by size, keeping their order. Not thread-safe. */
+final class UpdateSplitter {
+    /** Leaves space for the fixed fields and the largest set of shards. */
+    private static final int MAX_OPERATION_BYTES = MessageLimits.MAX_ENTRY_BYTES - 4096;
+
+    /** The contents of one {@code Update} message. */
+    static final class Part {
+        final BitSet shards = new BitSet();
+        final List<Update> operations = new ArrayList<>();
+        final List<byte[]> encoded = new ArrayList<>();
+        private int bytes;
+
+        /** Returns the number of points that will need indexing. */
+        int vectorPoints() {
+            return (int) operations.stream()
+                    .flatMap(operation -> Updates.points(operation).stream())
+                    .filter(point -> !point.vectors().isEmpty())
+                    .count();
+        }
+    }
+
+    private final ShardTable table;
+    private final int collectionId;
+    private final BitSet scope;
+    private final Map<Integer, ArrayDeque<Part>> parts = new TreeMap<>();
+
+    private UpdateSplitter(ShardTable table, int collectionId, BitSet scope) {
+        this.table = table;
+        this.collectionId = collectionId;
+        this.scope = scope;
+    }
+
+    /**
+     * Returns the parts for each group that has any, in the order in which they must be applied.
+     *
+     * @param scope the shards to which operations by filter apply
+     * @throws GrapeException with {@code MESSAGE_TOO_LARGE} if the work for a single point exceeds a log entry
+     */
+    static Map<Integer, ArrayDeque<Part>> split(
+            List<Update> operations, BitSet scope, int collectionId, ShardTable table) {
+        UpdateSplitter splitter = new UpdateSplitter(table, collectionId, scope);
+        operations.forEach(splitter::splitByGroup);
+        return splitter.parts;
+    }
+
+    private void splitByGroup(Update operation) {
+        if (Updates.filter(operation) != null) {
+            byte[] encoded = UpdateBatches.encode(operation);
+            scope.stream()
+                    .boxed()
+                    .collect(Collectors.groupingBy(table::groupOf))
+                    .forEach((group, shards) -> append(group, operation, encoded, shards));
+            return;
+        }
+        List<PointId> ids = Updates.ids(operation);
+        IntStream.range(0, ids.size())
+                .boxed()
+                .collect(Collectors.groupingBy(position -> table.groupOf(shardOf(ids.get(position)))))
+                .forEach((group, positions) -> splitBySize(group, Updates.subset(operation, positions)));
+    }
+
+    private void splitBySize(int group, Update operation) {
+        byte[] encoded = UpdateBatches.encode(operation);
+        List<PointId> ids = Updates.ids(operation);
+        int pieces = 1;
+        if (encoded.length > MessageLimits.PART_BYTES && ids.size() > 1) {
+            // Every piece repeats a shared payload or condition, so only the rest is worth dividing.
+            int sharedBytes = UpdateBatches.encode(Updates.subset(operation, List.of())).length;
+            pieces = Math.min(ids.size(), Math.ceilDiv(encoded.length - sharedBytes, MessageLimits.PART_BYTES));
+        }
+        if (pieces == 1) {
+            append(group, operation, encoded, ids.stream().map(this::shardOf).toList());
+            return;
+        }
+        int pointsPerPiece = ids.size() / pieces;
+        for (int from = 0; from < ids.size(); from += pointsPerPiece) {
+            IntStream positions = IntStream.range(from, Math.min(ids.size(), from + pointsPerPiece));
+            splitBySize(group, Updates.subset(operation, positions.boxed().toList()));
+        }
+    }
+
+    private void append(int group, Update operation, byte[] encoded, List<Integer> shards) {
+        if (encoded.length > MAX_OPERATION_BYTES) {
+            List<PointId> ids = Updates.ids(operation);
+            throw new GrapeException(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "the operation " + (ids.isEmpty() ? "by filter" : "on point " + ids.getFirst()) + " is "
+                            + encoded.length + " bytes long, but the maximum is " + MAX_OPERATION_BYTES
+                            + "; make its vectors, payload or filter smaller");
+        }
+        ArrayDeque<Part> queue = parts.computeIfAbsent(group, key -> new ArrayDeque<>());
+        if (queue.isEmpty() || queue.getLast().bytes + encoded.length > MessageLimits.PART_BYTES) {
+            queue.add(new Part());
+        }
+        Part part = queue.getLast();
+        part.operations.add(operation);
+        part.encoded.add(encoded);
+        part.bytes += encoded.length;
+        shards.forEach(part.shards::set);
+    }
+
+    private int shardOf(PointId id) {
+        return table.shardOf(collectionId, id.high(), id.low());
+    }
+}

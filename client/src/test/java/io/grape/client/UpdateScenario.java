@@ -1,0 +1,188 @@
+package io.grape.client;
+
+import static io.grape.model.update.Selector.ids;
+import static io.grape.model.update.Selector.where;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.grape.client.UpdateException.Part;
+import io.grape.client.UpdateException.Status;
+import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.UpdateDecoder;
+import io.grape.codecs.sbe.UpdateReplyEncoder;
+import io.grape.model.Point;
+import io.grape.model.PointId;
+import io.grape.model.filter.Filter;
+import io.grape.model.json.UpdateBatches;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
+import io.grape.model.update.Updates;
+import io.grape.shards.ShardTable;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Tests how updates are divided, ordered and reported, against a scripted node with two groups. */
+class UpdateScenario extends ClientFixture {
+    private static final ShardTable TABLE = GroupFrames.TWO_GROUP_TABLE;
+    private static final Update INCREMENT_ALL = Update.increment(where(Filter.all()), "n", 1);
+
+    private record Received(int group, BitSet shards, List<Update> operations, int bytes) {}
+
+    private final List<Received> applied = new CopyOnWriteArrayList<>();
+
+    private GrapeClient connect(Consumer<ClientConfig.Builder> settings) {
+        cluster.table = TABLE;
+        cluster.script = this::accept;
+        startNodes(1);
+        ClientConfig.Builder config = configWithoutResends();
+        settings.accept(config);
+        return GrapeClient.connect(config.build());
+    }
+
+    private static Received decode(Request request) {
+        UpdateDecoder update = new UpdateDecoder().wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder());
+        byte[] shards = new byte[update.shardsLength()];
+        update.getShards(shards, 0, shards.length);
+        byte[] body = new byte[update.operationsLength()];
+        update.getOperations(body, 0, body.length);
+        return new Received(update.groupId(), BitSet.valueOf(shards), UpdateBatches.decode(body), body.length);
+    }
+
+    private void accept(FakeNode node, Request request) {
+        Received part = decode(request);
+        if (part.shards().stream().anyMatch(shard -> cluster.table.groupOf(shard) != part.group())) {
+            node.reject(request, ErrorCode.NOT_OWNER, 0, -1);
+            return;
+        }
+        applied.add(part);
+        byte[] frame = new byte[MessageHeaderEncoder.ENCODED_LENGTH + UpdateReplyEncoder.BLOCK_LENGTH];
+        new UpdateReplyEncoder()
+                .wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderEncoder())
+                .sessionId(request.sessionId())
+                .correlationId(request.correlationId())
+                .groupId(part.group())
+                .index(applied.size())
+                .changed(3)
+                .inserted(2)
+                .replaced(1);
+        node.reply(request, frame);
+    }
+
+    private static List<Point> points(long[] ids, int payloadBytes) {
+        return LongStream.of(ids)
+                .mapToObj(id -> Point.of(id, new float[] {id, 1}, Map.of("v", "x".repeat(payloadBytes))))
+                .toList();
+    }
+
+    @Test
+    void everyPointGetsEveryOperationOnceAndInOrderDespiteAMigration() {
+        long[] ids = LongStream.range(0, 100).toArray();
+        try (GrapeClient client = connect(config -> config.maxInFlight(1))) {
+            cluster.script = (node, request) -> {
+                accept(node, request);
+                cluster.table = TABLE.withOwner(0, 3 - TABLE.groupOf(0));
+            };
+
+            UpdateResult result = client.on(WORDS)
+                    .update(
+                            INCREMENT_ALL,
+                            Update.upsert(points(ids, 15_000)),
+                            Update.clearPayload(ids(ids)),
+                            INCREMENT_ALL);
+
+            assertThat(List.of(result.changed(), result.inserted(), result.replaced()))
+                    .containsExactly(3L * applied.size(), 2L * applied.size(), (long) applied.size());
+            assertThat(result.positions())
+                    .hasSize(2)
+                    .contains(new Position(applied.getLast().group(), applied.size()));
+            assertThat(cluster.requests).as("some parts were rejected").hasSizeGreaterThan(applied.size());
+        }
+        assertThat(applied).allMatch(part -> part.bytes() < MessageLimits.PART_BYTES + 100);
+        for (long id : ids) {
+            assertThat(applied.stream()
+                            .filter(part -> part.shards().get(TABLE.shardOf(WORDS.id(), 0, id)))
+                            .flatMap(part -> part.operations().stream())
+                            .filter(operation -> Updates.filter(operation) != null
+                                    || Updates.ids(operation).contains(PointId.of(id)))
+                            .map(operation -> operation.getClass().getSimpleName()))
+                    .containsExactly("Increment", "Upsert", "ClearPayload", "Increment");
+        }
+    }
+
+    @Test
+    void failureReportsTheOutcomeOfEachPart() {
+        List<Point> points = points(GroupFrames.idsOf(WORDS.id(), 1, 3), 200_000);
+        try (GrapeClient client = connect(config -> {})) {
+            cluster.script = (node, request) -> {
+                cluster.script = (sameNode, next) -> node.reject(next, ErrorCode.STORAGE_FULL, -1, -1);
+                accept(node, request);
+            };
+
+            UpdateException failure = catchThrowableOfType(
+                    UpdateException.class, () -> client.on(WORDS).upsert(points));
+
+            assertThat(failure.code()).isEqualTo(ErrorCode.STORAGE_FULL);
+            assertThat(failure.parts())
+                    .extracting(Part::status)
+                    .containsExactly(Status.APPLIED, Status.REJECTED, Status.NOT_SENT);
+            assertThat(failure.parts().get(1).operations()).containsExactly(Update.upsert(points.get(1)));
+            assertThat(failure.applied().inserted()).isEqualTo(2);
+            assertThat(failure.hadNoEffect()).isFalse();
+        }
+    }
+
+    @Test
+    void unansweredPartHasAnUnknownOutcome() {
+        try (GrapeClient client = connect(config -> config.attemptTimeout(Duration.ofMillis(100)))) {
+            cluster.script = (node, ignored) ->
+                    cluster.script = (sameNode, resend) -> node.reject(resend, ErrorCode.STORAGE_FULL, -1, -1);
+
+            UpdateException failure = catchThrowableOfType(
+                    UpdateException.class, () -> client.on(WORDS).upsert(Point.of(1)));
+
+            assertThat(failure.parts()).extracting(Part::status).containsExactly(Status.UNKNOWN);
+            assertThat(failure.hadNoEffect()).isFalse();
+        }
+    }
+
+    @Test
+    void sharedPayloadIsNotRepeatedAndOversizedOperationIsRejected() {
+        Selector many = ids(GroupFrames.idsOf(WORDS.id(), 1, 100));
+        Function<Update, ArrayDeque<UpdateSplitter.Part>> split =
+                update -> UpdateSplitter.split(List.of(update), new BitSet(), WORDS.id(), TABLE)
+                        .get(1);
+
+        assertThat(split.apply(Update.setPayload(many, Map.of("v", "x".repeat(1 << 20)))))
+                .hasSize(1);
+        assertThatThrownBy(() -> split.apply(Update.append(many, "v", "x".repeat(9 << 20))))
+                .hasMessageContaining("but the maximum is");
+    }
+
+    @Test
+    void changeFeedReturnsOperationsAndShards() {
+        try (GrapeClient client = connect(config -> {})) {
+            client.on(WORDS).update(Update.delete(ids(1)).ifVersion(4));
+            byte[] frame = cluster.requests.getLast().buffer().byteArray();
+            cluster.script =
+                    (node, request) -> node.reply(request, GroupFrames.changes(request, 1, 2, 1, List.of(frame)));
+
+            assertThat(client.changes(new Position(1, 1)).poll(Duration.ZERO))
+                    .extracting(Change::batch)
+                    .containsExactly(new Change.Batch(
+                            List.of(Update.delete(ids(1))), applied.getFirst().shards()));
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.grape.model.update;
+
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.ModelException;
+import io.grape.model.Payloads;
+import io.grape.model.Point;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
+import io.grape.model.schema.CollectionSchema;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Checks and divides {@linkplain Update operations}. Clients and replicas share these rules. */
+public final class Updates {
+    /** Maximum size of a payload, as compact JSON. */
+    public static final int MAX_PAYLOAD_BYTES = 4 << 20;
+
+    /** Larger vectors could overflow a float32 score. Slightly below the storage limit, to allow for rounding. */
+    private static final double MAX_NORM = 6.5e18;
+
+    private Updates() {}
+
+    /** Returns the operation without its version condition. */
+    public static Update unconditional(Update update) {
+        return update instanceof Update.IfVersion conditional ? conditional.update() : update;
+    }
+
+    /** Returns the filter that selects the operation's points, or null if it lists them. */
+    public static @Nullable Filter filter(Update update) {
+        return update instanceof Update.Selecting selecting && selecting.selector() instanceof Selector.Where where
+                ? where.filter()
+                : null;
+    }
+
+    /** Returns the points of an upsert or vector update; empty for other operations. */
+    public static List<Point> points(Update update) {
+        return switch (unconditional(update)) {
+            case Update.Upsert upsert -> upsert.points();
+            case Update.UpdateVectors vectors -> vectors.points();
+            default -> List.of();
+        };
+    }
+
+    /** Returns the ids that the operation lists, in order; empty if it selects by filter. */
+    public static List<PointId> ids(Update update) {
+        return unconditional(update) instanceof Update.Selecting selecting
+                        && selecting.selector() instanceof Selector.Ids listed
+                ? listed.ids()
+                : points(update).stream().map(Point::id).toList();
+    }
+
+    /** Restricts an operation that lists its points to the given positions in {@link #ids}. */
+    public static Update subset(Update update, List<Integer> positions) {
+        return switch (update) {
+            case Update.Upsert upsert ->
+                new Update.Upsert(pick(upsert.points(), positions), upsert.mode(), upsert.condition());
+            case Update.UpdateVectors vectors ->
+                new Update.UpdateVectors(pick(vectors.points(), positions), vectors.condition());
+            case Update.Selecting selecting -> selecting.selector(Selector.ids(pick(ids(update), positions)));
+            case Update.IfVersion conditional ->
+                subset(conditional.update(), positions).ifVersion(conditional.version());
+        };
+    }
+
+    private static <T> List<T> pick(List<T> items, List<Integer> positions) {
+        return positions.stream().map(items::get).toList();
+    }
+
+    /**
+     * Checks the names, kinds, dimensions and norms of the operation's vectors.
+     *
+     * @throws ModelException if a vector does not fit the schema
+     */
+    public static void checkVectors(Update update, CollectionSchema schema) {
+        if (unconditional(update) instanceof Update.DeleteVectors delete) {
+            delete.names().forEach(schema::column);
+        }
+        for (Point point : points(update)) {
+            String owner = "point " + point.id();
+            point.vectors().forEach((name, vector) -> {
+                switch (schema.column(name).check(owner, vector)) {
+                    case Vector.Dense dense -> checkNorms(owner, dense.values());
+                    case Vector.Sparse sparse -> checkNorms(owner, sparse.values());
+                    case Vector.Multi multi -> checkNorms(owner, multi.rows());
+                    default -> {} // BM25 weights are bounded.
+                }
+            });
+        }
+    }
+
+    private static void checkNorms(String owner, float[]... rows) {
+        for (float[] row : rows) {
+            double squaredNorm = 0;
+            for (float value : row) {
+                squaredNorm += (double) value * value;
+            }
+            if (squaredNorm > MAX_NORM * MAX_NORM) {
+                throw new ModelException(
+                        ErrorCode.NOT_FINITE,
+                        owner + " has a vector of norm " + Math.sqrt(squaredNorm) + ", but the maximum is " + MAX_NORM
+                                + "; scale it down");
+            }
+        }
+    }
+
+    /**
+     * Checks that the payloads that the operation carries can be stored.
+     *
+     * @throws ModelException like {@link #storedForm}
+     */
+    public static void checkPayloads(Update update) {
+        switch (unconditional(update)) {
+            case Update.SetPayload set -> storedForm("a selected point", set.payload());
+            case Update.OverwritePayload overwrite -> storedForm("a selected point", overwrite.payload());
+            default -> points(update).forEach(point -> storedForm("point " + point.id(), point.payload()));
+        }
+    }
+
+    /**
+     * Returns the bytes to store for a payload.
+     *
+     * @param owner names the point in an error message
+     * @throws ModelException if the payload is too large or too deep, or could not be read back
+     */
+    public static byte[] storedForm(String owner, ObjectNode payload) {
+        byte[] json;
+        try {
+            Payloads.check(payload);
+            json = Payloads.toBytes(payload);
+            if (json.length <= MAX_PAYLOAD_BYTES) {
+                // The parser limits the length of keys and numbers, which the generator does not.
+                Payloads.parse(json);
+            }
+        } catch (JacksonException cause) {
+            throw ModelException.malformed(owner + ": payload is not valid JSON: " + cause.getOriginalMessage());
+        } catch (ModelException cause) {
+            throw new ModelException(cause.code(), owner + ": " + cause.getMessage());
+        }
+        checkPayloadSize(owner, json.length);
+        return json;
+    }
+
+    /** Throws a {@link ModelException} with {@code PAYLOAD_TOO_LARGE} if {@code bytes} exceeds the limit. */
+    public static void checkPayloadSize(String owner, long bytes) {
+        if (bytes > MAX_PAYLOAD_BYTES) {
+            throw new ModelException(
+                    ErrorCode.PAYLOAD_TOO_LARGE,
+                    owner + " would have a payload of at least " + bytes + " bytes, but the maximum is "
+                            + MAX_PAYLOAD_BYTES
+                            + "; store large documents elsewhere and put a reference in the payload");
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.grape.node;
+
+import static io.grape.model.update.Selector.ids;
+import static io.grape.model.update.Selector.where;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.client.CollectionClient;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.client.UpdateResult;
+import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.Metric;
+import io.grape.model.Payloads;
+import io.grape.model.Point;
+import io.grape.model.filter.Filter;
+import io.grape.model.update.Update;
+import io.grape.node.config.CheckpointSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs updates against three nodes. */
+class UpdatesSystemTest {
+    private static TestNodes nodes;
+    private static GrapeClient client;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        nodes = new TestNodes(directory, CheckpointSettings.defaults());
+        nodes.startAll();
+        client = nodes.connect(Duration.ofSeconds(60));
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        nodes.close();
+    }
+
+    @Test
+    void largeUpsertIsSplitAndCounted() {
+        CollectionClient large = client.on(client.createCollection("large", 3_072, Metric.DOT));
+        large.upsert(Point.of(7).payload(Map.of("text", "x".repeat(1 << 20))));
+
+        UpdateResult result = large.upsert(LongStream.range(0, 100)
+                .mapToObj(id -> Point.of(id, new float[3_072]))
+                .toList());
+
+        assertThat(List.of(result.inserted(), result.replaced())).containsExactly(99L, 1L);
+    }
+
+    @Test
+    void invalidInputIsExplainedAndChangesNothing() {
+        CollectionInfo info = client.createCollection("invalid", 1, Metric.DOT);
+        CollectionClient points = client.on(info);
+        Point ownPart = Point.of(1).payload(Map.of("text", "x".repeat(MessageLimits.PART_BYTES)));
+
+        assertThatThrownBy(() -> points.upsert(ownPart, Point.of(2, new float[2])))
+                .hasMessageContaining("point 2 has 2 dimensions");
+        assertThatThrownBy(() -> points.update(Update.upsert(Point.of(1)), Update.clearPayload(ids(2))))
+                .hasMessageContaining("point 2 does not exist");
+        assertThatThrownBy(() -> client.upsert(info, new PointBatch(1).add(3, new float[1], new byte[] {'x'})))
+                .hasMessageContaining("point 3: payload is not a JSON object");
+        assertThat(client.collection("invalid").points()).isZero();
+    }
+
+    @Test
+    void incrementsAreAppliedExactlyOnceAcrossLeaderChanges() {
+        CollectionInfo info = client.createCollection("counters", 1, Metric.DOT);
+        CollectionClient counters = client.on(info);
+        counters.upsert(LongStream.range(0, 20)
+                .mapToObj(id -> Point.of(id, new float[] {id}))
+                .toList());
+        List<Update> increment = List.of(Update.increment(where(Filter.all()), "n", 1));
+        CompletableFuture<Void> restart = CompletableFuture.runAsync(() -> {
+            for (int node = 1; node <= 3; node++) {
+                nodes.stop(node);
+                nodes.start(node);
+            }
+        });
+
+        int sent = 0;
+        for (; !restart.isDone(); sent += 8) {
+            Stream.generate(() -> counters.updateAsync(increment))
+                    .limit(8)
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+
+        restart.join();
+        assertThat(client.get(info, new long[] {0, 19}, true, Consistency.LINEARIZABLE)
+                        .points())
+                .extracting(point -> Payloads.parse(point.payload()).get("n").intValue())
+                .containsOnly(sent);
+    }
+}

@@ -1,0 +1,207 @@
+package io.grape.store.update;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Point;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.VectorColumn;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
+import io.grape.model.update.Updates;
+import io.grape.store.filter.CompiledFilter;
+import io.grape.store.text.Bm25Embedder;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * A list of operations, rearranged into the steps that concern each point.
+ *
+ * <p>No operation reads one point to change another. Running all steps on one point after another therefore gives the
+ * same result as running each operation on all points, but needs only one point in memory and writes it once. Steps
+ * can be repeated on a new draft. Not thread-safe.
+ */
+public final class CompiledBatch {
+    /** What one step did to a point. */
+    public enum Outcome {
+        /** The point was not selected or did not meet the condition. */
+        SKIPPED,
+        /** An upsert created the point. */
+        INSERTED,
+        /** An upsert replaced the point. */
+        REPLACED,
+        /** Another operation changed or deleted the point. */
+        CHANGED
+    }
+
+    /**
+     * One operation's work on one point.
+     *
+     * @param order position of the operation in the batch
+     * @param action changes the draft, or throws {@link GrapeException} to reject the batch
+     */
+    public record Step(int order, Function<PointDraft, Outcome> action) {}
+
+    private final CollectionSchema schema;
+    private final Map<PointId, List<Step>> listedSteps = new LinkedHashMap<>();
+    private final List<Step> filterSteps = new ArrayList<>();
+    private final List<Filter> filters = new ArrayList<>();
+    private final IdentityHashMap<ObjectNode, byte[]> storedPayloads = new IdentityHashMap<>();
+    private final IdentityHashMap<Vector.Text, Vector> embeddings = new IdentityHashMap<>();
+
+    /** Compiles the operations; throws {@link GrapeException} if one does not fit the schema. */
+    public CompiledBatch(List<Update> operations, CollectionSchema schema) {
+        this.schema = schema;
+        for (int order = 0; order < operations.size(); order++) {
+            Updates.checkVectors(operations.get(order), schema);
+            add(order, operations.get(order));
+        }
+    }
+
+    /** Returns the ids that the operations list, in order of first mention. */
+    public Set<PointId> listedIds() {
+        return listedSteps.keySet();
+    }
+
+    /** Returns the selecting filters. An unlisted point can change only if its stored form matches one of them. */
+    public List<Filter> filters() {
+        return filters;
+    }
+
+    /** Returns the steps to run on a point, in order. */
+    public List<Step> steps(PointId id) {
+        List<Step> listed = listedSteps.get(id);
+        if (listed == null) {
+            return filterSteps;
+        }
+        List<Step> steps = new ArrayList<>(listed);
+        steps.addAll(filterSteps);
+        steps.sort(Comparator.comparingInt(Step::order));
+        return steps;
+    }
+
+    private void add(int order, Update operation) {
+        switch (operation) {
+            case Update.IfVersion conditional -> {
+                addListed(conditional.id(), order, draft -> checkVersion(draft, conditional.version()));
+                add(order, conditional.update());
+            }
+            case Update.Upsert upsert -> {
+                CompiledFilter condition = CompiledFilter.compile(upsert.condition(), schema);
+                for (Point point : upsert.points()) {
+                    addListed(point.id(), order, draft -> upsert(draft, point, upsert.mode(), condition));
+                }
+            }
+            case Update.UpdateVectors update -> {
+                CompiledFilter condition = CompiledFilter.compile(update.condition(), schema);
+                for (Point point : update.points()) {
+                    addListed(point.id(), order, draft -> updateVectors(draft, point, condition));
+                }
+            }
+            case Update.Selecting selecting -> {
+                switch (selecting.selector()) {
+                    case Selector.Ids(List<PointId> ids) ->
+                        ids.forEach(id -> addListed(id, order, draft -> change(draft, selecting)));
+                    case Selector.Where(Filter filter) -> {
+                        CompiledFilter compiled = CompiledFilter.compile(filter, schema);
+                        filters.add(filter);
+                        filterSteps.add(new Step(
+                                order, draft -> draft.matches(compiled) ? change(draft, selecting) : Outcome.SKIPPED));
+                    }
+                }
+            }
+        }
+    }
+
+    private void addListed(PointId id, int order, Function<PointDraft, Outcome> action) {
+        listedSteps.computeIfAbsent(id, _ -> new ArrayList<>(1)).add(new Step(order, action));
+    }
+
+    private static Outcome checkVersion(PointDraft draft, long expected) {
+        if (draft.version() != expected) {
+            throw new GrapeException(
+                    ErrorCode.VERSION_MISMATCH,
+                    draft + (draft.exists() ? " has version " + draft.version() : " does not exist")
+                            + ", but the operation expects "
+                            + (expected == PointDraft.ABSENT ? "a new point" : "version " + expected)
+                            + "; read the point again and use its current version");
+        }
+        return Outcome.SKIPPED;
+    }
+
+    private Outcome upsert(PointDraft draft, Point point, Update.Mode mode, CompiledFilter condition) {
+        boolean exists = draft.exists();
+        boolean isAllowed =
+                exists ? mode != Update.Mode.INSERT_ONLY && draft.matches(condition) : mode != Update.Mode.UPDATE_ONLY;
+        if (!isAllowed) {
+            return Outcome.SKIPPED;
+        }
+        draft.delete();
+        setPayload(draft, point.payload());
+        setVectors(draft, point);
+        return exists ? Outcome.REPLACED : Outcome.INSERTED;
+    }
+
+    private Outcome updateVectors(PointDraft draft, Point point, CompiledFilter condition) {
+        requireExists(draft);
+        if (!draft.matches(condition)) {
+            return Outcome.SKIPPED;
+        }
+        setVectors(draft, point);
+        return Outcome.CHANGED;
+    }
+
+    private Outcome change(PointDraft draft, Update.Selecting operation) {
+        if (operation instanceof Update.Delete && !draft.exists()) {
+            return Outcome.SKIPPED;
+        }
+        requireExists(draft);
+        switch (operation) {
+            case Update.Delete _ -> draft.delete();
+            case Update.ClearPayload _ -> draft.setPayload(new byte[0]);
+            case Update.OverwritePayload overwrite -> setPayload(draft, overwrite.payload());
+            case Update.SetPayload set -> draft.editPayload(editor -> editor.set(set.payload(), set.key()));
+            case Update.DeletePayload delete ->
+                draft.editPayload(editor -> delete.keys().forEach(editor::delete));
+            case Update.Increment add -> draft.editPayload(editor -> editor.increment(add.key(), add.delta()));
+            case Update.Append append -> draft.editPayload(editor -> editor.append(append.key(), append.values()));
+            case Update.DeleteVectors delete ->
+                delete.names()
+                        .forEach(name -> draft.setVector(schema.column(name).id(), null));
+        }
+        return Outcome.CHANGED;
+    }
+
+    private void setPayload(PointDraft draft, ObjectNode payload) {
+        draft.setPayload(storedPayloads.computeIfAbsent(payload, _ -> Updates.storedForm(draft.toString(), payload)));
+    }
+
+    private void setVectors(PointDraft draft, Point point) {
+        point.vectors().forEach((name, vector) -> {
+            VectorColumn column = schema.column(name);
+            draft.setVector(
+                    column.id(),
+                    vector instanceof Vector.Text text
+                            ? embeddings.computeIfAbsent(text, Bm25Embedder::document)
+                            : column.check(draft.toString(), vector));
+        });
+    }
+
+    private static void requireExists(PointDraft draft) {
+        if (!draft.exists()) {
+            throw new GrapeException(
+                    ErrorCode.UNKNOWN_POINT,
+                    draft
+                            + " does not exist; upsert it first, or select the ids with a filter to ignore missing points");
+        }
+    }
+}

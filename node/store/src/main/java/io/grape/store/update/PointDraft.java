@@ -1,0 +1,237 @@
+package io.grape.store.update;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Payloads;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.VectorColumn;
+import io.grape.model.schema.VectorSpec;
+import io.grape.model.update.Updates;
+import io.grape.store.filter.CompiledFilter;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+
+/** One point with the changes that a batch has made so far. Reads stored values only on demand. Not thread-safe. */
+public final class PointDraft {
+    /** The version of a point that does not exist. */
+    static final long ABSENT = 0;
+
+    /** Upper estimate of the storage for a row's or payload revision's id, version, checksums and index entries. */
+    private static final int METADATA_BYTES = 128;
+
+    /** Upper estimate of the padding and metadata of each column in a row. */
+    private static final int COLUMN_OVERHEAD_BYTES = 80;
+
+    /** The write that makes the store match the draft. */
+    public enum Effect {
+        /** The stored point is unchanged. */
+        NONE,
+        /** The stored point is deleted. */
+        DELETE,
+        /** Only the payload and version change, so the vectors are neither rewritten nor indexed again. */
+        PAYLOAD,
+        /** The whole point is written. */
+        ROW
+    }
+
+    private final PointId id;
+    private final StoreView view;
+    private final int row;
+    private final long newVersion;
+    private final Row scratch;
+
+    /** Changed vectors by column id; null for one that was removed. */
+    private final Map<Integer, @Nullable Vector> vectors = new HashMap<>();
+
+    private long version;
+    private boolean isChanged;
+    private boolean keepsStoredVectors;
+    private byte @Nullable [] payloadBytes;
+    private @Nullable ObjectNode payloadTree;
+
+    /**
+     * Starts from the stored point.
+     *
+     * @param row the point's live row, or {@link StoreView#NO_ROW}
+     * @param newVersion the version that any change gives the point
+     * @param scratch buffer for reading and building rows
+     */
+    public PointDraft(PointId id, StoreView view, int row, long newVersion, Row scratch) {
+        this.id = id;
+        this.view = view;
+        this.row = row;
+        this.newVersion = newVersion;
+        this.scratch = scratch;
+        keepsStoredVectors = row != StoreView.NO_ROW;
+        version = keepsStoredVectors ? view.version(row) : ABSENT;
+    }
+
+    /** Returns the point's id. */
+    public PointId id() {
+        return id;
+    }
+
+    /** Returns the stored row from which the draft started. */
+    public int row() {
+        return row;
+    }
+
+    /** Returns the size of the payload if it has been read or written, as a measure of work. */
+    public int loadedBytes() {
+        return payloadBytes == null ? 0 : payloadBytes.length;
+    }
+
+    long version() {
+        return version;
+    }
+
+    boolean exists() {
+        return version != ABSENT;
+    }
+
+    boolean matches(CompiledFilter filter) {
+        return exists() && filter.test(id.high(), id.low(), this::payload, this::hasVector);
+    }
+
+    /** Removes the point with all its values. Setting a value creates it again. */
+    void delete() {
+        setPayload(new byte[0]);
+        vectors.clear();
+        keepsStoredVectors = false;
+        version = ABSENT;
+    }
+
+    void setPayload(byte[] json) {
+        payloadBytes = json;
+        payloadTree = null;
+        markChanged();
+    }
+
+    void editPayload(Consumer<PayloadEditor> change) {
+        String owner = toString();
+        change.accept(new PayloadEditor(owner, payload()));
+        setPayload(Updates.storedForm(owner, payload()));
+    }
+
+    /** Sets a dense, sparse or multi-vector, or removes it if {@code vector} is null. */
+    void setVector(int columnId, @Nullable Vector vector) {
+        if (vector != null || hasVector(columnId)) {
+            vectors.put(columnId, vector);
+        }
+        markChanged();
+    }
+
+    private void markChanged() {
+        isChanged = true;
+        version = newVersion;
+    }
+
+    private boolean hasVector(int columnId) {
+        return vectors.containsKey(columnId)
+                ? vectors.get(columnId) != null
+                : keepsStoredVectors && view.hasVector(row, columnId);
+    }
+
+    private ObjectNode payload() {
+        if (payloadTree == null) {
+            payloadTree = Payloads.parse(payloadBytes());
+        }
+        return payloadTree;
+    }
+
+    private byte[] payloadBytes() {
+        if (payloadBytes == null) {
+            payloadBytes = view.read(row, Row.PAYLOAD, scratch).payload();
+        }
+        return payloadBytes;
+    }
+
+    /** Returns the write that the changes so far require. */
+    public Effect effect() {
+        if (!exists()) {
+            return row == StoreView.NO_ROW ? Effect.NONE : Effect.DELETE;
+        }
+        if (!isChanged) {
+            return Effect.NONE;
+        }
+        return keepsStoredVectors && vectors.isEmpty() ? Effect.PAYLOAD : Effect.ROW;
+    }
+
+    /** Returns the estimated storage that every row needs, whichever values it has. */
+    public static long fixedRowBytes(CollectionSchema schema) {
+        long bytes = METADATA_BYTES;
+        for (VectorColumn column : schema.columns()) {
+            boolean isDense = column.spec().kind() == VectorSpec.Kind.DENSE;
+            bytes += COLUMN_OVERHEAD_BYTES + (isDense ? (long) column.spec().dimension() * Float.BYTES : 0);
+        }
+        return bytes;
+    }
+
+    /**
+     * Returns the estimated storage that the {@link #effect} needs. It is the same on every replica.
+     *
+     * @throws GrapeException with {@code MESSAGE_TOO_LARGE} if the point would not fit in a log entry, so that its shard
+     *     could not migrate
+     */
+    public long requiredBytes(CollectionSchema schema) {
+        if (!isChanged || !exists()) {
+            return 0;
+        }
+        long denseBytes = 0;
+        long variableBytes = payloadBytes().length;
+        for (Column column : view.columns()) {
+            if (hasVector(column.id()) && column.kind() == Column.Kind.DENSE) {
+                denseBytes += column.vectorBytes();
+            } else if (hasVector(column.id())) {
+                variableBytes += switch (vectors.get(column.id())) {
+                    case Vector.Sparse sparse -> (long) sparse.indices().length * (Integer.BYTES + Float.BYTES);
+                    case Vector.Multi multi -> (long) multi.rows().length * column.vectorBytes();
+                    case null, default -> view.read(row, column.id(), scratch).length(column.id());
+                };
+            }
+        }
+        if (denseBytes + variableBytes > Row.MAX_VALUE_BYTES) {
+            throw new GrapeException(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    this + " would have " + (denseBytes + variableBytes)
+                            + " bytes of vectors and payload, but the maximum is " + Row.MAX_VALUE_BYTES
+                            + "; divide it into several points");
+        }
+        return effect() == Effect.ROW ? fixedRowBytes(schema) + variableBytes : METADATA_BYTES + payloadBytes().length;
+    }
+
+    /** Builds the row to write in the scratch buffer. Unchanged vectors keep their checksums. */
+    public Row toRow() {
+        byte[] payload = payloadBytes();
+        if (keepsStoredVectors && effect() == Effect.ROW) {
+            view.read(row, scratch).version(version);
+        } else {
+            scratch.reset(id.high(), id.low(), version);
+        }
+        for (Column column : view.columns()) {
+            if (vectors.containsKey(column.id())) {
+                switch (vectors.get(column.id())) {
+                    case null -> scratch.remove(column.id());
+                    case Vector.Dense dense -> scratch.putDense(column, dense.values());
+                    case Vector.Multi multi -> scratch.putMulti(column, multi.rows());
+                    case Vector.Sparse sparse -> scratch.putSparse(column, sparse.indices(), sparse.values());
+                    case Vector.Text _ -> throw new IllegalStateException("the text of " + this + " was not embedded");
+                }
+            }
+        }
+        return scratch.putPayload(payload);
+    }
+
+    @Override
+    public String toString() {
+        return "point " + id;
+    }
+}
