@@ -151,8 +151,11 @@ public final class CompiledFilter {
                 anyElement(value -> value.isNumber()
                         && within(range.bounds(), bound -> Double.compare(FieldValues.toDouble(value), bound + 0.0)));
             case Filter.DatetimeRange range ->
-                anyElement(value -> FieldValues.toMicros(value) instanceof Long micros
-                        && within(range.bounds(), bound -> Long.compare(micros, Datetimes.toMicros(bound))));
+                anyElement(value -> {
+                    Long micros = FieldValues.toMicros(value);
+                    return micros != null
+                            && within(range.bounds(), bound -> Long.compare(micros, Datetimes.toMicros(bound)));
+                });
             case Filter.ValuesCount count -> {
                 LongPredicate accepts = actual -> within(count.bounds(), bound -> Long.compare(actual, bound));
                 yield values -> values.isEmpty()
@@ -164,7 +167,10 @@ public final class CompiledFilter {
                 values -> FieldValues.any(isNull.inArrays() ? FieldValues.flatten(values) : values, JsonNode::isNull);
             case Filter.GeoRadius _, Filter.GeoBox _, Filter.GeoPolygon _ -> {
                 GeoShape shape = GeoShape.of(field);
-                yield anyElement(value -> GeoPoint.from(value) instanceof GeoPoint point && shape.contains(point));
+                yield anyElement(value -> {
+                    GeoPoint point = GeoPoint.from(value);
+                    return point != null && shape.contains(point);
+                });
             }
             case Filter.Nested nested -> nested(nested, scope);
         };

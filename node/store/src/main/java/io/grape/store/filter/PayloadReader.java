@@ -8,6 +8,9 @@ import io.grape.vectors.query.WorkMeter;
 import java.util.HashSet;
 import java.util.Set;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -20,7 +23,15 @@ public final class PayloadReader {
     private static final int BASE_COST = 2048;
 
     private static final int COST_PER_BYTE = 16;
-    private static final JsonMapper JSON = JsonMapper.builder()
+
+    /** Stored payloads were validated when they were written, so none of the parser's own limits may reject them. */
+    private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
+                    .disable(TokenStreamFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNameLength(Integer.MAX_VALUE)
+                            .maxNumberLength(Integer.MAX_VALUE)
+                            .build())
+                    .build())
             .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 

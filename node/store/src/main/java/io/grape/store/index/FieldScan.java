@@ -2,14 +2,11 @@ package io.grape.store.index;
 
 import io.grape.model.PayloadPath;
 import io.grape.model.schema.IndexType;
-import io.grape.model.schema.PayloadIndex;
 import io.grape.store.filter.PayloadReader;
 import io.grape.vectors.query.StoreView;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -24,6 +21,9 @@ import org.roaringbitmap.RoaringBitmap;
 final class FieldScan {
     /** A selection with a smaller share of the rows is faster to read from its payloads. */
     private static final int MIN_SELECTIVITY_DIVISOR = 128;
+
+    /** Keeps collection information cheap to poll while an index is being built. */
+    private static final int MAX_COUNTED_STALE_ROWS = 16_384;
 
     private final IndexView view;
     private final IndexedField field;
@@ -61,30 +61,44 @@ final class FieldScan {
     static FieldScan open(IndexView view, PayloadPath path, RowSelection selection) throws IOException {
         IndexedField field = view.field(path);
         if (field == null) {
-            PayloadIndex index = Objects.requireNonNull(view.schema().indexes().get(path), "the field has no index");
-            return new FieldScan(view, IndexedField.of(path, index), selection, new RoaringBitmap());
+            return new FieldScan(view, definition(view, path), selection, new RoaringBitmap());
         }
         RoaringBitmap recheck = new FieldPostings(view, field.name()).flagged(Flag.RECHECK);
         return new FieldScan(view, field, selection, RoaringBitmap.andNot(view.currentRows(), recheck));
     }
 
-    /** Returns the number of rows with at least one value of the indexed type. */
-    long countRows() throws IOException {
+    /** Returns the number of rows with a value of the indexed type, excluding a long backlog of stale rows. */
+    static long countRows(IndexView view, PayloadPath path) throws IOException {
+        IndexedField field = definition(view, path);
+        IndexView source = view.field(path) == null ? view.withoutIndex() : view;
+        RoaringBitmap current = source.currentRows();
         long[] count = {0};
-        if (!fromIndex.isEmpty()) {
-            RoaringBitmap missing = new FieldPostings(view, field.name()).flagged(Flag.MISSING);
-            count[0] = RoaringBitmap.andNotCardinality(selectedFromIndex(), missing);
+        if (!current.isEmpty()) {
+            count[0] = RoaringBitmap.andNotCardinality(
+                    current, new FieldPostings(source, field.name()).flagged(Flag.MISSING));
         }
-        readPayloads((_, values) -> count[0] += values.isEmpty() ? 0 : 1);
+        if (!source.staleRows().cardinalityExceeds(MAX_COUNTED_STALE_ROWS)) {
+            PayloadReader payloads = new PayloadReader().require(path);
+            source.forEachLive(
+                    source.staleRows(),
+                    row -> count[0] += field.values(payloads.read(view.store(), row, view.meter()))
+                                    .isEmpty()
+                            ? 0
+                            : 1);
+        }
         return count[0];
     }
 
-    /** Returns the number of rows for each String, Long or Boolean. */
-    Map<Object, Long> countValues() throws IOException {
-        Map<Object, Long> counts = new HashMap<>();
-        ObjLongConsumer<Object> add = (value, count) -> counts.merge(
-                field.type() == IndexType.BOOL ? Boolean.valueOf(value.equals(1L)) : value, count, Long::sum);
-        RoaringBitmap rows = selectedFromIndex();
+    private static IndexedField definition(IndexView view, PayloadPath path) {
+        return IndexedField.of(
+                path, Objects.requireNonNull(view.schema().indexes().get(path), "the field has no index"));
+    }
+
+    /** Adds the number of rows for each String, Long or Boolean to {@code counts}, and returns it. */
+    ValueCounts countValues(ValueCounts counts) throws IOException {
+        ObjLongConsumer<Object> add = (value, count) ->
+                counts.add(field.type() == IndexType.BOOL ? Boolean.valueOf(value.equals(1L)) : value, count);
+        RoaringBitmap rows = selection.isAll() ? fromIndex : RoaringBitmap.and(fromIndex, selection.rows());
         for (IndexSegment segment : segments()) {
             TermsEnum terms = segment.terms(field.name());
             while (terms.next() != null) {
@@ -127,10 +141,6 @@ final class FieldScan {
         return top.bestFirst()
                 .map(entry -> new OrderedRow(entry.row(), field.number(entry.key())))
                 .toList();
-    }
-
-    private RoaringBitmap selectedFromIndex() {
-        return selection.isAll() ? fromIndex : RoaringBitmap.and(fromIndex, selection.rows());
     }
 
     private List<IndexSegment> segments() {

@@ -15,8 +15,8 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** Combines index and id lookups into bounds on the rows that match one filter. Not thread-safe. */
 final class FilterPlanner {
-    /** Evaluating one row takes about as long as reading this many entries of an index. */
-    private static final int ENTRIES_PER_EVALUATION = 2048;
+    /** A conjunction stops using indexes once fewer than one in this many rows remain, and evaluates those. */
+    private static final int MIN_SELECTIVITY_DIVISOR = 2048;
 
     private final IndexView view;
     private final RoaringBitmap allRows;
@@ -66,7 +66,7 @@ final class FilterPlanner {
                 || filter instanceof Filter.MatchAny)));
         Matches result = Matches.exactly(allRows);
         for (Filter filter : equalityFirst) {
-            if (!result.possible().cardinalityExceeds(view.store().rowCount() / ENTRIES_PER_EVALUATION)) {
+            if (!result.possible().cardinalityExceeds(view.store().rowCount() / MIN_SELECTIVITY_DIVISOR)) {
                 return Matches.among(result.possible());
             }
             result = result.and(plan(filter, scope));
@@ -96,7 +96,8 @@ final class FilterPlanner {
 
     private Matches lookUp(Filter.OnField condition, PathScope scope) throws IOException {
         IndexedField field = view.field(scope.resolve(condition.path()));
-        if (field != null && new ConditionLookup(view, field).find(condition) instanceof Matches matches) {
+        Matches matches = field == null ? null : new ConditionLookup(view, field).find(condition);
+        if (field != null && matches != null) {
             usedIndexes.add(field.path());
             return matches.recheck(view.staleRows());
         }

@@ -174,7 +174,8 @@ final class IndexTask implements Runnable {
 
     /** Does the work that is due, and returns whether there is more. */
     private boolean poll() throws IOException {
-        if (damage instanceof IOException reported) {
+        IOException reported = damage;
+        if (reported != null) {
             throw reported;
         }
         if (layout.isEmpty()) {

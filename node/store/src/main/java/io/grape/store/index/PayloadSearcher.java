@@ -21,6 +21,8 @@ public final class PayloadSearcher implements AutoCloseable {
     /** A cached result that is older by more writes is not worth updating if an index can replace it. */
     private static final int MAX_PATCHED_WRITES = 1024;
 
+    private static final int MAX_FACET_BYTES = 16 << 20;
+
     private final StoreIndex owner;
     private @Nullable IndexSnapshot snapshot;
     private IndexView view;
@@ -71,7 +73,13 @@ public final class PayloadSearcher implements AutoCloseable {
      * order. The schema must have a keyword, UUID, integer or bool index on the path.
      */
     public void facet(PayloadPath path, RowSelection selection, ObjLongConsumer<Object> counts) {
-        read(() -> FieldScan.open(view, path, selection).countValues()).forEach(counts::accept);
+        long nextHash = 0;
+        while (nextHash < ValueCounts.HASH_LIMIT) {
+            long firstHash = nextHash;
+            nextHash = read(() -> FieldScan.open(view, path, selection)
+                            .countValues(new ValueCounts(firstHash, MAX_FACET_BYTES)))
+                    .drainTo(counts);
+        }
     }
 
     /**
@@ -98,9 +106,12 @@ public final class PayloadSearcher implements AutoCloseable {
         return read(() -> new SparseSearch(view, columnId).statistics(indices));
     }
 
-    /** Counts the live points that have a value of the indexed type. The schema must have an index on the path. */
+    /**
+     * Counts the live points that have a value of the indexed type. While indexing is far behind, the count covers only
+     * the points indexed so far. The schema must have an index on the path.
+     */
     public long indexedPoints(PayloadPath path) {
-        return read(() -> FieldScan.open(view, path, select(Filter.all())).countRows());
+        return read(() -> FieldScan.countRows(view, path));
     }
 
     /** Releases the index files. Selections remain valid until the store view ends. */

@@ -1,0 +1,77 @@
+package io.grape.store.text;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.model.Bm25;
+import io.grape.model.TextAnalysis;
+import io.grape.model.Vector;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class TextAnalyzerTest {
+    private static final TextAnalysis DEFAULT = TextAnalysis.DEFAULT;
+
+    @Test
+    void appliesEachOption() {
+        String text = "The Café's\u00a0running, m²";
+        assertThat(tokens(DEFAULT, text)).isEqualTo("the café s running m²");
+        assertThat(tokens(DEFAULT.lowercase(false).asciiFolding(true), text)).isEqualTo("The Cafe s running m2");
+        assertThat(tokens(DEFAULT.tokenizer(TextAnalysis.Tokenizer.WHITESPACE), text))
+                .isEqualTo("the café's running, m²");
+        assertThat(tokens(DEFAULT.minTokenLength(3).maxTokenLength(4), text)).isEqualTo("the café");
+        assertThat(tokens(TextAnalysis.language("english").stopwords(List.of("CAFÉ")), text))
+                .isEqualTo("run m²");
+        assertThat(tokens(DEFAULT, "x".repeat(5000))).isEqualTo("x".repeat(5000));
+    }
+
+    @Test
+    void prefixQueriesKeepStopWordsAndAreTruncated() {
+        var analyzer = new TextAnalyzer(DEFAULT.tokenizer(TextAnalysis.Tokenizer.PREFIX)
+                .stopwords(List.of("the"))
+                .maxTokenLength(4));
+        assertThat(analyzer.documentTokens("the theory")).containsExactly("theo");
+        assertThat(analyzer.queryTokens("the theory")).containsExactly("the", "theo");
+    }
+
+    @Test
+    void everyLanguageAnalyzesArbitraryWordsIndependentlyOfEarlierOnes() {
+        Random random = new Random(1);
+        for (String language : TextAnalysis.LANGUAGES) {
+            String alphabet = String.join(" ", new TreeSet<>(Stopwords.of(language))) + "\ud800";
+            StringBuilder text = new StringBuilder();
+            random.ints(20_000, 0, alphabet.length()).forEach(i -> text.append(alphabet.charAt(i)));
+            TextAnalyzer analyzer = new TextAnalyzer(TextAnalysis.language(language));
+            List<String> words = List.of(text.toString().split(" "));
+            assertThat(words.reversed().stream()
+                            .map(analyzer::documentTokens)
+                            .toList()
+                            .reversed())
+                    .as(language)
+                    .isEqualTo(words.stream().map(analyzer::documentTokens).toList())
+                    .anyMatch(tokens -> !tokens.isEmpty());
+        }
+    }
+
+    @Test
+    void bm25UsesMurmurHashesAndSaturatedFrequencies() {
+        // MurmurHash3 of "foo" is -156908512, and that of "hello" is 613153351.
+        int[] indices = {156908512, 613153351};
+        Vector.Text text = Vector.text("Hello, the foo won't just HELLO");
+        double saturation = 1.2 * (0.25 + 0.75 * 3 / 256);
+        assertThat(Bm25Embedder.document(text)).isEqualTo(Vector.sparse(indices, new float[] {
+            (float) (2.2 / (1 + saturation)), (float) (4.4 / (2 + saturation))
+        }));
+        assertThat(Bm25Embedder.query(text)).isEqualTo(Vector.sparse(indices, new float[] {1, 1}));
+        assertThat(Bm25Embedder.document(Vector.text("the")).indices()).isEmpty();
+        Bm25 prefixes = Bm25.DEFAULT.analysis(DEFAULT.tokenizer(TextAnalysis.Tokenizer.PREFIX));
+        assertThat(Bm25Embedder.document(new Vector.Text("food", prefixes)).indices())
+                .hasSize(4)
+                .contains(indices[0]);
+    }
+
+    private static String tokens(TextAnalysis options, String text) {
+        return String.join(" ", new TextAnalyzer(options).documentTokens(text));
+    }
+}
