@@ -113,11 +113,6 @@
             <validValue name="AT_LEAST_POSITION" description="The replica waits until it has applied minPosition">1</validValue>
             <validValue name="LOCAL" description="Sees whatever the replica has applied">2</validValue>
         </enum>
-        <enum name="IdFilter" encodingType="uint8" description="How a search uses filterIds">
-            <validValue name="NONE" description="No filter">0</validValue>
-            <validValue name="ALLOW" description="Return only the listed points">1</validValue>
-            <validValue name="DENY" description="Exclude the listed points">2</validValue>
-        </enum>
         <enum name="SessionStatus" encodingType="uint8" description="State change of a session">
             <validValue name="OPEN" description="The session is open">0</validValue>
             <validValue name="REJECTED" description="The connection was rejected; see code and text">1</validValue>
@@ -196,8 +191,7 @@
             <validValue name="COLLECTION_LIMIT" description="The cluster has reached its collection limit">70</validValue>
             <validValue name="VERSION_MISMATCH" description="A point does not have the expected version; nothing was written">71</validValue>
             <validValue name="INVALID_EF" description="ef is negative or exceeds the limit">72</validValue>
-            <validValue name="INVALID_FILTER" description="The filter ids do not match the filter type or exceed the limit">73</validValue>
-            <validValue name="COMPACTED" description="The requested log position or read snapshot is no longer retained">74</validValue>
+            <validValue name="COMPACTED" description="The requested log position is no longer retained">74</validValue>
             <validValue name="MEMORY_LIMIT" description="The node's memory budget for vectors is exhausted">80</validValue>
             <validValue name="STORAGE_FULL" description="Not enough disk space for the write">81</validValue>
             <validValue name="UNKNOWN_POINT" description="A listed point does not exist">85</validValue>
@@ -401,12 +395,10 @@
         <field name="consistency" id="6" type="Consistency" description="Consistency level"/>
         <field name="groupId" id="8" type="int32" sinceVersion="3" description="Target group; may be null if there is one data group"/>
         <field name="exact" id="13" type="BooleanType" sinceVersion="3" description="Whether to scan all points instead of using the graph"/>
-        <field name="filter" id="9" type="IdFilter" sinceVersion="3" description="How to apply filterIds"/>
         <field name="ef" id="10" type="int32" sinceVersion="3" description="Candidate list size; larger is slower with higher recall; 0 = default"/>
         <field name="scoreLimit" id="11" type="float" sinceVersion="3" description="Minimum similarity or maximum distance; NaN = no limit"/>
         <field name="timeoutMs" id="20" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
         <data name="vector" id="7" type="varDataEncoding" description="Query: dimension float32 values"/>
-        <data name="filterIds" id="12" type="varDataEncoding" sinceVersion="3" description="16 bytes per id: upper 64 bits, then lower"/>
     </sbe:message>
     <sbe:message name="ListCollections" id="26" description="Lists the collections">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -511,17 +503,13 @@
         <field name="currentVersion" id="9" type="int64" sinceVersion="2" description="VERSION_MISMATCH: that point's version, or -1 if missing; otherwise null"/>
         <data name="text" id="7" type="varStringEncoding" description="Human-readable details"/>
     </sbe:message>
-    <sbe:message name="GetReply" id="42" description="Returns points for Get, in request order, or one page for Scroll">
+    <sbe:message name="GetReply" id="42" description="Returns points for Get, in request order">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
         <field name="groupId" id="3" type="int32" description="Responding group"/>
         <field name="index" id="4" type="int64" description="Log index that the read observed"/>
         <field name="dimension" id="5" type="int32" description="Vector dimension; 0 if vectors were not requested"/>
-        <field name="readSnapshot" id="12" type="int64" sinceVersion="3" description="Scroll: value to send for the next page; otherwise null"/>
-        <field name="more" id="13" type="int32" sinceVersion="3" description="Scroll: 1 if more points follow, 0 if not; otherwise null"/>
-        <field name="shardCount" id="14" type="int32" sinceVersion="3" description="First Scroll page: number of shards covered"/>
-        <field name="shardsHash" id="15" type="int64" sinceVersion="3" description="First Scroll page: order-independent hash of those shards"/>
-        <group name="points" id="6" dimensionType="groupSizeEncoding" description="One element per requested id or scrolled point">
+        <group name="points" id="6" dimensionType="groupSizeEncoding" description="One element per requested id">
             <field name="id" id="7" type="pointId" description="Point id"/>
             <field name="version" id="8" type="int64" description="Log index of the point's last write; -1 if missing"/>
             <field name="payloadLength" id="9" type="int32" description="Payload length in bytes"/>
@@ -870,35 +858,25 @@
     </sbe:message>
 
     <!-- Additional requests and replies -->
-    <sbe:message name="Count" id="130" sinceVersion="3" description="Counts the live points in a collection">
+    <sbe:message name="Query" id="235" sinceVersion="3" description="Runs query stages on one read snapshot of a group">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION"/>
         <field name="collectionId" id="4" type="int32" description="Collection id"/>
         <field name="groupId" id="5" type="int32" description="Target group; may be null if there is one data group"/>
         <field name="consistency" id="6" type="Consistency" description="Consistency level"/>
+        <field name="timeoutMs" id="8" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <data name="body" id="7" type="varDataEncoding" description="CBOR array of stages; see docs/design/queries.md"/>
     </sbe:message>
-    <sbe:message name="CountReply" id="131" sinceVersion="3" description="Returns the result of Count">
+    <sbe:message name="QueryReply" id="236" sinceVersion="3" description="Returns the results of Query">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
         <field name="groupId" id="3" type="int32" description="Responding group"/>
         <field name="index" id="4" type="int64" description="Log index that the read observed"/>
-        <field name="points" id="5" type="int64" description="Number of live points in this group"/>
-        <field name="shardCount" id="6" type="int32" description="Number of shards covered"/>
-        <field name="shardsHash" id="7" type="int64" description="Order-independent hash of the shards covered"/>
-    </sbe:message>
-    <sbe:message name="Scroll" id="132" sinceVersion="3" description="Reads a page of points from a read snapshot, by ascending unsigned id; the reply is GetReply">
-        <field name="sessionId" id="1" type="int64" description="Session id"/>
-        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
-        <field name="minPosition" id="3" type="int64" description="Log index for AT_LEAST_POSITION; on later pages, the first reply's index"/>
-        <field name="readSnapshot" id="4" type="int64" description="-1 for the first page, then the value from the previous reply"/>
-        <field name="collectionId" id="5" type="int32" description="Collection id"/>
-        <field name="groupId" id="6" type="int32" description="Target group; may be null if there is one data group"/>
-        <field name="pageSize" id="7" type="int32" description="Maximum points per page; the node may return fewer"/>
-        <field name="after" id="8" type="pointId" description="Exclusive start id; ignored if fromStart is set"/>
-        <field name="fromStart" id="9" type="BooleanType" description="Whether to start at the lowest id"/>
-        <field name="consistency" id="10" type="Consistency" description="Consistency level"/>
-        <field name="withVectors" id="11" type="BooleanType" description="Whether to return vectors and payloads"/>
+        <field name="shardCount" id="5" type="int32" description="Number of shards covered"/>
+        <field name="shardsHash" id="6" type="int64" description="Order-independent hash of the shards covered"/>
+        <data name="sealedShards" id="7" type="varDataEncoding" description="Covered shards that are sealed for migration, 2 bytes each; empty if a result contains counts"/>
+        <data name="body" id="8" type="varDataEncoding" description="CBOR array with one result per stage"/>
     </sbe:message>
     <sbe:message name="SearchBatch" id="134" sinceVersion="3" description="Runs several searches at the same log position">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -911,11 +889,9 @@
         <field name="consistency" id="8" type="Consistency" description="Consistency level"/>
         <field name="exact" id="10" type="BooleanType" description="Whether to scan all points instead of using the graph"/>
         <field name="ef" id="11" type="int32" description="Candidate list size; 0 = default"/>
-        <field name="filter" id="12" type="IdFilter" description="How to apply filterIds to every query"/>
         <field name="scoreLimit" id="13" type="float" description="Minimum similarity or maximum distance; NaN = no limit"/>
         <field name="timeoutMs" id="20" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
         <data name="vectors" id="9" type="varDataEncoding" description="dimension float32 values per query"/>
-        <data name="filterIds" id="14" type="varDataEncoding" description="16 bytes per id: upper 64 bits, then lower"/>
     </sbe:message>
     <sbe:message name="SearchBatchReply" id="135" sinceVersion="3" description="Returns the results of SearchBatch">
         <field name="sessionId" id="1" type="int64" description="Session id"/>

@@ -151,7 +151,7 @@ public final class CallbackClient {
     }
 
     /**
-     * Returns the callback API for counts, scrolls, batch searches and change feeds on a single Raft group. Reuse the
+     * Returns the callback API for batch searches and change feeds on a single Raft group. Reuse the
      * returned object, because it pools its reply cursors.
      *
      * @param collection the target collection

@@ -9,7 +9,6 @@ import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ChangeNodeEncoder;
 import io.grape.codecs.sbe.ChangePlacementEncoder;
-import io.grape.codecs.sbe.CountEncoder;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
 import io.grape.codecs.sbe.DeleteEncoder;
 import io.grape.codecs.sbe.DropCollectionEncoder;
@@ -22,11 +21,11 @@ import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.MoveShardEncoder;
 import io.grape.codecs.sbe.PlacementOperation;
 import io.grape.codecs.sbe.PlacementQueryEncoder;
+import io.grape.codecs.sbe.QueryEncoder;
 import io.grape.codecs.sbe.ReadChangesEncoder;
 import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.codecs.sbe.RebalanceRequestEncoder;
 import io.grape.codecs.sbe.RenameCollectionEncoder;
-import io.grape.codecs.sbe.ScrollEncoder;
 import io.grape.codecs.sbe.SearchBatchEncoder;
 import io.grape.codecs.sbe.SearchEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
@@ -62,7 +61,6 @@ final class ClientRequest {
 
     private static final int MAX_FRAME_POINTS = GroupSizeEncodingEncoder.numInGroupMaxValue();
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
-    private static final Consistency AT_LEAST = new Consistency(Consistency.Kind.AT_LEAST_POSITION, 0);
 
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
     private final RequestView view = new RequestView();
@@ -72,15 +70,12 @@ final class ClientRequest {
     private final GetEncoder get = new GetEncoder();
     private final SearchEncoder search = new SearchEncoder();
     private final SearchBatchEncoder searchBatch = new SearchBatchEncoder();
-    private final CountEncoder count = new CountEncoder();
-    private final ScrollEncoder scroll = new ScrollEncoder();
     private final ReadChangesEncoder readChanges = new ReadChangesEncoder();
 
     private int maxBatchPoints = Integer.MAX_VALUE;
     private int maxMessageLength = Integer.MAX_VALUE;
     private @Nullable CollectionInfo collection;
     private Consistency consistency = Consistency.LINEARIZABLE;
-    private long minPosition;
     private int target;
     private int groupId;
     /** The maximum number of items per part, or 0 if the request is sent whole. */
@@ -154,28 +149,25 @@ final class ClientRequest {
 
     @HotPath
     ClientRequest search(CollectionInfo collection, float[] query, int k, SearchOptions options) {
-        RequestValidator.checkOptions(options);
+
         search.wrapAndApplyHeader(buffer, 0, header)
                 .k(k)
                 .exact(flag(options.isExact()))
-                .filter(options.filter())
                 .ef(options.ef())
                 .scoreLimit(options.scoreLimit());
         buffer.putInt(search.limit(), query.length * Float.BYTES, ORDER);
         int offset = putQuery(search.limit() + SearchEncoder.vectorHeaderLength(), query, collection);
-        return finishEncoding(options.encodeIds(buffer, offset)).inCollection(collection);
+        return finishEncoding(offset).inCollection(collection);
     }
 
     @HotPath
     ClientRequest searchBatch(CollectionInfo collection, float[][] queries, int k, SearchOptions options) {
         RequestValidator.checkBatchBytes((long) queries.length * collection.dimension() * Float.BYTES);
-        RequestValidator.checkOptions(options);
         searchBatch
                 .wrapAndApplyHeader(buffer, 0, header)
                 .k(k)
                 .dimension(collection.dimension())
                 .exact(flag(options.isExact()))
-                .filter(options.filter())
                 .ef(options.ef())
                 .scoreLimit(options.scoreLimit());
         buffer.putInt(searchBatch.limit(), queries.length * collection.dimension() * Float.BYTES, ORDER);
@@ -183,34 +175,14 @@ final class ClientRequest {
         for (float[] query : queries) {
             offset = putQuery(offset, query, collection);
         }
-        int length = options.encodeIds(buffer, offset);
         int maxQueries = Math.clamp(MessageLimits.MAX_BATCH_HITS / Math.max(1, k), 1, maxBatchPoints);
-        return finishEncoding(length).inCollection(collection).asBatch(queries.length, maxQueries);
+        return finishEncoding(offset).inCollection(collection).asBatch(queries.length, maxQueries);
     }
 
-    @HotPath
-    ClientRequest count(CollectionInfo collection) {
-        return finishEncoding(count.wrapAndApplyHeader(buffer, 0, header).limit())
-                .inCollection(collection);
-    }
-
-    /**
-     * Encodes a request for the page after the given id, or for the first page of a new snapshot if {@code snapshot}
-     * is -1.
-     */
-    @HotPath
-    ClientRequest scroll(
-            CollectionInfo collection,
-            int limit,
-            boolean withVectors,
-            long snapshot,
-            long afterIdHigh,
-            long afterIdLow) {
-        RequestValidator.checkPointCount(limit, maxBatchPoints);
-        scroll.wrapAndApplyHeader(buffer, 0, header).pageSize(limit).withVectors(flag(withVectors));
-        scroll.readSnapshot(snapshot).fromStart(flag(snapshot == -1));
-        scroll.after().high(afterIdHigh).low(afterIdLow);
-        return finishEncoding(scroll.limit()).inCollection(collection);
+    ClientRequest query(CollectionInfo collection, byte[] stages) {
+        var encoder = new QueryEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.putBody(stages, 0, stages.length);
+        return finishEncoding(encoder.limit()).inCollection(collection);
     }
 
     @HotPath
@@ -371,13 +343,6 @@ final class ClientRequest {
         return toNode(level.kind() == Consistency.Kind.LINEARIZABLE ? RequestSlot.LEADER : RequestSlot.ANY_NODE);
     }
 
-    /** Makes a single-group read wait for a log index, without allocating a {@link Consistency}. */
-    @HotPath
-    ClientRequest atLeast(long index) {
-        minPosition = index;
-        return withConsistency(AT_LEAST);
-    }
-
     /**
      * Sets the recipient: a node id, {@link RequestSlot#LEADER} or {@link RequestSlot#ANY_NODE}. Call it after
      * {@link #withConsistency}.
@@ -429,7 +394,7 @@ final class ClientRequest {
     @HotPath
     int writeTo(MutableDirectBuffer out, int group, long tableEpoch, int @Nullable [] owners) {
         RequestFields.putLong(buffer, RequestField.TABLE_EPOCH, tableEpoch);
-        RequestFields.putLong(buffer, RequestField.MIN_POSITION, Math.max(minPosition, consistency.minPosition(group)));
+        RequestFields.putLong(buffer, RequestField.MIN_POSITION, consistency.minPosition(group));
         if (owners != null) {
             return writePoints(out, group, owners);
         }
@@ -494,7 +459,6 @@ final class ClientRequest {
     private ClientRequest finishEncoding(int length) {
         view.tryWrap(buffer, 0, length);
         collection = null;
-        minPosition = 0;
         groupId = NO_GROUP;
         itemsPerPart = 0;
         frames = List.of();

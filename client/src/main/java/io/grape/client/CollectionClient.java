@@ -1,17 +1,31 @@
 package io.grape.client;
 
 import io.grape.codecs.GrapeException;
+import io.grape.model.ModelException;
 import io.grape.model.Point;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.DistanceMatrix;
+import io.grape.model.query.FacetCount;
+import io.grape.model.query.FacetRequest;
+import io.grape.model.query.GroupsRequest;
+import io.grape.model.query.Hit;
+import io.grape.model.query.HitGroup;
+import io.grape.model.query.MatrixRequest;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.ScrollRequest;
 import io.grape.model.update.Update;
-import java.util.Iterator;
+import java.time.Duration;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Operations on one collection: count, scroll, batch search, rename, and access to points by UUID.
+ * Operations on one collection: query, count, scroll, batch search, rename, and access to points by UUID.
  *
  * <p>The threading, timeout, cancellation and error rules of {@link GrapeClient} apply.
  *
@@ -22,11 +36,20 @@ public final class CollectionClient {
     private final GrapeClient client;
     private final RequestRouter router;
     private final CollectionInfo collection;
+    private final Consistency readConsistency;
 
     CollectionClient(GrapeClient client, RequestRouter router, CollectionInfo collection) {
         this.client = client;
         this.router = router;
         this.collection = Objects.requireNonNull(collection, "collection");
+        this.readConsistency = Consistency.LINEARIZABLE;
+    }
+
+    private CollectionClient(CollectionClient shared, RequestRouter router, Consistency readConsistency) {
+        this.client = shared.client;
+        this.router = router;
+        this.collection = shared.collection;
+        this.readConsistency = readConsistency;
     }
 
     /** Returns the collection description that this view was created with. */
@@ -35,115 +58,186 @@ public final class CollectionClient {
     }
 
     /**
-     * Counts the points in the collection.
+     * Returns a view whose reads use the given consistency level, unless a method takes its own.
      *
-     * @param consistency consistency level of the read
-     * @return the total across all groups
-     * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the collection has been dropped
+     * @param level the level; the default is {@link Consistency#LINEARIZABLE}
+     * @return a lightweight view of the same collection
      */
-    public CountResult count(Consistency consistency) {
-        client.checkNotPollingThread();
-        return GrapeClient.await(countAsync(consistency));
+    public CollectionClient withConsistency(Consistency level) {
+        return new CollectionClient(this, router, Objects.requireNonNull(level, "level"));
     }
 
     /**
-     * Asynchronous version of {@link #count}.
+     * Returns a view with its own time limit per call. The limit covers all stages of a query together.
      *
-     * @param consistency consistency level of the read
-     * @return a future for the count
+     * @param timeout a positive duration, which overrides {@link ClientConfig#requestTimeout()}
+     * @return a lightweight view of the same collection
      */
-    public CompletableFuture<CountResult> countAsync(Consistency consistency) {
-        return router.call(router.request().count(collection).withConsistency(consistency), ReplyDecoder::count);
+    public CollectionClient withTimeout(Duration timeout) {
+        if (!timeout.isPositive()) {
+            throw ModelException.invalid("timeout is " + timeout + ", but must be positive");
+        }
+        long timeoutNs = Math.min(TimeUnit.NANOSECONDS.convert(timeout), Long.MAX_VALUE / 2);
+        return new CollectionClient(this, router.withTimeout(timeoutNs), readConsistency);
     }
 
     /**
-     * Reads one page of a scan over all points in the collection.
+     * Ranks points. A query without prefetches or point ids as inputs takes one round trip.
      *
-     * <p>A scroll visits one Raft group at a time. It reads each group from a fixed snapshot, in ascending unsigned
-     * id order, and is unaffected by concurrent writes to that group. There is no common snapshot or ordering across
-     * groups.
-     *
-     * <p>Each shard is read exactly once, even if it migrates during the scroll; this may require a second pass over
-     * a group. A page can be empty even though more follow, so use {@link ScrollPage#isLast()} to detect the end.
-     *
-     * @param cursor {@link ScrollCursor#START}, or {@link ScrollPage#next()} of the previous page
-     * @param limit maximum number of points, 1 to {@link GrapeClient#maxBatchPoints()}; the message size limit may
-     *     reduce it
-     * @param withVectors whether to include vectors and payloads
-     * @param consistency consistency level of each group's snapshot
-     * @return the points and the cursor for the next page
-     * @throws GrapeException with {@code COMPACTED} if the snapshot is no longer available, {@code BATCH_TOO_LARGE}
-     *     if {@code limit} is too high, or {@code UNKNOWN_COLLECTION} if the collection has been dropped
+     * @param request what to rank, and what to return of each hit
+     * @return the hits, best first, and the plan that each group chose
+     * @throws GrapeException with {@code UNKNOWN_POINT} if an input id does not exist, {@code UNKNOWN_VECTOR},
+     *     {@code DIMENSION_MISMATCH} or {@code BAD_REQUEST} if the query does not fit the schema, or {@code INVALID_K}
+     *     or {@code MESSAGE_TOO_LARGE} if the result would be too large
      */
-    public ScrollPage scrollPage(ScrollCursor cursor, int limit, boolean withVectors, Consistency consistency) {
-        client.checkNotPollingThread();
-        return GrapeClient.await(scrollPageAsync(cursor, limit, withVectors, consistency));
+    public QueryResult query(QueryRequest request) {
+        return read(call -> call.query(request));
+    }
+
+    /** Asynchronous version of {@link #query(QueryRequest)}. */
+    public CompletableFuture<QueryResult> queryAsync(QueryRequest request) {
+        return readAsync(() -> query(request));
     }
 
     /**
-     * Asynchronous version of {@link #scrollPage}.
+     * Runs several queries, which share their round trips. If one fails, the whole call fails.
      *
-     * @param cursor {@link ScrollCursor#START}, or {@link ScrollPage#next()} of the previous page
-     * @param limit maximum number of points, 1 to {@link GrapeClient#maxBatchPoints()}; the message size limit may
-     *     reduce it
-     * @param withVectors whether to include vectors and payloads
-     * @param consistency consistency level of each group's snapshot
-     * @return a future for the page
+     * @param requests the queries
+     * @return one result per query, in order
      */
-    public CompletableFuture<ScrollPage> scrollPageAsync(
-            ScrollCursor cursor, int limit, boolean withVectors, Consistency consistency) {
-        return new ScrollCall(router, collection, cursor).send(limit, withVectors, consistency);
+    public List<QueryResult> queryBatch(List<QueryRequest> requests) {
+        return read(call -> call.queryBatch(requests));
+    }
+
+    /** Asynchronous version of {@link #queryBatch(List)}. */
+    public CompletableFuture<List<QueryResult>> queryBatchAsync(List<QueryRequest> requests) {
+        List<QueryRequest> copy = List.copyOf(requests);
+        return readAsync(() -> queryBatch(copy));
     }
 
     /**
-     * Iterates over all points, fetching pages on demand. The ordering, snapshot guarantees and exceptions are those
-     * of {@link #scrollPage}.
+     * Runs a query and groups its hits by a payload field.
      *
-     * @param pageSize maximum number of points per request, 1 to {@link GrapeClient#maxBatchPoints()}
-     * @param withVectors whether to include vectors and payloads
-     * @param consistency consistency level of each group's snapshot
+     * @param request see {@link QueryRequest#groupBy}
+     * @return the groups, ordered by their best hits
+     */
+    public List<HitGroup> queryGroups(GroupsRequest request) {
+        return read(call -> call.coordinator().groups(request));
+    }
+
+    /** Asynchronous version of {@link #queryGroups(GroupsRequest)}. */
+    public CompletableFuture<List<HitGroup>> queryGroupsAsync(GroupsRequest request) {
+        return readAsync(() -> queryGroups(request));
+    }
+
+    /**
+     * Reads points by id.
+     *
+     * @param request the ids, and what to return of each point
+     * @return the points that exist, in request order
+     */
+    public List<Hit> retrieve(RetrieveRequest request) {
+        return read(call -> call.coordinator().retrieve(request));
+    }
+
+    /** Asynchronous version of {@link #retrieve(RetrieveRequest)}. */
+    public CompletableFuture<List<Hit>> retrieveAsync(RetrieveRequest request) {
+        return readAsync(() -> retrieve(request));
+    }
+
+    /**
+     * Reads one page of points, ordered across all groups. Pages share no snapshot: a scroll in id order returns
+     * exactly once each point that matches throughout it.
+     *
+     * @param request the filter, the first id and the page size
+     * @return the points, and the offset of the next page
+     */
+    public ScrollPage scroll(ScrollRequest request) {
+        return read(call -> call.scroll(request));
+    }
+
+    /** Asynchronous version of {@link #scroll(ScrollRequest)}. */
+    public CompletableFuture<ScrollPage> scrollAsync(ScrollRequest request) {
+        return readAsync(() -> scroll(request));
+    }
+
+    /**
+     * Iterates over all matching points in id order, reading {@linkplain #scroll pages} on demand.
+     *
+     * @param request the first page, which must not be ordered by a field
      * @return an iterable that starts a new scroll for each iterator; the iterators block and are not thread-safe
      */
-    public Iterable<StoredPoint> scroll(int pageSize, boolean withVectors, Consistency consistency) {
-        return () -> new ScrollIterator(pageSize, withVectors, consistency);
+    public Iterable<Hit> scrollAll(ScrollRequest request) {
+        if (request.orderBy() != null) {
+            throw ModelException.badRequest("scrollAll cannot order by a field; call scroll with start_from instead");
+        }
+        return () -> Stream.iterate(
+                        scroll(request),
+                        Objects::nonNull,
+                        page -> page.nextOffset() == null ? null : scroll(request.offset(page.nextOffset())))
+                .flatMap(page -> page.points().stream())
+                .iterator();
     }
 
-    private final class ScrollIterator implements Iterator<StoredPoint> {
-        private final int pageSize;
-        private final boolean withVectors;
-        private final Consistency consistency;
-        private @Nullable ScrollPage page;
-        private int nextIndex;
+    /** Counts all points at the given consistency level. */
+    public CountResult count(Consistency consistency) {
+        return withConsistency(consistency).count(Filter.all());
+    }
 
-        ScrollIterator(int pageSize, boolean withVectors, Consistency consistency) {
-            this.pageSize = pageSize;
-            this.withVectors = withVectors;
-            this.consistency = consistency;
-        }
+    /**
+     * Counts points exactly.
+     *
+     * @param filter condition on the points, or {@link Filter#all()}
+     * @return the total across all groups
+     */
+    public CountResult count(Filter filter) {
+        return read(call -> call.count(filter));
+    }
 
-        @Override
-        public boolean hasNext() {
-            ScrollPage current = page;
-            while (current == null || nextIndex == current.points().size()) {
-                if (current != null && current.isLast()) {
-                    return false;
-                }
-                ScrollCursor cursor = current == null ? ScrollCursor.START : current.next();
-                current = scrollPage(cursor, pageSize, withVectors, consistency);
-                page = current;
-                nextIndex = 0;
-            }
-            return true;
-        }
+    /** Asynchronous version of {@link #count(Filter)}. */
+    public CompletableFuture<CountResult> countAsync(Filter filter) {
+        return readAsync(() -> count(filter));
+    }
 
-        @Override
-        public StoredPoint next() {
-            ScrollPage current = hasNext() ? page : null;
-            if (current == null) {
-                throw new NoSuchElementException("the scroll has no more points");
-            }
-            return current.points().get(nextIndex++);
-        }
+    /**
+     * Counts the points per value of a field, exactly.
+     *
+     * @param request the field, the filter and the number of values
+     * @return the most frequent values, with ties in ascending order
+     * @throws GrapeException with {@code BAD_REQUEST} if the field has no keyword, integer, UUID or bool index
+     */
+    public List<FacetCount> facet(FacetRequest request) {
+        return read(call -> call.coordinator().facet(request));
+    }
+
+    /** Asynchronous version of {@link #facet(FacetRequest)}. */
+    public CompletableFuture<List<FacetCount>> facetAsync(FacetRequest request) {
+        return readAsync(() -> facet(request));
+    }
+
+    /**
+     * Samples points and finds the nearest neighbours of each within the sample.
+     *
+     * @param request the size of the sample and the number of neighbours
+     * @return the pairs; none if fewer than two points match
+     */
+    public DistanceMatrix matrix(MatrixRequest request) {
+        return read(call -> call.coordinator().matrix(request));
+    }
+
+    /** Asynchronous version of {@link #matrix(MatrixRequest)}. */
+    public CompletableFuture<DistanceMatrix> matrixAsync(MatrixRequest request) {
+        return readAsync(() -> matrix(request));
+    }
+
+    private <T> T read(Function<QueryCall, T> operation) {
+        client.checkNotPollingThread();
+        return operation.apply(
+                new QueryCall(client, router, collection, readConsistency, System.nanoTime() + router.timeoutNs()));
+    }
+
+    private <T> CompletableFuture<T> readAsync(Supplier<T> read) {
+        return client.asyncReads().start(read, router.timeoutNs());
     }
 
     /**

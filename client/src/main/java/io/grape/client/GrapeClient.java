@@ -42,7 +42,7 @@ import java.util.concurrent.locks.LockSupport;
  *
  * <h2>Asynchronous calls</h2>
  *
- * <p>Futures complete on the polling thread, so dependent stages must not block unless they run on another executor.
+ * <p>Futures may complete on the polling thread, so dependent stages must not block unless they run on another executor.
  * Blocking methods throw {@link IllegalStateException} on the polling thread. Cancelling a future discards a read or
  * an unsent write, but does not undo a write that has been sent.
  *
@@ -65,12 +65,14 @@ public final class GrapeClient implements AutoCloseable {
     private final long clientId;
     private final long requestTimeoutNs;
     private final RequestRouter router;
+    private final AsyncReads asyncReads;
 
     private GrapeClient(ClientCore core, long clientId, ClientConfig config) {
         this.core = core;
         this.clientId = clientId;
         this.requestTimeoutNs = config.requestTimeout().toNanos();
         this.router = new RequestRouter(core, true, requestTimeoutNs);
+        this.asyncReads = new AsyncReads(core);
         core.resplitter(router::resplit);
     }
 
@@ -285,10 +287,10 @@ public final class GrapeClient implements AutoCloseable {
      * @param query vector with the collection's dimension; copied
      * @param k maximum number of hits, from 1 to the server's limit
      * @param consistency consistency level of the read
-     * @param options accuracy and filter settings
+     * @param options accuracy settings
      * @return up to {@code k} hits, best first
-     * @throws GrapeException with {@code DIMENSION_MISMATCH}, {@code INVALID_K}, {@code INVALID_EF} or
-     *     {@code INVALID_FILTER} if an argument is invalid, or {@code UNKNOWN_COLLECTION} if the collection has been
+     * @throws GrapeException with {@code DIMENSION_MISMATCH}, {@code INVALID_K} or {@code INVALID_EF}
+     *     if an argument is invalid, or {@code UNKNOWN_COLLECTION} if the collection has been
      *     dropped
      */
     public SearchResult search(
@@ -318,7 +320,7 @@ public final class GrapeClient implements AutoCloseable {
      * @param query vector with the collection's dimension; copied
      * @param k maximum number of hits, from 1 to the server's limit
      * @param consistency consistency level of the read
-     * @param options accuracy and filter settings
+     * @param options accuracy settings
      * @return a future for up to {@code k} hits, best first
      */
     public CompletableFuture<SearchResult> searchAsync(
@@ -358,7 +360,7 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Returns the API for count, scroll, batch search, rename and access by UUID.
+     * Returns the API for queries, count, scroll, batch search, rename and access by UUID.
      *
      * @param collection the target collection
      * @return a lightweight view that shares this client's resources
@@ -503,6 +505,10 @@ public final class GrapeClient implements AutoCloseable {
     /** Returns the total number of times that this client has resent a request. */
     public long resends() {
         return core.resends();
+    }
+
+    AsyncReads asyncReads() {
+        return asyncReads;
     }
 
     void checkNotPollingThread() {

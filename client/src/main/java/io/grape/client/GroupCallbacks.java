@@ -1,8 +1,6 @@
 package io.grape.client;
 
 import io.grape.codecs.sbe.ChangesReplyDecoder;
-import io.grape.codecs.sbe.CountReplyDecoder;
-import io.grape.codecs.sbe.GetReplyDecoder;
 import io.grape.codecs.sbe.SearchBatchReplyDecoder;
 import io.grape.platform.HotPath;
 import java.util.Objects;
@@ -11,7 +9,7 @@ import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Non-blocking counts, scrolls, batch searches and change feeds on a single Raft group. Successful reads allocate
+ * Non-blocking batch searches and change feeds on a single Raft group. Successful reads allocate
  * nothing in steady state.
  *
  * <p>To cover a whole collection, query each of {@link GrapeClient#groupIds} and merge the results, or use
@@ -24,8 +22,6 @@ public final class GroupCallbacks {
     private final RequestRouter router;
     private final CollectionInfo collection;
     private final int groupId;
-    private final ReplyPool<CountCursor> countPool;
-    private final ReplyPool<PointCursor> scrollPool;
     private final ReplyPool<BatchHitCursor> searchBatchPool;
     private final ReplyPool<ChangeCursor> changesPool;
 
@@ -33,10 +29,6 @@ public final class GroupCallbacks {
         this.router = router;
         this.collection = Objects.requireNonNull(collection, "collection");
         this.groupId = groupId;
-        this.countPool =
-                new ReplyPool<>(maxInFlight, CountReplyDecoder.TEMPLATE_ID, CountCursor::new, CountCursor::wrap);
-        this.scrollPool =
-                new ReplyPool<>(maxInFlight, GetReplyDecoder.TEMPLATE_ID, PointCursor::new, PointCursor::wrap);
         this.searchBatchPool = new ReplyPool<>(
                 maxInFlight, SearchBatchReplyDecoder.TEMPLATE_ID, BatchHitCursor::new, BatchHitCursor::wrap);
         this.changesPool =
@@ -65,74 +57,6 @@ public final class GroupCallbacks {
 
         private CursorReply<C> newReply() {
             return new CursorReply<>(freeList, templateId, cursorFactory.get(), wrapper);
-        }
-    }
-
-    /**
-     * Counts the collection's points in this group.
-     *
-     * @param consistency consistency level of the read
-     * @param callback receives the outcome
-     * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
-     */
-    @HotPath
-    public boolean count(Consistency consistency, ReplyCallback<CountCursor> callback) {
-        return send(router.request().count(collection).withConsistency(consistency), countPool, callback);
-    }
-
-    /**
-     * Reads this group's next page of points, in ascending unsigned id order. All pages of a scroll come from the
-     * same snapshot. Concurrent scrolls each need their own offset and callback.
-     *
-     * @param offset the scroll's position, which is advanced before the callback is invoked
-     * @param limit maximum number of points, 1 to {@link GrapeClient#maxBatchPoints()}
-     * @param withVectors whether to include vectors and payloads
-     * @param consistency consistency level of the snapshot; applies only to the first page
-     * @param callback receives the outcome
-     * @return {@code true} if the request was submitted, or {@code false} if too few request slots are free
-     */
-    @HotPath
-    public boolean scroll(
-            ScrollOffset offset, int limit, boolean withVectors, Consistency consistency, ScrollCallback callback) {
-        ClientRequest request = router.request()
-                .scroll(
-                        collection,
-                        limit,
-                        withVectors,
-                        offset.snapshotSequence(),
-                        offset.afterIdHigh(),
-                        offset.afterIdLow())
-                .withConsistency(consistency);
-        callback.offset = offset;
-        // Later pages read the first page's snapshot, which any replica has once it has applied that page's index.
-        return send(offset.isStart() ? request : request.atLeast(offset.index()), scrollPool, callback);
-    }
-
-    /**
-     * Receives the pages of a scroll and advances its {@link ScrollOffset}. Methods are called on the client's polling
-     * thread and must not block.
-     */
-    public abstract static class ScrollCallback implements ReplyCallback<PointCursor> {
-        private @Nullable ScrollOffset offset;
-
-        /** Constructor for subclasses. */
-        protected ScrollCallback() {}
-
-        /**
-         * Called for each page, after the scroll's offset has advanced past it.
-         *
-         * @param page the page's points; valid only during this call
-         */
-        protected abstract void onPage(PointCursor page);
-
-        @Override
-        @HotPath
-        public final void onReply(PointCursor page) {
-            ScrollOffset current = offset;
-            if (current != null) {
-                current.advancePast(page);
-            }
-            onPage(page);
         }
     }
 

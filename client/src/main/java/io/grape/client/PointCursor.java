@@ -13,7 +13,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * An allocation-free cursor over the points returned by a get or a scroll. It starts before the first point, and
+ * An allocation-free cursor over the points returned by a get. It starts before the first point, and
  * reads directly from the reply buffer, which has this layout:
  *
  * <pre>
@@ -212,37 +212,5 @@ public final class PointCursor {
     /** Returns the log index at which {@link #groupId} served the read. */
     public long index() {
         return reply.index();
-    }
-
-    /** Returns whether the scroll has more pages after this one. */
-    @HotPath
-    public boolean hasMorePages() {
-        return reply.more() == 1;
-    }
-
-    /** Returns the sequence number of the snapshot that the scroll reads. */
-    @HotPath
-    long snapshotSequence() {
-        return reply.readSnapshot();
-    }
-
-    /**
-     * Returns the low 64 bits of the last point's id, regardless of the cursor's position. The page must not be
-     * empty.
-     */
-    @HotPath
-    long lastId() {
-        return buffer.getLong(lastOffset() + ID_LOW_OFFSET, ORDER);
-    }
-
-    /** Returns the high 64 bits of the last point's id. The page must not be empty. */
-    @HotPath
-    long lastIdHigh() {
-        return buffer.getLong(lastOffset() + ID_HIGH_OFFSET, ORDER);
-    }
-
-    @HotPath
-    private int lastOffset() {
-        return pointOffset + (count - ordinal) * pointLength;
     }
 }

@@ -2,7 +2,6 @@ package io.grape.client;
 
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CollectionsReplyDecoder;
-import io.grape.codecs.sbe.CountReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.PlacementReplyDecoder;
 import io.grape.codecs.sbe.RebalanceReplyDecoder;
@@ -133,12 +132,6 @@ final class ReplyDecoder {
                 reply.dataDirectory(),
                 reply.version(),
                 reply.corruption());
-    }
-
-    static CountResult count(DirectBuffer buffer, int offset, List<Position> positions) {
-        CountReplyDecoder reply =
-                new CountReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-        return new CountResult(reply.points(), sortByGroup(positions));
     }
 
     static List<SearchResult> searchBatch(DirectBuffer buffer, int offset, List<Position> positions) {

@@ -36,10 +36,10 @@ final class RequestRouter {
     private final ClientCore core;
     private final boolean mayWait;
     private final long timeoutNs;
-    private final Queue<ClientRequest> pool = new ManyToManyConcurrentArrayQueue<>(MAX_POOLED_REQUESTS);
+    private final Queue<ClientRequest> pool;
 
     /** Prevents a deadlock between callers that each hold some slots and wait for more. */
-    private final ReentrantLock multiSlotLock = new ReentrantLock();
+    private final ReentrantLock multiSlotLock;
 
     /**
      * Creates a router.
@@ -51,6 +51,25 @@ final class RequestRouter {
         this.core = core;
         this.mayWait = mayWait;
         this.timeoutNs = timeoutNs;
+        this.pool = new ManyToManyConcurrentArrayQueue<>(MAX_POOLED_REQUESTS);
+        this.multiSlotLock = new ReentrantLock();
+    }
+
+    private RequestRouter(RequestRouter shared, long timeoutNs) {
+        this.core = shared.core;
+        this.mayWait = shared.mayWait;
+        this.timeoutNs = timeoutNs;
+        this.pool = shared.pool;
+        this.multiSlotLock = shared.multiSlotLock;
+    }
+
+    /** Returns a view of this router with another time limit. */
+    RequestRouter withTimeout(long limitNs) {
+        return new RequestRouter(this, limitNs);
+    }
+
+    long timeoutNs() {
+        return timeoutNs;
     }
 
     /** Returns an empty request. The caller must not use it after passing it back to this router. */
@@ -84,14 +103,6 @@ final class RequestRouter {
     <T> CompletableFuture<T> call(ClientRequest request, FutureReply.Decoder<T> decoder) {
         FutureReply<T> reply = new FutureReply<>(request.operation().replyTemplateId(), decoder);
         send(request, reply);
-        return reply;
-    }
-
-    /** Sends a read to the group that the selector picks for each attempt. Requires a router that may wait. */
-    <T> CompletableFuture<T> call(
-            ClientRequest request, ScatterGather.GroupSelector selector, FutureReply.Decoder<T> decoder) {
-        FutureReply<T> reply = new FutureReply<>(request.operation().replyTemplateId(), decoder);
-        new ScatterGather(core, this, request, selector, reply, timeoutNs).start();
         return reply;
     }
 
@@ -168,7 +179,7 @@ final class RequestRouter {
     }
 
     private boolean scatter(ClientRequest request, ReplyHandler handler) {
-        return new ScatterGather(core, this, request, null, handler, timeoutNs).start();
+        return new ScatterGather(core, this, request, handler, timeoutNs).start();
     }
 
     /**
@@ -179,7 +190,7 @@ final class RequestRouter {
      */
     void resplit(DirectBuffer frame, int target, Object collection, ReplyHandler handler, long remainingNs) {
         ClientRequest request = request().restore(frame, (CollectionInfo) collection);
-        new ScatterGather(core, this, request.toNode(target), null, handler, remainingNs).scheduleAttempt();
+        new ScatterGather(core, this, request.toNode(target), handler, remainingNs).scheduleAttempt();
     }
 
     @HotPath

@@ -35,15 +35,6 @@ final class RequestValidator {
         }
     }
 
-    static void checkOptions(SearchOptions options) {
-        if (options.idCount() > SearchOptions.MAX_IDS) {
-            throw new GrapeException(
-                    ErrorCode.INVALID_FILTER,
-                    "search filter has " + options.idCount() + " ids, but the maximum is " + SearchOptions.MAX_IDS
-                            + "; use fewer ids");
-        }
-    }
-
     static void checkIds(long[] ids) {
         if (ids.length == 0) {
             throw new GrapeException(ErrorCode.EMPTY_BATCH, "at least one id is required");

@@ -78,7 +78,6 @@ public enum RetryAdvice {
                     ZERO_VECTOR,
                     INVALID_K,
                     INVALID_EF,
-                    INVALID_FILTER,
                     BATCH_TOO_LARGE,
                     EMPTY_BATCH,
                     PAYLOAD_TOO_LARGE -> CHANGE_REQUEST;

@@ -1,9 +1,9 @@
 package io.grape.client;
 
 import io.grape.client.gather.CollectionsGather;
-import io.grape.client.gather.CountGather;
 import io.grape.client.gather.Gather;
 import io.grape.client.gather.GetGather;
+import io.grape.client.gather.QueryGather;
 import io.grape.client.gather.SearchBatchGather;
 import io.grape.client.gather.SearchGather;
 import io.grape.client.gather.WriteGather;
@@ -15,9 +15,9 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.SearchBatchDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
+import io.grape.model.stage.Ranking;
 import io.grape.shards.ShardTable;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,16 +44,6 @@ final class ScatterGather implements ReplyHandler {
     /** A migration needs a few milliseconds from its commit to the end of its last step. */
     private static final long RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** Replaces the routing and merge rules for a read that visits one group at a time. */
-    interface GroupSelector {
-        /** Returns the group for the next attempt. */
-        int select(ShardTable table);
-
-        /** Returns why the reply disagrees with that table, which causes a retry, or null to accept it. */
-        @Nullable
-        String verify(DirectBuffer reply, int offset);
-    }
-
     /** The parts of one attempt. For a request routed by point, {@code owners} holds each point's group. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Attempt(long tableEpoch, int[] groups, int @Nullable [] owners, IntFunction<ReplyHandler> parts) {}
@@ -61,7 +51,6 @@ final class ScatterGather implements ReplyHandler {
     private final ClientCore core;
     private final RequestRouter router;
     private final ClientRequest request;
-    private final @Nullable GroupSelector selector;
     private final ReplyHandler handler;
     private final boolean isWrite;
     private final int target;
@@ -70,17 +59,10 @@ final class ScatterGather implements ReplyHandler {
     private boolean isWaitingForSlots;
     private @Nullable String lastRejection;
 
-    ScatterGather(
-            ClientCore core,
-            RequestRouter router,
-            ClientRequest request,
-            @Nullable GroupSelector selector,
-            ReplyHandler handler,
-            long timeoutNs) {
+    ScatterGather(ClientCore core, RequestRouter router, ClientRequest request, ReplyHandler handler, long timeoutNs) {
         this.core = core;
         this.router = router;
         this.request = request;
-        this.selector = selector;
         this.handler = handler;
         this.isWrite = request.isWrite();
         this.target = request.target();
@@ -107,9 +89,6 @@ final class ScatterGather implements ReplyHandler {
 
     private Attempt plan() {
         ShardTable table = router.table();
-        if (selector != null) {
-            return new Attempt(table.epoch(), new int[] {selector.select(table)}, null, part -> this);
-        }
         RequestView view = request.view();
         boolean isByPoint = request.operation().routing() == Operation.Routing.BY_POINT;
         int[] owners = new int[isByPoint ? view.pointCount() : 0];
@@ -125,11 +104,7 @@ final class ScatterGather implements ReplyHandler {
         Operation operation = request.operation();
         return switch (operation.routing()) {
             case BY_POINT -> IntStream.of(owners);
-            // A search skips groups without shards. Other reads report a position for every data group.
-            case ALL_SHARDS ->
-                operation.merge() == Operation.Merge.TOP_K
-                        ? IntStream.range(0, table.shardCount()).map(table::groupOf)
-                        : RequestRouter.dataGroups(table);
+            case ALL_SHARDS -> IntStream.range(0, table.shardCount()).map(table::groupOf);
             case ALL_GROUPS ->
                 IntStream.concat(IntStream.of(RequestRouter.METADATA_GROUP), RequestRouter.dataGroups(table));
             case DATA_GROUP, ANY_GROUP, METADATA -> throw new IllegalStateException(operation + " has one group");
@@ -142,8 +117,7 @@ final class ScatterGather implements ReplyHandler {
         // The parts of a write bypass this handler and its retries.
         ReplyHandler merged = isWrite ? handler : this;
         return switch (request.operation().merge()) {
-            case SUM ->
-                isWrite ? new WriteGather(merged, parts) : new CountGather(merged, table, parts, isLinearizable);
+            case SUM -> new WriteGather(merged, parts);
             case SUM_PER_COLLECTION -> new CollectionsGather(merged, parts);
             case REQUEST_ORDER -> new GetGather(merged, owners, groups);
             case TOP_K -> {
@@ -154,12 +128,13 @@ final class ScatterGather implements ReplyHandler {
                 int k = request.view().decode(new SearchBatchDecoder()).k();
                 yield new SearchBatchGather(merged, table, parts, k, isAscending(), isLinearizable);
             }
+            case CONCATENATE -> new QueryGather(merged, table, parts, isLinearizable);
             case NONE -> throw new IllegalStateException(request.operation() + " has no merge rule");
         };
     }
 
     private boolean isAscending() {
-        return request.collection().metric() == Metric.EUCLIDEAN;
+        return Ranking.isAscending(request.collection().metric());
     }
 
     /**
@@ -253,13 +228,6 @@ final class ScatterGather implements ReplyHandler {
 
     @Override
     public void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
-        if (selector != null && templateId == request.operation().replyTemplateId()) {
-            String mismatch = selector.verify(buffer, offset);
-            if (mismatch != null) {
-                onError(ErrorCode.NOT_OWNER, mismatch);
-                return;
-            }
-        }
         router.recycle(request);
         positions.forEach(position -> handler.onPart(position.groupId(), position.index()));
         handler.onReply(templateId, buffer, offset, length);

@@ -1,17 +1,21 @@
 package io.grape.client;
 
+import io.grape.model.PointId;
+import io.grape.model.query.Hit;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One page returned by {@link CollectionClient#scrollPage}.
+ * One page returned by {@link CollectionClient#scroll}.
  *
- * @param points the points in ascending unsigned id order; may be empty even if more pages follow
- * @param next the cursor for the next page
- * @param isLast whether the scroll is complete
+ * @param points the points, in the order of the request
+ * @param nextOffset the first id of the next page; null after the last page, and for a page ordered by a field
+ * @param positions for each group, a log position up to which the page reflects all writes
  */
-public record ScrollPage(List<StoredPoint> points, ScrollCursor next, boolean isLast) {
-    /** Creates a page with an unmodifiable copy of {@code points}. */
+public record ScrollPage(List<Hit> points, @Nullable PointId nextOffset, List<Position> positions) {
+    /** Creates a page with unmodifiable copies of the lists. */
     public ScrollPage {
         points = List.copyOf(points);
+        positions = List.copyOf(positions);
     }
 }

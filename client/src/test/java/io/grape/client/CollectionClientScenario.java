@@ -6,22 +6,29 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.client.GroupFrames.QueryResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.BooleanType;
-import io.grape.codecs.sbe.CountDecoder;
 import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ListCollectionsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.Metric;
+import io.grape.codecs.sbe.QueryDecoder;
+import io.grape.codecs.sbe.QueryReplyDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
-import io.grape.codecs.sbe.ScrollDecoder;
 import io.grape.codecs.sbe.SearchBatchDecoder;
+import io.grape.model.PointId;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.Hit;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.ScrollRequest;
+import io.grape.model.stage.StageHit;
+import io.grape.model.stage.StagePlan;
+import io.grape.model.stage.StageResult;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import org.agrona.ExpandableArrayBuffer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -61,9 +68,9 @@ class CollectionClientScenario extends ClientFixture {
             assertThat(words.count(Consistency.LINEARIZABLE).points()).isEqualTo(300);
         }
         List<String> sent = new ArrayList<>();
-        for (Request received : requestsOfType(CountDecoder.TEMPLATE_ID)) {
-            CountDecoder count =
-                    new CountDecoder().wrapAndApplyHeader(received.buffer(), 0, new MessageHeaderDecoder());
+        for (Request received : requestsOfType(QueryDecoder.TEMPLATE_ID)) {
+            QueryDecoder count =
+                    new QueryDecoder().wrapAndApplyHeader(received.buffer(), 0, new MessageHeaderDecoder());
             sent.add(count.collectionId() + " " + count.groupId() + " " + count.consistency() + " "
                     + count.minPosition());
         }
@@ -86,91 +93,52 @@ class CollectionClientScenario extends ClientFixture {
             assertFailsWith(ErrorCode.UNKNOWN_COLLECTION, () -> words.count(Consistency.LOCAL));
             cluster.script = FakeNode::acknowledge;
             assertThatThrownBy(() -> words.count(Consistency.LOCAL))
-                    .hasMessageContaining("expected reply template " + 131)
+                    .hasMessageContaining("expected reply template " + QueryReplyDecoder.TEMPLATE_ID)
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INTERNAL));
         }
     }
 
-    private static final long[] GROUP_1_IDS = GroupFrames.idsOf(WORDS.id(), 1, 3);
-    private static final long GROUP_2_ID = GroupFrames.idsOf(WORDS.id(), 2, 1)[0];
-
-    /** Serves pages of two ids and one id for group 1, and of one id and no ids for group 2. */
-    private static void serveScroll(FakeNode node, Request request) {
-        ScrollDecoder scroll = new ScrollDecoder().wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder());
-        int group = scroll.groupId();
-        boolean isFirst = scroll.fromStart() == BooleanType.TRUE;
-        if (group == 1) {
-            node.reply(
-                    request,
-                    isFirst
-                            ? GroupFrames.page(request, 1, 901, true, GROUP_1_IDS[0], GROUP_1_IDS[1])
-                            : GroupFrames.page(request, 1, 901, false, GROUP_1_IDS[2]));
-        } else {
-            node.reply(
-                    request,
-                    isFirst
-                            ? GroupFrames.page(request, 2, 902, true, GROUP_2_ID)
-                            : GroupFrames.page(request, 2, 902, false));
-        }
+    /** Each group has one point, whose id is that of the group. */
+    private static void servePoint(FakeNode node, Request request) {
+        int group = GroupFrames.groupOf(request);
+        StageHit hit = new StageHit(PointId.of(group), 1, 1, null, new byte[0], Map.of(), List.of());
+        StagePlan plan = new StagePlan("acorn", group == 1, 1, List.of(), 0, 0, 0);
+        node.reply(
+                request,
+                GroupFrames.query(request, group, 70, new StageResult.Points(List.of(hit), Metric.DOT, null, plan)));
     }
 
     @Test
-    void scrollReadsGroupsSequentiallyWithSeparateSnapshots() {
-        cluster.script = CollectionClientScenario::serveScroll;
-        try (GrapeClient client = connect()) {
-            Iterable<StoredPoint> points = client.on(WORDS).scroll(2, false, Consistency.LINEARIZABLE);
-            assertThat(points)
-                    .extracting(StoredPoint::idLow)
-                    .containsExactly(GROUP_1_IDS[0], GROUP_1_IDS[1], GROUP_1_IDS[2], GROUP_2_ID);
-            Iterator<StoredPoint> iterator = points.iterator();
-            for (int i = 0; i < 4; i++) {
-                assertThat(iterator.next().version())
-                        .isEqualTo(10 * new long[] {GROUP_1_IDS[0], GROUP_1_IDS[1], GROUP_1_IDS[2], GROUP_2_ID}[i]);
-            }
-            assertThatThrownBy(iterator::next).isInstanceOf(NoSuchElementException.class);
-        }
-        List<String> sent = new ArrayList<>();
-        for (Request received : requestsOfType(ScrollDecoder.TEMPLATE_ID)) {
-            ScrollDecoder scroll =
-                    new ScrollDecoder().wrapAndApplyHeader(received.buffer(), 0, new MessageHeaderDecoder());
-            sent.add(scroll.groupId() + " " + scroll.fromStart() + " " + scroll.readSnapshot() + " after "
-                    + scroll.after().low() + " " + scroll.consistency() + " " + scroll.minPosition() + " of "
-                    + scroll.pageSize() + " " + scroll.withVectors());
-        }
-        assertThat(sent).hasSize(8);
-        assertThat(sent.subList(0, 4))
-                .isEqualTo(sent.subList(4, 8))
-                .containsExactly(
-                        "1 TRUE -1 after 0 LINEARIZABLE 0 of 2 FALSE",
-                        "1 FALSE 901 after " + GROUP_1_IDS[1] + " AT_LEAST_POSITION 51 of 2 FALSE",
-                        "2 TRUE -1 after 0 LINEARIZABLE 0 of 2 FALSE",
-                        "2 FALSE 902 after " + GROUP_2_ID + " AT_LEAST_POSITION 52 of 2 FALSE");
-    }
-
-    @Test
-    void scrollCursorAdvancesWithinGroupThenToNextGroup() {
-        cluster.script = CollectionClientScenario::serveScroll;
+    void readsMergeGroupsAndReportTheirPlans() {
+        cluster.script = CollectionClientScenario::servePoint;
         try (GrapeClient client = connect()) {
             CollectionClient words = client.on(WORDS);
-            ScrollPage first = words.scrollPage(ScrollCursor.START, 2, true, Consistency.LOCAL);
-            assertThat(first.next())
-                    .isEqualTo(
-                            new ScrollCursor(901, new Position(1, 51), 0, GROUP_1_IDS[1], List.of(), List.of(0x5555L)));
-            assertThat(first.isLast()).isFalse();
-            ScrollPage second = words.scrollPage(first.next(), 2, true, Consistency.LOCAL);
-            assertThat(second.next()).isEqualTo(ScrollCursor.startOfPass(List.of(0x5555L)));
-            assertThat(second.isLast()).isFalse();
-            ScrollPage third = words.scrollPage(second.next(), 2, true, Consistency.LOCAL);
-            ScrollPage fourth = words.scrollPage(third.next(), 2, true, Consistency.LOCAL);
-            assertThat(fourth.points()).isEmpty();
-            assertThat(fourth.next()).isEqualTo(third.next());
-            assertThat(fourth.isLast()).isTrue();
+            var result = words.queryAsync(QueryRequest.nearest(1, 2)).join();
+            assertThat(result).extracting(Hit::id).containsExactlyElementsOf(PointId.list(1, 2));
+            assertThat(result.exact()).isFalse();
+            assertThat(result.explain()).contains("group 1: acorn", "group 2: acorn");
+            assertThat(result.positions()).containsExactly(new Position(1, 70), new Position(2, 70));
+            assertThat(words.scrollAsync(ScrollRequest.all().limit(1)).join().nextOffset())
+                    .isEqualTo(PointId.of(2));
+            assertThat(words.scrollAll(ScrollRequest.all())).hasSize(2);
+            assertThat(words.retrieveAsync(RetrieveRequest.of(2, 9, 1)).join())
+                    .extracting(Hit::id)
+                    .isEqualTo(PointId.list(2, 1));
+        }
+    }
+
+    @Test
+    void readFailsAtItsOwnTimeout() {
+        cluster.script = (node, request) -> {};
+        try (GrapeClient client = connect()) {
+            var patient = client.on(WORDS).countAsync(Filter.all());
             assertFailsWith(
-                    ErrorCode.BATCH_TOO_LARGE,
-                    () -> words.scrollPage(ScrollCursor.START, 101, true, Consistency.LOCAL));
-            cluster.script = (node, request) -> node.reject(request, ErrorCode.COMPACTED, -1, -1);
-            assertFailsWith(ErrorCode.COMPACTED, () -> words.scrollPage(first.next(), 2, false, Consistency.LOCAL));
+                    ErrorCode.TIMED_OUT,
+                    () -> GrapeClient.await(
+                            client.on(WORDS).withTimeout(Duration.ofMillis(50)).countAsync(Filter.all())));
+            assertThat(patient).isNotDone();
+            assertFailsWith(ErrorCode.VALIDATION_FAILED, () -> client.on(WORDS).withTimeout(Duration.ZERO));
         }
     }
 
@@ -260,7 +228,6 @@ class CollectionClientScenario extends ClientFixture {
             List<ThrowingCallable> calls = List.of(
                     () -> client.on(WORDS).rename(null),
                     () -> group.rename(null, new RecordingCallback()),
-                    () -> group.count(Consistency.LOCAL, null),
                     () -> group.changes(1, null));
             calls.forEach(call -> assertThatThrownBy(call).isInstanceOf(NullPointerException.class));
             assertThat(client.inFlight()).isZero();

@@ -5,16 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.GroupFrames.QueryResult;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetDecoder;
-import io.grape.codecs.sbe.IdFilter;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
-import io.grape.codecs.sbe.ScrollDecoder;
 import io.grape.codecs.sbe.SearchBatchDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.model.filter.Filter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,31 +60,21 @@ class GroupCallbacksScenario extends ClientFixture {
     }
 
     @Test
-    void callbacksReceiveCountsBatchResultsAndErrors() {
+    void callbacksReceiveBatchResultsAndErrors() {
         cluster.script = (node, request) -> {
-            if (request.templateId() == SearchBatchDecoder.TEMPLATE_ID) {
-                node.reply(
-                        request,
-                        GroupFrames.searchBatch(
-                                request,
-                                2,
-                                new QueryResult(9, true, 0, new long[] {4, 5}, new float[] {0.9f, 0.8f}),
-                                new QueryResult(7, false, 64, new long[] {}, new float[] {}),
-                                new QueryResult(8, false, 64, new long[] {6}, new float[] {0.7f})));
-            } else {
-                node.reply(request, GroupFrames.count(request, 2, 11, 300));
-            }
+            node.reply(
+                    request,
+                    GroupFrames.searchBatch(
+                            request,
+                            2,
+                            new QueryResult(9, true, 0, new long[] {4, 5}, new float[] {0.9f, 0.8f}),
+                            new QueryResult(7, false, 64, new long[] {}, new float[] {}),
+                            new QueryResult(8, false, 64, new long[] {6}, new float[] {0.7f})));
         };
         try (GrapeClient client = connect(2)) {
             GroupCallbacks second = client.callbacks(TIMEOUT).group(WORDS, 2);
-            assertThat(second.count(
-                            Consistency.atLeast(new Position(2, 5)),
-                            recordingCallback(
-                                    count -> count.points() + " in " + count.groupId() + " at " + count.index())))
-                    .isTrue();
-            awaitOutcomes(1);
             float[][] queries = {{1, 2}, {3, 4}, {5, 6}};
-            SearchOptions options = SearchOptions.DEFAULT.withEf(64).denying(PointIds.of(new UUID(1, 2)));
+            SearchOptions options = SearchOptions.DEFAULT.withEf(64);
             assertThat(second.searchBatch(
                             queries,
                             2,
@@ -94,7 +82,7 @@ class GroupCallbacksScenario extends ClientFixture {
                             Consistency.LOCAL,
                             recordingCallback(GroupCallbacksScenario::formatHits)))
                     .isTrue();
-            awaitOutcomes(2);
+            awaitOutcomes(1);
             assertThat(second.searchBatch(queries, 2, options, Consistency.LOCAL, recordingCallback(batch -> {
                         batch.nextQuery();
                         batch.nextQuery();
@@ -102,13 +90,13 @@ class GroupCallbacksScenario extends ClientFixture {
                         return batch.nextHit() + " " + batch.id();
                     })))
                     .isTrue();
-            awaitOutcomes(3);
+            awaitOutcomes(2);
             cluster.script = (node, request) -> node.reject(request, ErrorCode.UNKNOWN_COLLECTION, -1, -1);
-            second.count(Consistency.LOCAL, recordingCallback(count -> "unexpected"));
-            awaitOutcomes(4);
+            second.changes(1, recordingCallback(page -> "unexpected"));
+            awaitOutcomes(3);
             cluster.script = FakeNode::acknowledge;
-            second.count(Consistency.LOCAL, recordingCallback(count -> "unexpected"));
-            awaitOutcomes(5);
+            second.changes(1, recordingCallback(page -> "unexpected"));
+            awaitOutcomes(4);
             assertThatThrownBy(() -> second.searchBatch(
                             new float[][] {{1}},
                             2,
@@ -118,23 +106,19 @@ class GroupCallbacksScenario extends ClientFixture {
                     .isInstanceOf(GrapeException.class);
             assertThat(client.inFlight()).isZero();
         }
-        assertThat(outcomes.get(0)).isEqualTo("300 in 2 at 11");
-        assertThat(outcomes.get(1)).isEqualTo("9 true: 4@0.9v40 5@0.8v50; 7 false:; 8 false: 6@0.7v60; group 2 at 62");
-        assertThat(outcomes.get(2)).isEqualTo("true 6");
-        assertThat(outcomes.get(3)).startsWith("UNKNOWN_COLLECTION");
-        assertThat(outcomes.get(4)).startsWith("INTERNAL").contains("unexpected reply template");
+        assertThat(outcomes.get(0)).isEqualTo("9 true: 4@0.9v40 5@0.8v50; 7 false:; 8 false: 6@0.7v60; group 2 at 62");
+        assertThat(outcomes.get(1)).isEqualTo("true 6");
+        assertThat(outcomes.get(2)).startsWith("UNKNOWN_COLLECTION");
+        assertThat(outcomes.get(3)).startsWith("INTERNAL").contains("unexpected reply template");
         assertBatchRequestCarriesOptions();
     }
 
     private void assertBatchRequestCarriesOptions() {
         SearchBatchDecoder sent = new SearchBatchDecoder()
-                .wrapAndApplyHeader(cluster.requests.get(1).buffer(), 0, new MessageHeaderDecoder());
+                .wrapAndApplyHeader(cluster.requests.get(0).buffer(), 0, new MessageHeaderDecoder());
         assertThat(sent.ef()).isEqualTo(64);
-        assertThat(sent.filter()).isEqualTo(IdFilter.DENY);
         assertThat(sent.groupId()).isEqualTo(2);
         assertThat(sent.vectorsLength()).isEqualTo(24);
-        sent.skipVectors();
-        assertThat(sent.filterIdsLength()).isEqualTo(16);
     }
 
     private static String formatHits(BatchHitCursor batch) {
@@ -148,53 +132,6 @@ class GroupCallbacksScenario extends ClientFixture {
             line.append("; ");
         }
         return line + "group " + batch.groupId() + " at " + batch.index();
-    }
-
-    @Test
-    void scrollAdvancesOffsetAfterEachPage() {
-        cluster.script = (node, request) -> {
-            ScrollDecoder scroll =
-                    new ScrollDecoder().wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder());
-            boolean isFirst = scroll.fromStart() == BooleanType.TRUE;
-            node.reply(
-                    request,
-                    isFirst
-                            ? GroupFrames.page(request, 1, 901, true, 3, 5)
-                            : GroupFrames.page(
-                                    request, 1, 901, false, scroll.after().low() + 1));
-        };
-        try (GrapeClient client = connect(2)) {
-            GroupCallbacks first = client.callbacks(TIMEOUT).group(WORDS, 1);
-            ScrollOffset offset = new ScrollOffset();
-            GroupCallbacks.ScrollCallback callback = new GroupCallbacks.ScrollCallback() {
-                @Override
-                protected void onPage(PointCursor page) {
-                    StringBuilder line = new StringBuilder();
-                    while (page.next()) {
-                        line.append(page.id()).append(' ');
-                    }
-                    outcomes.add(line.append(offset.isAtEnd()).toString());
-                }
-
-                @Override
-                public void onError(ErrorCode code, String message) {
-                    outcomes.add(code + " " + message);
-                }
-            };
-            assertThat(first.scroll(offset, 2, false, Consistency.LINEARIZABLE, callback))
-                    .isTrue();
-            awaitOutcomes(1);
-            first.scroll(offset, 2, false, Consistency.LINEARIZABLE, callback);
-            awaitOutcomes(2);
-            first.scroll(offset.reset(), 2, false, Consistency.LINEARIZABLE, callback);
-            awaitOutcomes(3);
-        }
-        assertThat(outcomes).containsExactly("3 5 false", "6 true", "3 5 false");
-        ScrollDecoder second =
-                new ScrollDecoder().wrapAndApplyHeader(cluster.requests.get(1).buffer(), 0, new MessageHeaderDecoder());
-        assertThat(second.readSnapshot()).isEqualTo(901);
-        assertThat(second.minPosition()).isEqualTo(51);
-        assertThat(second.consistency()).isEqualTo(io.grape.codecs.sbe.Consistency.AT_LEAST_POSITION);
     }
 
     @Test
@@ -230,8 +167,8 @@ class GroupCallbacksScenario extends ClientFixture {
         cluster.script = (node, request) -> {};
         try (GrapeClient client = connect(2)) {
             GroupCallbacks first = client.callbacks(TIMEOUT).group(WORDS, 1);
-            first.count(Consistency.LOCAL, recordingCallback(count -> "unexpected"));
-            CompletableFuture<CountResult> future = client.on(WORDS).countAsync(Consistency.LOCAL);
+            first.changes(1, recordingCallback(page -> "unexpected"));
+            CompletableFuture<CountResult> future = client.on(WORDS).countAsync(Filter.all());
             CompletableFuture<SearchResult> search =
                     client.searchAsync(WORDS, new float[] {1, 2}, 3, Consistency.LOCAL);
             Polling.until("all requests have been sent", () -> cluster.requests.size() == 5);
@@ -303,7 +240,7 @@ class GroupCallbacksScenario extends ClientFixture {
         UUID id = UUID.fromString("6b1f8a0e-3c1d-4f53-9d61-5d0e8f3a9c22");
         cluster.script = (node, request) -> {
             if (request.templateId() == GetDecoder.TEMPLATE_ID) {
-                node.reply(request, GroupFrames.page(request, 1, 0, false, 1));
+                node.reply(request, GroupFrames.page(request, 1, 1));
             } else {
                 node.acknowledge(request);
             }

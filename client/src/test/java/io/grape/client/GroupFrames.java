@@ -2,23 +2,25 @@ package io.grape.client;
 
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ChangesReplyEncoder;
-import io.grape.codecs.sbe.CountDecoder;
-import io.grape.codecs.sbe.CountReplyEncoder;
 import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.GetReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.ScrollDecoder;
+import io.grape.codecs.sbe.QueryDecoder;
+import io.grape.codecs.sbe.QueryReplyEncoder;
 import io.grape.codecs.sbe.SearchBatchDecoder;
 import io.grape.codecs.sbe.SearchBatchReplyEncoder;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.SearchReplyEncoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.codecs.sbe.WriteReplyEncoder;
+import io.grape.model.stage.StageResult;
+import io.grape.model.stage.StageResultCodec;
 import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
+import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.agrona.ExpandableArrayBuffer;
@@ -58,12 +60,8 @@ final class GroupFrames {
                 new SearchDecoder()
                         .wrapAndApplyHeader(request.buffer(), 0, header)
                         .groupId();
-            case CountDecoder.TEMPLATE_ID ->
-                new CountDecoder()
-                        .wrapAndApplyHeader(request.buffer(), 0, header)
-                        .groupId();
-            case ScrollDecoder.TEMPLATE_ID ->
-                new ScrollDecoder()
+            case QueryDecoder.TEMPLATE_ID ->
+                new QueryDecoder()
                         .wrapAndApplyHeader(request.buffer(), 0, header)
                         .groupId();
             case SearchBatchDecoder.TEMPLATE_ID ->
@@ -101,21 +99,29 @@ final class GroupFrames {
     }
 
     static byte[] count(Request request, int group, long index, long points) {
+        return query(request, group, index, new StageResult.Count(points));
+    }
+
+    static byte[] query(Request request, int group, long index, StageResult result) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        StageResultCodec.encode(List.of(result), out);
+        byte[] body = out.toByteArray();
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        CountReplyEncoder reply = new CountReplyEncoder()
+        QueryReplyEncoder reply = new QueryReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .sessionId(request.sessionId())
                 .correlationId(request.correlationId())
                 .groupId(group)
                 .index(index)
-                .points(points)
                 .shardCount(coverage(group).count())
-                .shardsHash(coverage(group).hash());
+                .shardsHash(coverage(group).hash())
+                .putSealedShards(body, 0, 0)
+                .putBody(body, 0, body.length);
         return toFrame(buffer, reply.limit());
     }
 
     /** Encodes a page of points without vectors or payloads. Each point's version is ten times its id. */
-    static byte[] page(Request request, int group, long snapshotSequence, boolean hasMore, long... ids) {
+    static byte[] page(Request request, int group, long... ids) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         GetReplyEncoder reply = new GetReplyEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -123,11 +129,7 @@ final class GroupFrames {
                 .correlationId(request.correlationId())
                 .groupId(group)
                 .index(50 + group)
-                .dimension(0)
-                .readSnapshot(snapshotSequence)
-                .more(hasMore ? 1 : 0)
-                .shardCount(coverage(group).count())
-                .shardsHash(coverage(group).hash());
+                .dimension(0);
         GetReplyEncoder.PointsEncoder points = reply.pointsCount(ids.length);
         for (long id : ids) {
             points.next().version(id * 10).payloadLength(0).id().high(0).low(id);

@@ -8,9 +8,7 @@ import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetDecoder;
-import io.grape.codecs.sbe.IdFilter;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.ScrollDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.shards.ShardCoverage;
@@ -19,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -189,7 +186,7 @@ class MovedShardsScenario extends ClientFixture {
                 node.reject(request, ErrorCode.NOT_OWNER, 0, -1);
             } else {
                 long[] result = ids.stream().mapToLong(Long::longValue).toArray();
-                node.reply(request, GroupFrames.page(request, group, 0, false, result));
+                node.reply(request, GroupFrames.page(request, group, result));
             }
         };
         try (GrapeClient client = connect(BEFORE)) {
@@ -223,7 +220,7 @@ class MovedShardsScenario extends ClientFixture {
                     new float[] {1, 2},
                     4,
                     Consistency.LINEARIZABLE,
-                    SearchOptions.DEFAULT.withEf(9).denying(77).exact());
+                    SearchOptions.DEFAULT.withEf(9).exact());
             assertThat(result.hits()).extracting(SearchHit::idLow).containsExactly(2L, 1L);
         }
         SearchDecoder last = new SearchDecoder()
@@ -237,7 +234,6 @@ class MovedShardsScenario extends ClientFixture {
                         new MessageHeaderDecoder());
         assertThat(last.ef()).isEqualTo(9);
         assertThat(last.exact()).isEqualTo(BooleanType.TRUE);
-        assertThat(last.filter()).isEqualTo(IdFilter.DENY);
     }
 
     /** The retry needs several slots at once, and would starve if new requests took each slot as it became free. */
@@ -307,39 +303,5 @@ class MovedShardsScenario extends ClientFixture {
             assertThat(client.on(WORDS).count(Consistency.LOCAL).points()).isEqualTo(100);
             assertThat(replies).hasValueGreaterThan(2);
         }
-    }
-
-    @Test
-    void scrollRevisitsGroupThatReceivesUnreadShard() {
-        long group2Id = LongStream.range(1, 10_000)
-                .filter(id -> BEFORE.groupOf(shard(id)) == 2)
-                .findFirst()
-                .orElseThrow();
-        long incomingId = LongStream.range(group2Id, 10_000)
-                .filter(id -> BEFORE.groupOf(shard(id)) == 2 && shard(id) != shard(group2Id))
-                .findFirst()
-                .orElseThrow();
-        ShardTable moved = BEFORE.withOwner(shard(incomingId), 1);
-        List<Integer> queriedGroups = new CopyOnWriteArrayList<>();
-        cluster.script = (node, request) -> {
-            int group = new ScrollDecoder()
-                    .wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder())
-                    .groupId();
-            queriedGroups.add(group);
-            long[] ids = group == 2
-                    ? new long[] {group2Id}
-                    : queriedGroups.size() == 1 ? new long[] {STATIONARY_ID} : new long[] {STATIONARY_ID, incomingId};
-            node.reply(request, GroupFrames.page(request, group, 900 + queriedGroups.size(), false, ids));
-            // A shard migrates to group 1 after that group has been read.
-            cluster.table = moved;
-            GroupFrames.coverageTable = moved;
-        };
-        try (GrapeClient client = connect(BEFORE)) {
-            assertThat(client.on(WORDS).scroll(10, false, Consistency.LINEARIZABLE))
-                    .extracting(StoredPoint::idLow)
-                    .containsExactly(STATIONARY_ID, incomingId, group2Id);
-        }
-        // Group 2's coverage mismatch triggers a table refresh, which reveals an unread shard in group 1.
-        assertThat(queriedGroups).startsWith(1, 2).endsWith(1, 2);
     }
 }

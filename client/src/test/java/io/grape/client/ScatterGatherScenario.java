@@ -146,9 +146,7 @@ class ScatterGatherScenario extends ClientFixture {
             // Each point's version is ten times its id.
             node.reply(
                     request,
-                    isFirst
-                            ? GroupFrames.page(request, 1, 0, false, GROUP_1_IDS)
-                            : GroupFrames.page(request, 2, 0, false, GROUP_2_IDS[0]));
+                    isFirst ? GroupFrames.page(request, 1, GROUP_1_IDS) : GroupFrames.page(request, 2, GROUP_2_IDS[0]));
         };
         try (GrapeClient client = connect(8)) {
             GetResult fetched = client.get(

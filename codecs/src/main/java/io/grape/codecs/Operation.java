@@ -4,8 +4,6 @@ import io.grape.codecs.sbe.ChangeNodeDecoder;
 import io.grape.codecs.sbe.ChangePlacementDecoder;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
 import io.grape.codecs.sbe.CollectionsReplyDecoder;
-import io.grape.codecs.sbe.CountDecoder;
-import io.grape.codecs.sbe.CountReplyDecoder;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.DropCollectionDecoder;
@@ -16,13 +14,14 @@ import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MoveShardDecoder;
 import io.grape.codecs.sbe.PlacementQueryDecoder;
 import io.grape.codecs.sbe.PlacementReplyDecoder;
+import io.grape.codecs.sbe.QueryDecoder;
+import io.grape.codecs.sbe.QueryReplyDecoder;
 import io.grape.codecs.sbe.ReadChangesDecoder;
 import io.grape.codecs.sbe.RebalanceReplyDecoder;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.RouteQueryDecoder;
 import io.grape.codecs.sbe.RouteReplyDecoder;
-import io.grape.codecs.sbe.ScrollDecoder;
 import io.grape.codecs.sbe.SearchBatchDecoder;
 import io.grape.codecs.sbe.SearchBatchReplyDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
@@ -103,17 +102,15 @@ public enum Operation {
             Routing.ALL_SHARDS,
             Merge.TOP_K_PER_QUERY),
 
-    /** Counts the points in a collection. */
-    COUNT(CountDecoder.TEMPLATE_ID, CountReplyDecoder.TEMPLATE_ID, Kind.READ, Role.READ, Routing.ALL_SHARDS, Merge.SUM),
-
-    /** Reads one page of points. The client pages through one group at a time. */
-    SCROLL(
-            ScrollDecoder.TEMPLATE_ID,
-            GetReplyDecoder.TEMPLATE_ID,
+    /** Runs the stages of a query, retrieval, scroll, count or facet. */
+    QUERY(
+            QueryDecoder.TEMPLATE_ID,
+            QueryReplyDecoder.TEMPLATE_ID,
             Kind.READ,
             Role.READ,
             Routing.ALL_SHARDS,
-            Merge.NONE),
+            Merge.CONCATENATE,
+            "search"),
 
     /** Reads committed writes from a group's log. */
     READ_CHANGES(
@@ -274,7 +271,9 @@ public enum Operation {
         /** Keeps the best {@code k} hits. */
         TOP_K,
         /** Keeps the best {@code k} hits of each query. */
-        TOP_K_PER_QUERY
+        TOP_K_PER_QUERY,
+        /** Concatenates the reply frames, which the query coordinator merges on another thread. */
+        CONCATENATE
     }
 
     /** Returned by {@link #offsetOf} if the request does not have the field. */

@@ -17,14 +17,14 @@ class HandlerRegistryTest {
             }
         }
 
-        assertThat(builder.build().get(Operation.COUNT)).isEqualTo("COUNT");
+        assertThat(builder.build().get(Operation.QUERY)).isEqualTo("QUERY");
     }
 
     @Test
     void rejectsDuplicatesAndOperationsOfAnotherKind() {
-        builder.add(Operation.COUNT, "first");
+        builder.add(Operation.QUERY, "first");
 
-        assertThatThrownBy(() -> builder.add(Operation.COUNT, "second")).hasMessage("COUNT already has a handler");
+        assertThatThrownBy(() -> builder.add(Operation.QUERY, "second")).hasMessage("QUERY already has a handler");
         assertThatThrownBy(() -> builder.add(Operation.UPSERT, "write")).hasMessage("UPSERT has kind WRITE, not READ");
     }
 }

@@ -3,10 +3,10 @@ package io.grape.codecs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.Consistency;
-import io.grape.codecs.sbe.CountEncoder;
 import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.codecs.sbe.DeleteEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.QueryEncoder;
 import io.grape.codecs.sbe.WriteReplyEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -52,9 +52,9 @@ class RequestViewTest {
 
     @Test
     void readsConsistencyOfARead() {
-        CountEncoder count = new CountEncoder().wrapAndApplyHeader(buffer, OFFSET, header);
-        count.consistency(Consistency.AT_LEAST_POSITION).minPosition(42);
-        request.tryWrap(buffer, OFFSET, count.limit() - OFFSET);
+        QueryEncoder query = new QueryEncoder().wrapAndApplyHeader(buffer, OFFSET, header);
+        query.consistency(Consistency.AT_LEAST_POSITION).minPosition(42);
+        request.tryWrap(buffer, OFFSET, query.limit() - OFFSET);
 
         assertThat(request.consistency()).isEqualTo(Consistency.AT_LEAST_POSITION);
         assertThat(request.minPosition()).isEqualTo(42);

@@ -7,11 +7,13 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
-import io.grape.client.ScrollCursor;
 import io.grape.client.SearchOptions;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.ScrollRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -184,8 +186,12 @@ final class SoakLoad implements AutoCloseable {
                 yield "get";
             }
             case 1 -> {
-                SearchOptions options = SearchOptions.DEFAULT.denying(random.nextInt(points));
-                client.search(collection, randomVector(random), K, consistency, options);
+                Filter others = Filter.not(Filter.hasId(random.nextInt(points)));
+                client.on(collection)
+                        .withConsistency(consistency)
+                        .query(QueryRequest.nearest(randomVector(random))
+                                .where(others)
+                                .limit(K));
                 yield "filtered search";
             }
             default -> {
@@ -203,7 +209,9 @@ final class SoakLoad implements AutoCloseable {
                 yield "count";
             }
             case 1 -> {
-                collectionClient.scrollPage(ScrollCursor.START, 50, false, Consistency.LOCAL);
+                collectionClient
+                        .withConsistency(Consistency.LOCAL)
+                        .scroll(ScrollRequest.all().limit(50));
                 yield "scroll";
             }
             default -> {

@@ -4,7 +4,9 @@ import io.grape.client.session.ReplyHandler;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;
+import java.nio.ByteOrder;
 import java.util.BitSet;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public abstract class CoveringGather extends Gather {
     final ShardTable table;
     private final boolean isLinearizable;
+    private final BitSet sealed = new BitSet();
+    private final BitSet sealedTwice = new BitSet();
     private ShardCoverage covered = ShardCoverage.NONE;
 
     CoveringGather(ReplyHandler target, int replyTemplateId, ShardTable table, int parts, boolean isLinearizable) {
@@ -28,7 +32,7 @@ public abstract class CoveringGather extends Gather {
      * Returns an error message if a reply does not cover exactly the shards that the table assigns to its group, or
      * else null.
      */
-    public static @Nullable String mismatch(ShardCoverage coverage, ShardTable table, int groupId) {
+    private static @Nullable String mismatch(ShardCoverage coverage, ShardTable table, int groupId) {
         return coverage.equals(ShardCoverage.of(table, groupId))
                 ? null
                 : "group " + groupId + " served different shards than it owns in shard table epoch " + table.epoch()
@@ -46,12 +50,20 @@ public abstract class CoveringGather extends Gather {
     }
 
     /**
-     * Fails the request and returns false unless the {@code deduplicated} shards were covered twice and all others
-     * once.
+     * Records the sealed (read-only) shards of a reply, 2 bytes each. The source and the destination of a migration
+     * may both cover a shard if both list it. Their rows are then identical, and the merge must remove the duplicates.
      */
-    final boolean requireFullCoverage(BitSet deduplicated) {
+    final void addSealedShards(DirectBuffer buffer, int offset, int length) {
+        for (int i = 0; i < length / Short.BYTES; i++) {
+            int shard = buffer.getChar(offset + i * Short.BYTES, ByteOrder.LITTLE_ENDIAN);
+            (sealed.get(shard) ? sealedTwice : sealed).set(shard);
+        }
+    }
+
+    /** Fails the request and returns false unless each shard was covered once, or twice if it was sealed twice. */
+    final boolean requireFullCoverage() {
         ShardCoverage expected = ShardCoverage.all(table.shardCount());
-        for (int shard = deduplicated.nextSetBit(0); shard >= 0; shard = deduplicated.nextSetBit(shard + 1)) {
+        for (int shard = sealedTwice.nextSetBit(0); shard >= 0; shard = sealedTwice.nextSetBit(shard + 1)) {
             expected = expected.with(shard);
         }
         if (covered.equals(expected)) {

@@ -7,22 +7,16 @@ import io.grape.codecs.sbe.SearchBatchReplyDecoder;
 import io.grape.codecs.sbe.SearchBatchReplyEncoder;
 import io.grape.shards.ShardTable;
 import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
-/**
- * Keeps the best {@code k} hits of each query in a batch. Equal scores are ordered by group, regardless of arrival
- * order.
- */
+/** Keeps the best {@code k} hits of each query in a batch. */
 public final class SearchBatchGather extends CoveringGather {
-    private record Hit(int part, long idHigh, long idLow, float score, long version) {}
 
-    private static final class Query {
-        final List<Hit> hits = new ArrayList<>();
+    private final class Query {
+        final BestHits hits = new BestHits(k, isAscending);
         long scanned;
         boolean isExact = true;
         int ef;
@@ -30,14 +24,13 @@ public final class SearchBatchGather extends CoveringGather {
 
     private final List<Query> queries = new ArrayList<>();
     private final int k;
-    private final Comparator<Hit> bestFirst;
+    private final boolean isAscending;
 
     /** Creates a gather for {@code parts} replies. If {@code isAscending}, lower scores are better. */
     public SearchBatchGather(
             ReplyHandler target, ShardTable table, int parts, int k, boolean isAscending, boolean isLinearizable) {
         super(target, SearchBatchReplyDecoder.TEMPLATE_ID, table, parts, isLinearizable);
-        Comparator<Hit> byScore = Comparator.comparingDouble(Hit::score);
-        this.bestFirst = (isAscending ? byScore : byScore.reversed()).thenComparingInt(Hit::part);
+        this.isAscending = isAscending;
         this.k = k;
     }
 
@@ -63,35 +56,34 @@ public final class SearchBatchGather extends CoveringGather {
         }
         SearchBatchReplyDecoder.HitsDecoder hit = reply.hits();
         for (int i = 0; i < hitCounts.length; i++) {
-            List<Hit> hits = queries.get(i).hits;
+            BestHits hits = queries.get(i).hits;
             for (int j = 0; j < hitCounts[i]; j++) {
                 hit.next();
-                hits.add(new Hit(part, hit.id().high(), hit.id().low(), hit.score(), hit.version()));
+                hits.add(hit.id(), hit.score(), hit.version());
             }
-            hits.sort(bestFirst);
-            hits.subList(Math.min(k, hits.size()), hits.size()).clear();
         }
     }
 
     @Override
     void finish() {
-        if (!requireFullCoverage(new BitSet())) {
+        if (!requireFullCoverage()) {
             return;
         }
         ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
         var merged = new SearchBatchReplyEncoder().wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder());
         merged.groupId(groupId).index(index);
         SearchBatchReplyEncoder.QueriesEncoder results = merged.queriesCount(queries.size());
-        List<Hit> hits = new ArrayList<>();
+        List<BestHits.Entry> hits = new ArrayList<>();
         for (Query query : queries) {
-            results.next().hitCount(query.hits.size()).scanned(query.scanned);
+            List<BestHits.Entry> ranked = query.hits.ranked();
+            results.next().hitCount(ranked.size()).scanned(query.scanned);
             results.exact(query.isExact ? 1 : 0).ef(query.ef);
-            hits.addAll(query.hits);
+            hits.addAll(ranked);
         }
         SearchBatchReplyEncoder.HitsEncoder out = merged.hitsCount(hits.size());
-        for (Hit hit : hits) {
+        for (BestHits.Entry hit : hits) {
             out.next().score(hit.score()).version(hit.version());
-            out.id().high(hit.idHigh()).low(hit.idLow());
+            out.id().high(hit.id().high()).low(hit.id().low());
         }
         target.onReply(merged.sbeTemplateId(), frame, 0, merged.limit());
     }

@@ -7,14 +7,7 @@ import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.SearchReplyEncoder;
 import io.grape.shards.ShardTable;
-import java.nio.ByteOrder;
-import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.UUID;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -26,16 +19,9 @@ import org.agrona.ExpandableArrayBuffer;
  * this if both report the shard as sealed (read-only), and removes the duplicate hits.
  */
 public final class SearchGather extends CoveringGather {
-    private record Hit(long idHigh, long idLow, float score, long version) {}
-
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SearchReplyDecoder reply = new SearchReplyDecoder();
-    private final boolean isAscending;
-    private final int k;
-    private final List<Hit> candidates = new ArrayList<>();
-    private final BitSet sealed = new BitSet();
-    private final BitSet sealedTwice = new BitSet();
-
+    private final BestHits best;
     private long scanned;
     private boolean exact = true;
     private int ef;
@@ -52,8 +38,7 @@ public final class SearchGather extends CoveringGather {
     public SearchGather(
             ReplyHandler target, ShardTable table, int parts, int k, boolean isAscending, boolean linearizable) {
         super(target, SearchReplyDecoder.TEMPLATE_ID, table, parts, linearizable);
-        this.isAscending = isAscending;
-        this.k = k;
+        this.best = new BestHits(k, isAscending);
     }
 
     @Override
@@ -67,38 +52,19 @@ public final class SearchGather extends CoveringGather {
         ef = Math.max(ef, reply.ef());
         addCoverage(reply.shardCount(), reply.shardsHash());
         for (SearchReplyDecoder.HitsDecoder hit : reply.hits()) {
-            candidates.add(new Hit(hit.id().high(), hit.id().low(), hit.score(), hit.version()));
+            best.add(hit.id(), hit.score(), hit.version());
         }
-        recordSealedShards();
-    }
-
-    private void recordSealedShards() {
-        int sealedCount = reply.sealedShardsLength() / Short.BYTES;
-        int offset = reply.limit() + SearchReplyDecoder.sealedShardsHeaderLength();
-        for (int i = 0; i < sealedCount; i++) {
-            int shard = reply.buffer().getShort(offset + i * Short.BYTES, ByteOrder.LITTLE_ENDIAN) & 0xFFFF;
-            (sealed.get(shard) ? sealedTwice : sealed).set(shard);
-        }
-    }
-
-    private List<Hit> bestHits() {
-        Comparator<Hit> byScore = Comparator.comparingDouble(Hit::score);
-        // Each reply is a sorted run, so this is a merge.
-        candidates.sort(isAscending ? byScore : byScore.reversed());
-        if (!sealed.isEmpty()) {
-            Set<UUID> seen = new HashSet<>();
-            candidates.removeIf(hit -> !seen.add(new UUID(hit.idHigh(), hit.idLow())));
-        }
-        return candidates.subList(0, Math.clamp(k, 0, candidates.size()));
+        addSealedShards(
+                buffer, reply.limit() + SearchReplyDecoder.sealedShardsHeaderLength(), reply.sealedShardsLength());
     }
 
     @Override
     void finish() {
-        if (!requireFullCoverage(sealedTwice)) {
+        if (!requireFullCoverage()) {
             return;
         }
-        List<Hit> best = bestHits();
-        int count = best.size();
+        List<BestHits.Entry> ranked = best.ranked();
+        int count = ranked.size();
         ExpandableArrayBuffer frame = new ExpandableArrayBuffer(MessageHeaderEncoder.ENCODED_LENGTH
                 + SearchReplyEncoder.BLOCK_LENGTH
                 + 8
@@ -114,13 +80,13 @@ public final class SearchGather extends CoveringGather {
                 .ef(ef)
                 .scanned(scanned);
         SearchReplyEncoder.HitsEncoder hits = merged.hitsCount(count);
-        for (Hit hit : best) {
+        for (BestHits.Entry hit : ranked) {
             hits.next()
                     .score(hit.score())
                     .version(hit.version())
                     .id()
-                    .high(hit.idHigh())
-                    .low(hit.idLow());
+                    .high(hit.id().high())
+                    .low(hit.id().low());
         }
         merged.putSealedShards(frame, 0, 0);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + merged.encodedLength();

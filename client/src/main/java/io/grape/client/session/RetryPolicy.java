@@ -91,7 +91,6 @@ final class RetryPolicy {
                     BAD_REQUEST,
                     UNKNOWN_VECTOR,
                     STALE_CATALOG,
-                    INVALID_FILTER,
                     BATCH_TOO_LARGE,
                     EMPTY_BATCH,
                     PAYLOAD_TOO_LARGE -> true;

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.Consistency;
-import io.grape.codecs.sbe.CountEncoder;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
 import io.grape.codecs.sbe.DeleteEncoder;
 import io.grape.codecs.sbe.ElementType;
@@ -13,7 +12,7 @@ import io.grape.codecs.sbe.ErrorReplyEncoder;
 import io.grape.codecs.sbe.GetReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.Metric;
-import io.grape.codecs.sbe.ScrollEncoder;
+import io.grape.codecs.sbe.QueryEncoder;
 import io.grape.codecs.sbe.SessionCloseEncoder;
 import io.grape.codecs.sbe.SessionConnectEncoder;
 import io.grape.codecs.sbe.SessionEventEncoder;
@@ -215,7 +214,7 @@ public final class ConformanceKit {
 
     private void addReadFrames() {
         toNode("count", "Counts the points in group 1 at index 9 or later.", buffer -> {
-            CountEncoder count = new CountEncoder();
+            QueryEncoder count = new QueryEncoder();
             count.wrapAndApplyHeader(buffer, 0, header)
                     .sessionId(SESSION)
                     .correlationId(6)
@@ -223,36 +222,17 @@ public final class ConformanceKit {
                     .collectionId(COLLECTION)
                     .groupId(1)
                     .consistency(Consistency.AT_LEAST_POSITION);
-            return count.limit();
+            byte[] stages = HexFormat.of().parseHex("81a1657374616765" + "65636f756e74"); // [{"stage": "count"}]
+            return count.putBody(stages, 0, stages.length).limit();
         });
-        toNode("scroll", "Requests the first page of up to 100 points, with vectors.", buffer -> {
-            ScrollEncoder scroll = new ScrollEncoder();
-            scroll.wrapAndApplyHeader(buffer, 0, header)
-                    .sessionId(SESSION)
-                    .correlationId(7)
-                    .minPosition(0)
-                    .readSnapshot(-1)
-                    .collectionId(COLLECTION)
-                    .groupId(1)
-                    .pageSize(100)
-                    .fromStart(BooleanType.TRUE)
-                    .consistency(Consistency.LINEARIZABLE)
-                    .withVectors(BooleanType.TRUE)
-                    .after()
-                    .high(0)
-                    .low(0);
-            return scroll.limit();
-        });
-        toClient("scrolled", "The last page: one point with version 9. Get uses the same reply message.", buffer -> {
+        toClient("got", "The reply to Get: one point with version 9.", buffer -> {
             GetReplyEncoder reply = new GetReplyEncoder();
             reply.wrapAndApplyHeader(buffer, 0, header)
                     .sessionId(SESSION)
                     .correlationId(7)
                     .groupId(1)
                     .index(10)
-                    .dimension(2)
-                    .readSnapshot(3)
-                    .more(0);
+                    .dimension(2);
             GetReplyEncoder.PointsEncoder points = reply.pointsCount(1);
             points.next().version(9).payloadLength(1);
             points.id().high(0).low(7);

@@ -2,10 +2,12 @@ package io.grape.cli;
 
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointIds;
-import io.grape.client.StoredPoint;
+import io.grape.model.json.PointCodec;
+import io.grape.model.json.Trees;
+import io.grape.model.query.Hit;
+import io.grape.model.query.ScrollRequest;
+import io.grape.model.query.VectorSelector;
 import java.io.PrintWriter;
-import java.util.Arrays;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,14 +17,13 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code grape collection scroll}: lists a collection's points, in ascending id order within each group. */
+/** {@code grape collection scroll}: lists a collection's points, in ascending id order. */
 @Command(
         name = "scroll",
         mixinStandardHelpOptions = true,
         description = {
             "Lists the points in a collection, one per line.",
-            "Each Raft group is read from a consistent snapshot in ascending id order. "
-                    + "With --json, the output is JSON Lines."
+            "Points are listed in ascending id order. " + "With --json, the output is JSON Lines."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -68,7 +69,12 @@ final class ScrollCommand implements Callable<Integer> {
         try (GrapeClient client = options.connect()) {
             int pageSize = Math.clamp(limit, 1, MAX_PAGE_SIZE);
             long remaining = limit;
-            for (StoredPoint point : client.on(client.collection(name)).scroll(pageSize, true, consistency)) {
+            ScrollRequest request = ScrollRequest.all()
+                    .limit(pageSize)
+                    .withVectors(withVectors ? VectorSelector.ALL : VectorSelector.NONE);
+            for (Hit point : client.on(client.collection(name))
+                    .withConsistency(consistency)
+                    .scrollAll(request)) {
                 if (remaining-- <= 0) {
                     break;
                 }
@@ -83,24 +89,19 @@ final class ScrollCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private void write(JsonGenerator json, StoredPoint point) {
+    private void write(JsonGenerator json, Hit point) {
         json.writeStartObject();
-        json.writeStringProperty("id", PointIds.format(point.idHigh(), point.idLow()));
+        json.writeStringProperty("id", point.id().toString());
         json.writeNumberProperty("version", point.version());
-        json.writeName("payload").writeRawValue(Payloads.json(point.payload()));
-        float[] vector = point.vector();
-        if (withVectors && vector != null) {
-            json.writeArrayPropertyStart("vector");
-            for (float component : vector) {
-                json.writeNumber(component);
-            }
-            json.writeEndArray();
+        json.writeName("payload").writeRawValue(point.payload().toString());
+        if (withVectors) {
+            json.writeName("vector").writeRawValue(Trees.toJson(PointCodec.encodeVectors(point.vectors())));
         }
         json.writeEndObject();
     }
 
-    private String describe(StoredPoint point) {
-        return PointIds.format(point.idHigh(), point.idLow()) + "  version " + point.version() + "  "
-                + Payloads.text(point.payload()) + (withVectors ? "  " + Arrays.toString(point.vector()) : "");
+    private String describe(Hit point) {
+        return point.id() + "  version " + point.version() + "  " + point.payload()
+                + (withVectors ? "  " + Trees.toJson(PointCodec.encodeVectors(point.vectors())) : "");
     }
 }

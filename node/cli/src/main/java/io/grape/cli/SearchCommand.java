@@ -4,12 +4,13 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointIds;
-import io.grape.client.SearchHit;
-import io.grape.client.SearchOptions;
-import io.grape.client.SearchResult;
-import io.grape.client.StoredPoint;
+import io.grape.client.QueryResult;
+import io.grape.model.PointId;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.Hit;
+import io.grape.model.query.QueryRequest;
 import java.io.PrintWriter;
-import java.util.List;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -80,10 +81,10 @@ final class SearchCommand implements Callable<Integer> {
     private @Nullable Float minScore;
 
     @ArgGroup(exclusive = true)
-    private Filter filter = new Filter();
+    private IdLists filter = new IdLists();
 
     /** Mutually exclusive id filters. */
-    static final class Filter {
+    static final class IdLists {
         @Option(
                 names = "--filter-ids",
                 split = ",",
@@ -133,50 +134,43 @@ final class SearchCommand implements Callable<Integer> {
                                 + "'");
                 return ExitCode.CHECK_FAILED;
             }
-            SearchResult result = client.search(collection, vector, k, consistency, searchOptions());
-            UUID[] ids = result.hits().stream()
-                    .map(hit -> new UUID(hit.idHigh(), hit.idLow()))
-                    .toArray(UUID[]::new);
-            List<StoredPoint> points = ids.length == 0
-                    ? List.of()
-                    : client.on(collection)
-                            .get(PointIds.of(ids), true, consistency)
-                            .points();
+            QueryResult result =
+                    client.on(collection).withConsistency(consistency).query(request(vector));
             if (output.isJson()) {
-                OutputOptions.print(out, json -> write(json, result, points));
+                OutputOptions.print(out, json -> write(json, result));
             } else {
-                print(out, result, points);
+                print(out, result);
             }
         }
         out.flush();
         return ExitCode.OK;
     }
 
-    private static void print(PrintWriter out, SearchResult result, List<StoredPoint> points) {
-        for (int i = 0; i < points.size(); i++) {
-            SearchHit hit = result.hits().get(i);
-            out.printf(
-                    Locale.ROOT,
-                    "%20s  %10.6f  %s%n",
-                    PointIds.format(hit.idHigh(), hit.idLow()),
-                    hit.score(),
-                    Payloads.text(points.get(i).payload()));
+    private static void print(PrintWriter out, QueryResult result) {
+        for (Hit hit : result) {
+            out.printf(Locale.ROOT, "%20s  %10.6f  %s%n", hit.id().toString(), hit.score(), hit.payload());
         }
         out.printf(
                 Locale.ROOT,
                 "%d hits, %s, %,d points scanned, read at %s%n",
-                points.size(),
-                result.exact() ? "exact" : "approximate (ef=" + result.ef() + ")",
-                result.scanned(),
+                result.hits().size(),
+                result.exact()
+                        ? "exact"
+                        : "approximate (ef="
+                                + result.plans().stream()
+                                        .mapToInt(group -> group.plan().ef())
+                                        .max()
+                                        .orElse(0) + ")",
+                scanned(result),
                 result.positions().stream()
                         .map(position -> "group " + position.groupId() + " index " + position.index())
                         .collect(Collectors.joining(", ")));
     }
 
-    private static void write(JsonGenerator json, SearchResult result, List<StoredPoint> points) {
+    private static void write(JsonGenerator json, QueryResult result) {
         json.writeStartObject();
         json.writeBooleanProperty("exact", result.exact());
-        json.writeNumberProperty("scanned", result.scanned());
+        json.writeNumberProperty("scanned", scanned(result));
         json.writeArrayPropertyStart("positions");
         result.positions().forEach(position -> {
             json.writeStartObject();
@@ -186,12 +180,11 @@ final class SearchCommand implements Callable<Integer> {
         });
         json.writeEndArray();
         json.writeArrayPropertyStart("hits");
-        for (int i = 0; i < points.size(); i++) {
-            SearchHit hit = result.hits().get(i);
+        for (Hit hit : result) {
             json.writeStartObject();
-            json.writeStringProperty("id", PointIds.format(hit.idHigh(), hit.idLow()));
+            json.writeStringProperty("id", hit.id().toString());
             json.writeNumberProperty("score", hit.score());
-            json.writeName("payload").writeRawValue(Payloads.json(points.get(i).payload()));
+            json.writeName("payload").writeRawValue(hit.payload().toString());
             json.writeEndObject();
         }
         json.writeEndArray();
@@ -202,16 +195,24 @@ final class SearchCommand implements Callable<Integer> {
         return id == null ? "" : PointIds.format(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
-    private SearchOptions searchOptions() {
-        SearchOptions result = exact ? SearchOptions.EXACT : SearchOptions.DEFAULT;
-        result = result.withEf(ef);
-        if (minScore != null) {
-            result = result.withScoreLimit(minScore);
-        }
+    private static long scanned(QueryResult result) {
+        return result.plans().stream()
+                .mapToLong(group -> group.plan().scanned())
+                .sum();
+    }
+
+    private QueryRequest request(float[] vector) {
+        QueryRequest request =
+                QueryRequest.nearest(vector).limit(k).exact(exact).ef(ef).scoreThreshold(minScore);
         if (filter.includedIds != null) {
-            return result.allowing(PointIds.of(filter.includedIds));
+            return request.where(hasId(filter.includedIds));
         }
-        return filter.excludedIds == null ? result : result.denying(PointIds.of(filter.excludedIds));
+        return filter.excludedIds == null ? request : request.where(Filter.not(hasId(filter.excludedIds)));
+    }
+
+    private static Filter hasId(UUID[] ids) {
+        return Filter.hasId(
+                Arrays.stream(ids).map(id -> PointId.parse(formatId(id))).toList());
     }
 
     private float @Nullable [] queryVector(GrapeClient client, CollectionInfo collection) {

@@ -6,10 +6,10 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.Position;
-import io.grape.client.ScrollCursor;
 import io.grape.client.ScrollPage;
 import io.grape.client.SearchResult;
-import io.grape.client.StoredPoint;
+import io.grape.model.query.Hit;
+import io.grape.model.query.ScrollRequest;
 import java.time.Duration;
 import java.util.List;
 
@@ -25,9 +25,9 @@ final class CollectionExample {
         // PAGE begins
         long live = client.on(films).count(Consistency.LINEARIZABLE).points();
 
-        // Iterate over a snapshot of all points in id order, 100 per page.
-        for (StoredPoint point : client.on(films).scroll(100, true, Consistency.LINEARIZABLE)) {
-            seen += point.isPresent() ? 1 : 0;
+        // Iterate over all points in id order, 100 per page.
+        for (Hit point : client.on(films).scrollAll(ScrollRequest.all().limit(100))) {
+            seen += point.payload().size();
         }
 
         // Several searches in one request.
@@ -35,8 +35,8 @@ final class CollectionExample {
         List<SearchResult> results = client.on(films).searchBatch(queries, 10, Consistency.LOCAL);
 
         // To keep a copy up to date, read a page and then follow the changes after its position.
-        ScrollPage page = client.on(films).scrollPage(ScrollCursor.START, 100, true, Consistency.LINEARIZABLE);
-        Position held = page.next().position();
+        ScrollPage page = client.on(films).scroll(ScrollRequest.all().limit(100));
+        Position held = page.positions().getFirst();
         ChangeFeed feed = client.changes(new Position(held.groupId(), held.index() + 1));
         for (Change change : feed.poll(Duration.ofMillis(100))) {
             System.out.println(change.kind() + " " + change.points().size() + " at " + change.position());

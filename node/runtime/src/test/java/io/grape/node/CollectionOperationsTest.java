@@ -9,7 +9,6 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.PointBatch;
 import io.grape.client.Position;
-import io.grape.client.ScrollCursor;
 import io.grape.client.ScrollPage;
 import io.grape.client.SearchResult;
 import io.grape.client.StoredPoint;
@@ -17,6 +16,11 @@ import io.grape.client.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
+import io.grape.model.PointId;
+import io.grape.model.query.Hit;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.ScrollRequest;
+import io.grape.model.query.VectorSelector;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.server.TestPorts;
@@ -102,66 +106,47 @@ class CollectionOperationsTest {
     }
 
     @Test
-    void scrollReturnsSnapshotOfFirstPageInIdOrder() {
+    void scrollContinuesInIdOrderAndSeesLaterWrites() {
         CollectionInfo collection = createCollection("scrolled", 100);
         UUID uuid = new UUID(-1, 5000);
         grape.client()
                 .upsert(
                         collection,
                         new PointBatch(2).add(uuid, new float[] {9, 9}, null).add(-1, new float[] {8, 8}));
-        var operations = grape.client().on(collection);
+        ScrollRequest request = ScrollRequest.all().limit(30).withVectors(VectorSelector.ALL);
 
-        ScrollPage first = operations.scrollPage(ScrollCursor.START, 30, true, Consistency.LINEARIZABLE);
+        ScrollPage first = grape.client().on(collection).scroll(request);
         assertThat(first.points()).hasSize(30);
         assertThat(first.points().get(7).vector()).containsExactly(7, 1);
-        assertThat(first.points().get(7).payload()).isEqualTo(TestPayloads.of("p7"));
-        // Writes between pages are not part of the scroll's snapshot.
-        grape.client().delete(collection, 50, 51);
-        grape.client()
-                .upsert(
-                        collection,
-                        new PointBatch(2).add(60, new float[] {-60, 0}).add(1000, new float[] {1, 1}));
+        assertThat(first.nextOffset()).isEqualTo(PointId.of(30));
+        grape.client().delete(collection, 30, 51);
 
-        List<Long> ids = new ArrayList<>();
-        ScrollPage page = first;
-        first.points().forEach(point -> ids.add(point.id()));
-        while (!page.isLast()) {
-            page = operations.scrollPage(page.next(), 30, true, Consistency.LOCAL);
-            for (StoredPoint point : page.points()) {
-                ids.add(point.id());
-                if (point.id() == 60) {
-                    assertThat(point.vector()).containsExactly(60, 1);
-                }
-            }
-        }
-        assertThat(ids).hasSize(102).doesNotHaveDuplicates().contains(50L, 51L).doesNotContain(1000L);
-        assertThat(ids.subList(0, 100)).isSorted();
         // Ids are compared as unsigned: -1 is the largest numeric id, and UUIDs sort after it.
-        assertThat(ids.subList(100, 102)).containsExactly(-1L, 5000L);
-
-        List<Long> currentIds = new ArrayList<>();
-        operations.scroll(7, false, Consistency.LINEARIZABLE).forEach(point -> currentIds.add(point.id()));
-        assertThat(currentIds).hasSize(101).contains(1000L).doesNotContain(50L, 51L);
+        assertThat(grape.client().on(collection).scrollAll(request.offset(first.nextOffset())))
+                .extracting(Hit::id)
+                .hasSize(70)
+                .isSorted()
+                .startsWith(PointId.of(31))
+                .endsWith(PointId.of(-1), PointId.of(uuid));
     }
 
     @Test
-    void scrollPageIsLimitedByMessageSize() {
+    void largePagesAndRetrievalsAreComplete() {
         CollectionInfo collection = grape.client().createCollection("heavy", 2, Metric.DOT);
-        for (int i = 0; i < 10; i++) {
+        for (int i = 0; i < 6; i++) {
             grape.client()
-                    .upsert(collection, new PointBatch(2).add(i, new float[] {1, 1}, TestPayloads.ofLength(60_000)));
+                    .upsert(collection, new PointBatch(2).add(i, new float[] {1, 1}, TestPayloads.ofLength(1 << 20)));
         }
         ScrollPage page =
-                grape.client().on(collection).scrollPage(ScrollCursor.START, 10, true, Consistency.LINEARIZABLE);
-        assertThat(page.points()).hasSize(10);
-        List<StoredPoint> all = new ArrayList<>();
-        grape.client().on(collection).scroll(10, true, Consistency.LINEARIZABLE).forEach(all::add);
-        assertThat(all)
-                .hasSize(10)
-                .allSatisfy(point -> assertThat(point.payload()).hasSize(60_000));
-        assertRejected(
-                () -> grape.client().on(collection).scrollPage(ScrollCursor.START, 100_000, true, Consistency.LOCAL),
-                ErrorCode.BATCH_TOO_LARGE);
+                grape.client().on(collection).scroll(ScrollRequest.all().limit(Integer.MAX_VALUE));
+        assertThat(page.points())
+                .extracting(point -> point.payload().toString().length())
+                .hasSize(6)
+                .containsOnly(1 << 20);
+        assertThat(page.nextOffset()).isNull();
+        assertThat(grape.client().on(collection).retrieve(RetrieveRequest.of(5, 4, 3, 2, 1)))
+                .extracting(Hit::id)
+                .isEqualTo(PointId.list(5, 4, 3, 2, 1));
     }
 
     @Test
@@ -306,8 +291,10 @@ class CollectionOperationsTest {
             assertThat(operations.count(Consistency.LINEARIZABLE).points()).isEqualTo(90);
             assertThat(operations.count(Consistency.LINEARIZABLE).positions()).hasSize(3);
             List<Long> ids = new ArrayList<>();
-            operations.scroll(7, true, Consistency.LINEARIZABLE).forEach(point -> ids.add(point.id()));
-            assertThat(ids).hasSize(90).doesNotHaveDuplicates();
+            operations
+                    .scrollAll(ScrollRequest.all().limit(7))
+                    .forEach(point -> ids.add(point.id().number()));
+            assertThat(ids).hasSize(90).isSorted().doesNotHaveDuplicates();
             List<SearchResult> results =
                     operations.searchBatch(new float[][] {{10, 1}, {70, 1}}, 3, Consistency.LINEARIZABLE);
             assertThat(results.get(0).hits()).extracting(hit -> hit.id()).containsExactlyInAnyOrder(9L, 10L, 11L);

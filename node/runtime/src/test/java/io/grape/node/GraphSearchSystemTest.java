@@ -4,16 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.client.ClientConfig;
+import io.grape.client.CollectionClient;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
+import io.grape.client.QueryResult;
 import io.grape.client.SearchHit;
 import io.grape.client.SearchOptions;
 import io.grape.client.SearchResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
+import io.grape.model.PointId;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.Hit;
+import io.grape.model.query.QueryRequest;
 import io.grape.node.config.NodeConfig;
 import io.grape.server.TestPorts;
 import io.grape.store.config.IndexSettings;
@@ -124,20 +130,27 @@ class GraphSearchSystemTest {
                 .hits();
         long[] denied = nearest.stream().limit(3).mapToLong(SearchHit::id).toArray();
 
-        SearchResult exactFiltered =
-                client.search(points, query, K, Consistency.LOCAL, SearchOptions.EXACT.denying(denied));
-        assertThat(exactFiltered.hits().subList(0, K - 3)).isEqualTo(nearest.subList(3, K));
-        SearchResult approximateFiltered =
-                client.search(points, query, K, Consistency.LOCAL, SearchOptions.DEFAULT.denying(denied));
-        assertThat(approximateFiltered.hits()).hasSize(K).doesNotContainAnyElementsOf(nearest.subList(0, 3));
+        CollectionClient collection = client.on(points);
+        List<PointId> ids = nearest.stream().map(hit -> PointId.of(hit.id())).toList();
+        QueryRequest others = QueryRequest.nearest(query)
+                .where(Filter.not(Filter.hasId(denied)))
+                .limit(K);
+        assertThat(collection.query(others.exact(true).limit(K - 3)).hits())
+                .extracting(Hit::id)
+                .isEqualTo(ids.subList(3, K));
+        assertThat(collection.query(others).hits())
+                .extracting(Hit::id)
+                .hasSize(K)
+                .doesNotContainAnyElementsOf(ids.subList(0, 3));
+        assertThat(collection.query(others.filter(Filter.all()).ef(77)).explain())
+                .contains("graph exact=false", "ef=77");
 
         long[] allowed =
                 LongStream.concat(LongStream.of(denied), LongStream.of(99_999)).toArray();
-        SearchResult allowedOnly =
-                client.search(points, query, K, Consistency.LOCAL, SearchOptions.DEFAULT.allowing(allowed));
+        QueryResult allowedOnly = collection.query(others.filter(Filter.hasId(allowed)));
         assertThat(allowedOnly.exact()).isTrue();
-        assertThat(allowedOnly.hits()).isEqualTo(nearest.subList(0, 3));
-        assertThat(allowedOnly.scanned()).isEqualTo(3);
+        assertThat(allowedOnly.hits()).extracting(Hit::id).isEqualTo(ids.subList(0, 3));
+        assertThat(allowedOnly.plans().getFirst().plan().scanned()).isEqualTo(3);
 
         float limit = nearest.get(4).score();
         SearchResult withinLimit =
@@ -151,8 +164,6 @@ class GraphSearchSystemTest {
     private static void assertInvalidOptionsRejected(GrapeClient client, CollectionInfo points) {
         assertRejected(client, points, SearchOptions.DEFAULT.withEf(-1), ErrorCode.INVALID_EF);
         assertRejected(client, points, SearchOptions.DEFAULT.withEf(4097), ErrorCode.INVALID_EF);
-        assertRejected(client, points, SearchOptions.DEFAULT.allowing(), ErrorCode.INVALID_FILTER);
-        assertRejected(client, points, SearchOptions.DEFAULT.denying(new long[4097]), ErrorCode.INVALID_FILTER);
     }
 
     private static void assertRejected(

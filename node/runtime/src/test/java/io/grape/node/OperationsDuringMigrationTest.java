@@ -18,6 +18,8 @@ import io.grape.codecs.sbe.Metric;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.ScrollRequest;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.shards.ShardTable;
@@ -186,8 +188,18 @@ class OperationsDuringMigrationTest {
         CollectionClient collection = client.on(points);
         runDuringMigrations(
                 2,
-                () -> assertThat(collection.scroll(17, true, Consistency.LINEARIZABLE))
-                        .extracting(StoredPoint::idLow)
+                () -> assertThat(collection.scrollAll(ScrollRequest.all().limit(17)))
+                        .extracting(hit -> hit.id().number())
+                        .containsExactlyElementsOf(allIds()));
+    }
+
+    @Test
+    void everyStageOfAQueryReturnsEveryPointOnce() throws InterruptedException {
+        QueryRequest all = QueryRequest.sample().limit(2 * allIds().size());
+        runDuringMigrations(
+                2,
+                () -> assertThat(client.on(points).query(all.prefetch(all)).hits())
+                        .extracting(hit -> hit.id().number())
                         .containsExactlyInAnyOrderElementsOf(allIds()));
     }
 

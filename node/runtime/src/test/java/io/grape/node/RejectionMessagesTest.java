@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
-import io.grape.client.ScrollCursor;
 import io.grape.client.SearchOptions;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
+import io.grape.model.query.ScrollRequest;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.server.TestPorts;
 import io.grape.store.testing.TestPayloads;
@@ -115,12 +115,6 @@ class RejectionMessagesTest {
                         "exact",
                         "omit"),
                 rejection(
-                        ErrorCode.INVALID_FILTER,
-                        () -> search(SearchOptions.DEFAULT.denying(new long[0])),
-                        "0 ids",
-                        "4096",
-                        "omit"),
-                rejection(
                         ErrorCode.ZERO_VECTOR,
                         () -> client.search(films, new float[2], 1, LOCAL),
                         "the query",
@@ -131,10 +125,10 @@ class RejectionMessagesTest {
                         () -> client.on(films).searchBatch(new float[][] {QUERY, {1, Float.NaN}}, 1, LOCAL),
                         "query 1 has NaN at index 1"),
                 rejection(
-                        ErrorCode.EMPTY_BATCH,
-                        () -> client.on(films).scrollPage(ScrollCursor.START, -3, false, LOCAL),
-                        "-3 points",
-                        "1 and 20"),
+                        ErrorCode.VALIDATION_FAILED,
+                        () -> client.on(films).scroll(ScrollRequest.all().limit(-3)),
+                        "-3",
+                        "from 1"),
                 rejection(
                         ErrorCode.UNKNOWN_COLLECTION,
                         () -> client.search(dropped, QUERY, 1, LOCAL),

@@ -12,10 +12,10 @@ import io.grape.cli.demo.cluster.Await;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.StoredPoint;
 import io.grape.codecs.sbe.Metric;
+import io.grape.model.query.Hit;
+import io.grape.model.query.ScrollRequest;
 import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,8 +105,8 @@ class IngestCrashSystemTest {
 
     private static Map<Long, Long> versions(GrapeClient client, CollectionInfo collection) {
         Map<Long, Long> versions = new HashMap<>();
-        for (StoredPoint point : client.on(collection).scroll(1000, false, Consistency.LINEARIZABLE)) {
-            versions.put(point.id(), point.version());
+        for (Hit point : client.on(collection).scrollAll(ScrollRequest.all().limit(1000))) {
+            versions.put(point.id().number(), point.version());
         }
         return versions;
     }

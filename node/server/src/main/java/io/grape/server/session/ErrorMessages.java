@@ -63,7 +63,6 @@ public final class ErrorMessages {
             case ZERO_VECTOR -> "a zero vector cannot be used with the cosine metric";
             case INVALID_K -> "k must be between 1 and the node's configured maximum";
             case INVALID_EF -> "ef must be between 1 and 4096, or 0 for the default";
-            case INVALID_FILTER -> "an id filter must be an allow list or a deny list of 1 to 4096 16-byte ids";
             case BATCH_TOO_LARGE -> "the batch exceeds the node's maximum batch size; send smaller batches";
             case EMPTY_BATCH -> "the batch must contain at least one point";
             case PAYLOAD_TOO_LARGE -> "a payload exceeds the maximum size of 64 KiB";

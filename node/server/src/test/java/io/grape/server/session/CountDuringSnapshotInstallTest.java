@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cluster.metadata.ClusterState;
 import io.grape.codecs.sbe.Consistency;
-import io.grape.codecs.sbe.CountEncoder;
-import io.grape.codecs.sbe.CountReplyDecoder;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.Metric;
+import io.grape.codecs.sbe.QueryEncoder;
+import io.grape.codecs.sbe.QueryReplyDecoder;
+import io.grape.model.filter.Filter;
+import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageCodec;
+import io.grape.model.stage.StageResult;
+import io.grape.model.stage.StageResultCodec;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.server.security.Principal;
 import io.grape.shards.ShardRouter;
@@ -29,13 +34,16 @@ import io.grape.store.state.EmptyStore;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
 import io.grape.transport.SendOutcome;
+import io.grape.vectors.query.StoreView;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Tests a count that races with a snapshot installation. Unlike a search, a count does not fail on a closed store. */
+/** Tests a count that races with a snapshot installation. */
 class CountDuringSnapshotInstallTest {
     private static final long SESSION = 5;
     private static final ShardTable TABLE = InitialShardTable.of(16, 2, List.of(0));
@@ -69,12 +77,14 @@ class CountDuringSnapshotInstallTest {
 
     private void count(QueryWorker agent, QueryPool pool) {
         UnsafeBuffer request = new UnsafeBuffer(new byte[512]);
-        CountEncoder count = new CountEncoder()
+        QueryEncoder count = new QueryEncoder()
                 .wrapAndApplyHeader(request, 0, new MessageHeaderEncoder())
                 .sessionId(SESSION)
                 .correlationId(1)
                 .collectionId(1)
                 .consistency(Consistency.LOCAL);
+        byte[] stages = StageCodec.encode(List.of(new Stage.Count(Filter.all())));
+        count.putBody(stages, 0, stages.length);
         pool.submit(1, request, 0, MessageHeaderEncoder.ENCODED_LENGTH + count.encodedLength());
         assertThat(agent.doWork()).isEqualTo(1);
         pool.doWork();
@@ -102,6 +112,15 @@ class CountDuringSnapshotInstallTest {
         assertThat(responses).containsExactly("MIGRATING", "100 points");
     }
 
+    private static long pointsOf(QueryReplyDecoder reply) {
+        reply.skipSealedShards();
+        byte[] body = new byte[reply.bodyLength()];
+        reply.getBody(body, 0, body.length);
+        return ((StageResult.Count)
+                        StageResultCodec.decode(ByteBuffer.wrap(body), 1).getFirst())
+                .points();
+    }
+
     private static final class FixedSizeStore extends EmptyStore {
         private final long points;
 
@@ -113,18 +132,29 @@ class CountDuringSnapshotInstallTest {
         public long size() {
             return points;
         }
+
+        @Override
+        public StoreView newView() {
+            return (StoreView) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {StoreView.class},
+                    (view, method, _) -> switch (method.getName()) {
+                        case "begin" -> view;
+                        case "size", "sequence" -> points;
+                        case "rowCount" -> (int) points;
+                        default -> null;
+                    });
+        }
     }
 
     private final class RecordingEgress extends ConnectedEgress {
         @Override
         public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
             MessageHeaderDecoder header = new MessageHeaderDecoder();
-            boolean isCount = header.wrap(buffer, offset).templateId() == CountReplyDecoder.TEMPLATE_ID;
+            boolean isCount = header.wrap(buffer, offset).templateId() == QueryReplyDecoder.TEMPLATE_ID;
             responses.add(
                     isCount
-                            ? new CountReplyDecoder()
-                                            .wrapAndApplyHeader(buffer, offset, header)
-                                            .points() + " points"
+                            ? pointsOf(new QueryReplyDecoder().wrapAndApplyHeader(buffer, offset, header)) + " points"
                             : new ErrorReplyDecoder()
                                     .wrapAndApplyHeader(buffer, offset, header)
                                     .code()

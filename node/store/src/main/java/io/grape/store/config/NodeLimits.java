@@ -35,9 +35,6 @@ public record NodeLimits(
     /** Maximum candidate list size of a graph search. */
     public static final int MAX_EF = 4096;
 
-    /** Maximum number of ids in a search's allow or deny list. */
-    public static final int MAX_FILTER_IDS = 4096;
-
     /** Validates the limits. */
     public NodeLimits {
         requireAtLeast("maxMessageLength", maxMessageLength, 32 * 1024);

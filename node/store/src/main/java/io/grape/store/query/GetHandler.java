@@ -69,10 +69,6 @@ final class GetHandler implements ReadHandler {
                 .groupId(group.groupId())
                 .index(index)
                 .dimension(withVectors ? collection.dimension() : 0)
-                .readSnapshot(GetReplyEncoder.readSnapshotNullValue())
-                .more(GetReplyEncoder.moreNullValue())
-                .shardCount(GetReplyEncoder.shardCountNullValue())
-                .shardsHash(GetReplyEncoder.shardsHashNullValue())
                 .pointsCount(count);
         vectorsLength = 0;
         payloadsLength = 0;

@@ -56,8 +56,8 @@ final class SearchBatchHandler implements ReadHandler {
         int vectors = batch.limit() + SearchBatchDecoder.vectorsHeaderLength();
         ErrorCode code = validate(request, collection, vectors, length);
         if (code == ErrorCode.OK) {
-            batch.limit(vectors + length);
-            code = options.read(request, batch);
+
+            code = options.read(request, batch.ef(), batch.exact(), batch.scoreLimit());
         }
         if (code != ErrorCode.OK) {
             return code;

@@ -53,8 +53,7 @@ final class SearchHandler implements ReadHandler {
                 ? context.missingCollectionError(request, group)
                 : validate(request, collection, vectorOffset, vectorLength);
         if (code == ErrorCode.OK) {
-            search.limit(vectorOffset + vectorLength);
-            code = options.read(request, search);
+            code = options.read(request, search.ef(), search.exact(), search.scoreLimit());
         }
         if (code != ErrorCode.OK || collection == null) {
             return code;

@@ -1,0 +1,121 @@
+package io.grape.model.stage;
+
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import io.grape.model.PayloadPath;
+import io.grape.model.Payloads;
+import io.grape.model.PointId;
+import io.grape.model.filter.Filter;
+import io.grape.model.json.FilterCodec;
+import io.grape.model.json.PointCodec;
+import io.grape.model.json.QueryCodec;
+import io.grape.model.json.ReadCodec;
+import io.grape.model.json.Trees;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Converts the body of a {@code Query} message to and from CBOR. See docs/design/queries.md for the format. */
+public final class StageCodec {
+    private static final int SCORED_ID_BYTES = 2 * Long.BYTES + Float.BYTES;
+
+    private StageCodec() {}
+
+    /** Encodes the stages of one request. */
+    public static byte[] encode(List<Stage> stages) {
+        ArrayNode array = JsonNodeFactory.instance.arrayNode();
+        for (Stage stage : stages) {
+            ObjectNode node = array.addObject();
+            switch (stage) {
+                case Stage.Points points -> encodePoints(points, node.put("stage", "points"));
+                case Stage.Count count -> node.put("stage", "count").set("filter", FilterCodec.encode(count.filter()));
+                case Stage.Facet facet ->
+                    node.put("stage", "facet")
+                            .set("request", ReadCodec.encodeFacet(facet.request()))
+                            .set("after", Payloads.value(facet.after()));
+            }
+        }
+        return Trees.toCbor(array);
+    }
+
+    private static void encodePoints(Stage.Points stage, ObjectNode node) {
+        node.set("request", QueryCodec.encode(stage.request())).put("seed", stage.seed());
+        for (Map<PointId, Float> scores : stage.prefetched()) {
+            ByteBuffer bytes =
+                    ByteBuffer.allocate(scores.size() * SCORED_ID_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+            scores.forEach(
+                    (id, score) -> bytes.putLong(id.high()).putLong(id.low()).putFloat(score));
+            node.withArrayProperty("prefetched").add(bytes.array());
+        }
+        if (stage.from() != null) {
+            node.set("from", PointCodec.encodeId(stage.from()));
+        }
+        if (stage.groupBy() != null) {
+            node.put("group_by", stage.groupBy().toString());
+        }
+        if (stage.statistics() != null) {
+            node.set("statistics", StageResultCodec.encodeStatistics(stage.statistics()));
+        }
+    }
+
+    /** Decodes untrusted input; throws only {@link ModelException}. */
+    public static List<Stage> decode(byte[] body) {
+        JsonNode stages = Trees.fromCbor(body);
+        Checks.range("number of stages", stages.isArray() ? stages.size() : 0, 1, Stage.MAX_PER_REQUEST);
+        try {
+            return stages.valueStream().map(StageCodec::decodeStage).toList();
+        } catch (JacksonException cause) {
+            throw ModelException.malformed("a stage is malformed: " + cause.getOriginalMessage());
+        }
+    }
+
+    private static Stage decodeStage(JsonNode node) {
+        String kind = node.required("stage").asString();
+        return switch (kind) {
+            case "points" ->
+                new Stage.Points(
+                        QueryCodec.decode(node.required("request")),
+                        node.path("prefetched")
+                                .valueStream()
+                                .map(StageCodec::decodeScores)
+                                .toList(),
+                        node.hasNonNull("from") ? PointCodec.decodeId(node.get("from")) : null,
+                        node.hasNonNull("seed") ? node.get("seed").longValue() : 0,
+                        node.hasNonNull("group_by")
+                                ? PayloadPath.parse(node.get("group_by").stringValue())
+                                : null,
+                        node.hasNonNull("statistics")
+                                ? StageResultCodec.decodeStatistics(node.get("statistics"))
+                                : null);
+            case "count" ->
+                new Stage.Count(node.hasNonNull("filter") ? FilterCodec.decode(node.get("filter")) : Filter.all());
+            case "facet" ->
+                new Stage.Facet(
+                        ReadCodec.decodeFacet(node.required("request")),
+                        node.hasNonNull("after") ? StageResultCodec.decodeKey(node.get("after")) : null);
+            default ->
+                throw ModelException.malformed(
+                        "stage is " + Checks.quote(kind) + ", but must be points, count or facet");
+        };
+    }
+
+    private static Map<PointId, Float> decodeScores(JsonNode node) {
+        if (!node.isBinary() || node.binaryValue().length % SCORED_ID_BYTES != 0) {
+            throw ModelException.malformed(
+                    "prefetched scores must be a byte string of " + SCORED_ID_BYTES + " bytes per point");
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(node.binaryValue()).order(ByteOrder.LITTLE_ENDIAN);
+        Map<PointId, Float> scores = new LinkedHashMap<>();
+        while (bytes.hasRemaining()) {
+            scores.put(new PointId(bytes.getLong(), bytes.getLong()), bytes.getFloat());
+        }
+        return scores;
+    }
+}

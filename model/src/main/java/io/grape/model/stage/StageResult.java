@@ -1,0 +1,50 @@
+package io.grape.model.stage;
+
+import io.grape.codecs.sbe.Metric;
+import io.grape.model.PointId;
+import io.grape.model.query.FacetCount;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** One group's answer to a {@link Stage}. */
+public sealed interface StageResult {
+    /**
+     * The group's best points.
+     *
+     * @param hits the points, best first
+     * @param metric the metric of the scores; {@code DOT} for any derived score, of which more is better
+     * @param next the first omitted id if a size limit cut short a read in id order; otherwise null
+     * @param plan how the points were found
+     */
+    record Points(
+            List<StageHit> hits, Metric metric, @Nullable PointId next, StagePlan plan) implements StageResult {}
+
+    /** The number of matching points. */
+    record Count(long points) implements StageResult {}
+
+    /**
+     * The counts of a field's values. A group that owns every shard returns only the most frequent values.
+     *
+     * @param counts the counts, by ascending value if there are more
+     * @param hasMore whether the group has values after the last one
+     */
+    record Facet(List<FacetCount> counts, boolean hasMore) implements StageResult {}
+
+    /**
+     * The inputs of the inverse document frequency.
+     *
+     * @param points number of points that have the sparse vector
+     * @param frequencies for each distinct index of the query, in ascending unsigned order, the points that have it
+     */
+    record Statistics(long points, List<Long> frequencies) implements StageResult {
+        /** Adds the statistics of another group. */
+        public Statistics plus(Statistics other) {
+            return new Statistics(
+                    points + other.points,
+                    IntStream.range(0, frequencies.size())
+                            .mapToObj(i -> frequencies.get(i) + other.frequencies.get(i))
+                            .toList());
+        }
+    }
+}

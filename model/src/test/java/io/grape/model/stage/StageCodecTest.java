@@ -1,0 +1,109 @@
+package io.grape.model.stage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.Metric;
+import io.grape.model.PayloadPath;
+import io.grape.model.Payloads;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.FacetCount;
+import io.grape.model.query.FacetRequest;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.VectorSelector;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class StageCodecTest {
+    private static final PointId UUID_ID = PointId.of(new UUID(-1, 5));
+    private static final StageResult.Statistics STATISTICS = new StageResult.Statistics(9, List.of(1L, 2L));
+    private static final List<Stage> STAGES = List.of(
+            Stage.Points.of(QueryRequest.text("red").using("words")).statistics(STATISTICS.plus(STATISTICS)),
+            Stage.Points.among(List.of(), QueryRequest.nearest(1, 2)).page(UUID_ID, 3),
+            new Stage.Points(
+                    QueryRequest.sample(), List.of(Map.of(UUID_ID, 0.5f)), null, -7, PayloadPath.parse("a[].b"), null),
+            new Stage.Count(Filter.field("year").lt(5)),
+            new Stage.Count(Filter.all()),
+            new Stage.Facet(FacetRequest.of("tag"), 5L),
+            new Stage.Facet(FacetRequest.of("tag"), null));
+    private static final StageHit HIT = new StageHit(
+            UUID_ID,
+            3,
+            0.1f,
+            7L,
+            Payloads.toBytes(Payloads.parse("{\"a\":1}")),
+            Map.of(
+                    "",
+                    Vector.dense(1, 2),
+                    "s",
+                    Vector.sparse(new int[] {-1}, new float[] {2}),
+                    "m",
+                    Vector.multi(new float[] {1})),
+            List.of("k", 4L));
+    private static final StagePlan PLAN = new StagePlan("acorn", false, 5, List.of("year"), 64, 1, 2);
+    private static final List<StageResult> RESULTS = List.of(
+            new StageResult.Points(
+                    List.of(HIT, HIT.rescored(Float.POSITIVE_INFINITY)), Metric.MANHATTAN, PointId.of(-1), PLAN),
+            new StageResult.Points(List.of(), Metric.DOT, null, PLAN),
+            new StageResult.Count(1L << 40),
+            STATISTICS,
+            new StageResult.Facet(
+                    List.of(new FacetCount(true, 1), new FacetCount(2L, 3), new FacetCount("x", 4)), true));
+
+    private static byte[] encodedResults() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        StageResultCodec.encode(RESULTS, out);
+        return out.toByteArray();
+    }
+
+    @Test
+    void stagesAndResultsSurviveEncoding() {
+        assertThat(StageCodec.decode(StageCodec.encode(STAGES))).isEqualTo(STAGES);
+        assertThat(StageResultCodec.decode(ByteBuffer.wrap(encodedResults()), RESULTS.size()))
+                .usingRecursiveComparison()
+                .isEqualTo(RESULTS);
+    }
+
+    @Test
+    void hitKeepsOnlySelectedVectorsAndCountsAllOfThem() {
+        assertThat(HIT.toHit(VectorSelector.of("s")).vectors()).containsOnlyKeys("s");
+        assertThat(HIT.sizeBytes()).isEqualTo(7 * 64 + 7 + 2 + 8 + 8 + 20);
+    }
+
+    @Test
+    @Tag("fuzz")
+    void damagedBodiesAreDecodedOrRejected() {
+        assertThat(rejections(StageCodec.encode(STAGES), StageCodec::decode)).isPositive();
+        assertThat(rejections(encodedResults(), body -> StageResultCodec.decode(ByteBuffer.wrap(body), RESULTS.size())))
+                .isPositive();
+    }
+
+    private static int rejections(byte[] valid, Consumer<byte[]> decoder) {
+        int rejected = 0;
+        for (int seed = 0; seed < 3000 * Integer.getInteger("grape.fuzz.factor", 1); seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            byte[] body = Arrays.copyOf(valid, seed % 10 == 0 ? random.nextInt(1, valid.length) : valid.length);
+            for (int i = random.nextInt(2); i >= 0; i--) {
+                body[random.nextInt(body.length)] = (byte) random.nextInt();
+            }
+            try {
+                decoder.accept(body);
+            } catch (GrapeException expected) {
+                rejected++;
+            } catch (RuntimeException unexpected) {
+                throw new AssertionError("seed " + seed, unexpected);
+            }
+        }
+        return rejected;
+    }
+}

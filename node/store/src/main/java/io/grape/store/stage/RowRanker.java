@@ -1,0 +1,221 @@
+package io.grape.store.stage;
+
+import io.grape.codecs.sbe.Metric;
+import io.grape.model.ModelException;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.query.Query;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.schema.IndexType;
+import io.grape.model.stage.Ranking;
+import io.grape.model.stage.Similarity;
+import io.grape.model.stage.Stage;
+import io.grape.model.stage.StagePlan;
+import io.grape.store.index.RowSelection;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.query.Hits;
+import io.grape.vectors.query.RowCursor;
+import io.grape.vectors.query.RowScorer;
+import io.grape.vectors.query.SearchParameters;
+import io.grape.vectors.query.StoreView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.function.IntToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.IntIterator;
+import org.roaringbitmap.RoaringBitmap;
+
+/** Finds the best rows for one stage, and records how it did so. */
+final class RowRanker {
+    /** The score of a query that computes none. */
+    private static final float NO_SCORE = 1;
+
+    private final StageContext context;
+    private final StoreView view;
+    private final Stage.Points stage;
+    private final QueryRequest request;
+    private final RowSelection selection;
+    private Metric metric = Metric.DOT;
+    private String strategy = "exact_scan";
+    private long scanned;
+    private @Nullable Hits denseHits;
+
+    record Entry(
+            int row, PointId id, double score, @Nullable Number orderValue) {}
+
+    RowRanker(StageContext context, Stage.Points stage) {
+        this.context = context;
+        this.view = context.view();
+        this.stage = stage;
+        this.request = stage.request();
+        RowSelection matches = context.searcher().select(request.filter());
+        this.selection =
+                stage.prefetched().isEmpty() ? matches : context.searcher().restrict(matches, prefetchedRows());
+    }
+
+    private RoaringBitmap prefetchedRows() {
+        RoaringBitmap rows = new RoaringBitmap();
+        for (Map<PointId, Float> scores : stage.prefetched()) {
+            for (PointId id : scores.keySet()) {
+                context.meter().charge(StageContext.ROW_COST);
+                int row = view.find(id.high(), id.low());
+                if (row != StoreView.NO_ROW) {
+                    rows.add(row);
+                }
+            }
+        }
+        return rows;
+    }
+
+    /** Returns the best rows that pass the threshold. {@code vectors} is null if the query compares none. */
+    List<Entry> rank(@Nullable VectorQuery vectors, int limit) {
+        List<Entry> best = vectors != null
+                ? byVectors(vectors, limit)
+                : switch (request.query()) {
+                    case Query.IdOrder _ -> byId(limit);
+                    case Query.OrderBy orderBy -> byField(orderBy, limit);
+                    case Query.Formula formula -> scan(new FormulaScorer(context, formula, stage.prefetched()), limit);
+                    case Query.Sample _ ->
+                        scan(row -> Ranking.samplePriority(stage.seed(), context.idOf(row)), limit).stream()
+                                .map(sampled -> entry(sampled.row(), NO_SCORE))
+                                .toList();
+                    default -> throw ModelException.badRequest("a group cannot fuse results; merge them in the client");
+                };
+        Float threshold = request.scoreThreshold();
+        return threshold == null
+                ? best
+                : best.stream()
+                        .filter(entry -> passes(entry.score(), threshold))
+                        .toList();
+    }
+
+    private boolean passes(double score, float threshold) {
+        if (request.query() instanceof Query.Formula) {
+            return score >= threshold;
+        }
+        return Ranking.isAscending(metric) ? score < threshold : score > threshold;
+    }
+
+    private List<Entry> byVectors(VectorQuery vectors, int limit) {
+        Vector target = vectors.target();
+        if (target == null) {
+            return scan(vectors.exampleScorer(), limit);
+        }
+        metric = vectors.metric();
+        if (target instanceof Vector.Dense dense) {
+            return byDenseVector(vectors.column(), dense, limit);
+        }
+        if (target instanceof Vector.Sparse sparse) {
+            strategy = "inverted_index";
+            return context
+                    .searcher()
+                    .sparseTopK(vectors.column().id(), sparse.indices(), sparse.values(), limit, selection)
+                    .stream()
+                    .map(hit -> entry(hit.row(), hit.score()))
+                    .toList();
+        }
+        RowScorer scorer = vectors.scorer(target);
+        return scan(row -> Similarity.toScore(metric, scorer.similarity(row)), limit);
+    }
+
+    private List<Entry> byDenseVector(Column column, Vector.Dense target, int limit) {
+        SearchParameters parameters = new SearchParameters()
+                .exact(request.exact() || !stage.prefetched().isEmpty())
+                .ef(request.ef() != 0 ? request.ef() : context.schema().defaultEf())
+                .filter(selection.isAll() ? null : selection)
+                .meter(context.meter());
+        Hits hits = view.search(column, target.values(), limit, parameters);
+        denseHits = hits;
+        strategy = hits.strategy().name().toLowerCase(Locale.ROOT);
+        List<Entry> best = new ArrayList<>(hits.count());
+        for (int i = 0; i < hits.count(); i++) {
+            best.add(entry(hits.row(i), hits.score(i)));
+        }
+        return best;
+    }
+
+    private List<Entry> byField(Query.OrderBy orderBy, int limit) {
+        context.requireIndex("order_by", orderBy.key(), IndexType.INTEGER, IndexType.FLOAT, IndexType.DATETIME);
+        strategy = "field_order";
+        return context
+                .searcher()
+                .orderBy(orderBy.key(), orderBy.descending(), orderBy.startFrom(), limit, selection)
+                .stream()
+                .map(hit -> new Entry(hit.row(), context.idOf(hit.row()), NO_SCORE, hit.value()))
+                .toList();
+    }
+
+    private List<Entry> byId(int limit) {
+        PointId from = Objects.requireNonNullElse(stage.from(), PointId.of(0));
+        if (!selection.isAll()) {
+            // Walking the ids takes about limit * size / candidates steps, and scanning takes one per candidate.
+            long candidates = selection.candidates().getLongCardinality();
+            if (candidates * candidates <= limit * view.size()) {
+                return scan(row -> context.idOf(row).compareTo(from) >= 0 ? NO_SCORE : Double.NaN, limit);
+            }
+        }
+        strategy = "id_order";
+        List<Entry> page = new ArrayList<>();
+        RowCursor cursor = view.ascendingIds(from.high(), from.low(), context.meter());
+        for (int row = cursor.next(); row != StoreView.NO_ROW && page.size() < limit; row = cursor.next()) {
+            countRow();
+            if (selection.test(row)) {
+                page.add(entry(row, NO_SCORE));
+            }
+        }
+        return page;
+    }
+
+    /** Scores every selected row, and skips those that score NaN. */
+    private List<Entry> scan(IntToDoubleFunction scorer, int limit) {
+        Comparator<Entry> order = Ranking.byScore(Ranking.isAscending(metric), Entry::score, Entry::id);
+        PriorityQueue<Entry> worstFirst = new PriorityQueue<>(order.reversed());
+        for (IntIterator rows = selection.rows().getIntIterator(); rows.hasNext(); ) {
+            countRow();
+            int row = rows.next();
+            Entry entry = entry(row, scorer.applyAsDouble(row));
+            if (!Double.isNaN(entry.score())
+                    && (worstFirst.size() < limit || order.compare(entry, worstFirst.element()) < 0)) {
+                worstFirst.add(entry);
+            }
+            if (worstFirst.size() > limit) {
+                worstFirst.remove();
+            }
+        }
+        return worstFirst.stream().sorted(order).toList();
+    }
+
+    private void countRow() {
+        scanned++;
+        context.meter().charge(StageContext.ROW_COST);
+    }
+
+    private Entry entry(int row, double score) {
+        return new Entry(row, context.idOf(row), score, null);
+    }
+
+    /** Returns the metric of the scores from {@link #rank}. */
+    Metric metric() {
+        return metric;
+    }
+
+    /** Returns how {@link #rank} found the rows. Call it before the view's next search. */
+    StagePlan plan() {
+        Hits hits = denseHits;
+        return hits == null
+                ? new StagePlan(strategy, true, selection.estimate(), selection.indexes(), 0, scanned, 0)
+                : new StagePlan(
+                        strategy,
+                        hits.isExact(),
+                        selection.estimate(),
+                        selection.indexes(),
+                        hits.ef(),
+                        hits.scannedRows(),
+                        hits.visitedRows());
+    }
+}

@@ -1,0 +1,58 @@
+package io.grape.store.stage;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import io.grape.model.PayloadPath;
+import io.grape.model.PointId;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.IndexType;
+import io.grape.model.schema.VectorColumn;
+import io.grape.store.index.PayloadSearcher;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.WorkMeter;
+import java.util.List;
+
+/**
+ * What the stages of one request read.
+ *
+ * @param view the read snapshot
+ * @param schema the collection's schema
+ * @param searcher evaluates filters on the snapshot
+ * @param meter pauses or cancels the request
+ * @param ownsAllShards whether the snapshot holds the whole collection
+ */
+public record StageContext(
+        StoreView view, CollectionSchema schema, PayloadSearcher searcher, WorkMeter meter, boolean ownsAllShards) {
+    /** The cost of touching a row, in the units of {@link WorkMeter}. */
+    static final int ROW_COST = 256;
+
+    /** The cost of parsing one byte of a payload, in the units of {@link WorkMeter}. */
+    static final int JSON_BYTE_COST = 32;
+
+    PointId idOf(int row) {
+        return new PointId(view.idHigh(row), view.idLow(row));
+    }
+
+    Column columnOf(VectorColumn vector) {
+        for (Column column : view.columns()) {
+            if (column.id() == vector.id()) {
+                return column;
+            }
+        }
+        throw new GrapeException(
+                ErrorCode.BACK_PRESSURE,
+                "vector " + Checks.quote(vector.name()) + " is being added or dropped; retry the request");
+    }
+
+    void requireIndex(String operation, PayloadPath path, IndexType... types) {
+        var index = schema.indexes().get(path);
+        if (index == null || !List.of(types).contains(index.type())) {
+            throw ModelException.badRequest(operation + " needs a payload index on " + Checks.quote(path.toString())
+                    + ", but the field has " + (index == null ? "none" : "one of type " + index.type())
+                    + "; create one with a type among " + List.of(types));
+        }
+    }
+}

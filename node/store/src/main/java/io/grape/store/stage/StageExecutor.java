@@ -1,0 +1,112 @@
+package io.grape.store.stage;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.Checks;
+import io.grape.model.PointId;
+import io.grape.model.query.FacetRequest;
+import io.grape.model.query.Query;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.schema.IndexType;
+import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageHit;
+import io.grape.model.stage.StageResult;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Executes the stages of one request, and limits the total size of their results. Not thread-safe. */
+public final class StageExecutor {
+    /** A read in id order stops at this size, and the coordinator asks for the rest. */
+    private static final int PAGE_BYTES = 4 << 20;
+
+    private final StageContext context;
+    private final int maxK;
+    private final int maxBytes;
+    private long bytes;
+
+    /** Creates an executor that returns up to {@code maxK} ranked hits per stage and {@code maxBytes} in total. */
+    public StageExecutor(StageContext context, int maxK, int maxBytes) {
+        this.context = context;
+        this.maxK = maxK;
+        this.maxBytes = maxBytes;
+    }
+
+    /**
+     * Executes one stage.
+     *
+     * @throws GrapeException if the stage does not fit the schema or exceeds a limit
+     */
+    public StageResult execute(Stage stage) {
+        return switch (stage) {
+            case Stage.Points points -> points(points);
+            case Stage.Count count ->
+                new StageResult.Count(
+                        count.filter().isAll()
+                                ? context.view().size()
+                                : context.searcher()
+                                        .select(count.filter())
+                                        .rows()
+                                        .getLongCardinality());
+            case Stage.Facet facet -> facet(facet);
+        };
+    }
+
+    private StageResult points(Stage.Points stage) {
+        QueryRequest request = stage.request();
+        boolean isPaged = request.query() instanceof Query.IdOrder;
+        if (!isPaged && request.limit() > maxK) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_K,
+                    "limit plus offset is " + request.limit() + ", but the maximum is " + maxK
+                            + " (limits.max-k); request fewer hits, or scroll in id order");
+        }
+        HitReader reader = new HitReader(context, stage);
+        VectorQuery vectors = VectorQuery.of(context, request);
+        if (vectors != null && vectors.needsStatistics()) {
+            StageResult.Statistics statistics = stage.statistics();
+            if (statistics == null && !context.ownsAllShards()) {
+                return vectors.localStatistics();
+            }
+            vectors.applyIdf(statistics == null ? vectors.localStatistics() : statistics);
+        }
+        RowRanker ranker = new RowRanker(context, stage);
+        List<StageHit> hits = new ArrayList<>();
+        long pageEnd = bytes + PAGE_BYTES;
+        PointId next = null;
+        for (RowRanker.Entry entry :
+                ranker.rank(vectors, isPaged ? Math.min(request.limit(), maxK + 1) : request.limit())) {
+            if (isPaged && (hits.size() == maxK || bytes >= pageEnd)) {
+                next = entry.id();
+                break;
+            }
+            hits.add(reader.read(entry));
+            addBytes(hits.getLast().sizeBytes());
+        }
+        return new StageResult.Points(hits, ranker.metric(), next, ranker.plan());
+    }
+
+    private StageResult facet(Stage.Facet stage) {
+        FacetRequest request = stage.request();
+        Checks.range("facet limit", request.limit(), 1, FacetCollector.MAX_LIMIT);
+        context.requireIndex(
+                "a facet", request.key(), IndexType.KEYWORD, IndexType.INTEGER, IndexType.UUID, IndexType.BOOL);
+        FacetCollector collector = new FacetCollector(stage, context.ownsAllShards(), PAGE_BYTES, this::addBytes);
+        context.searcher().facet(request.key(), context.searcher().select(request.filter()), collector::add);
+        return collector.result();
+    }
+
+    private void addBytes(long added) {
+        bytes += added;
+        if (bytes > maxBytes) {
+            throw tooLarge(bytes, maxBytes);
+        }
+    }
+
+    /** Returns the error for results that exceed a reply. The coordinator responds by splitting a batch. */
+    public static GrapeException tooLarge(long bytes, int maxBytes) {
+        return new GrapeException(
+                ErrorCode.MESSAGE_TOO_LARGE,
+                "the results need at least " + bytes + " bytes, but the maximum per group is " + maxBytes
+                        + "; lower the limit, or select fewer payload fields and vectors");
+    }
+}

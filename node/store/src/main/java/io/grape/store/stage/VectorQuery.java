@@ -1,0 +1,152 @@
+package io.grape.store.stage;
+
+import io.grape.codecs.sbe.Metric;
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import io.grape.model.Vector;
+import io.grape.model.VectorInput;
+import io.grape.model.query.Query;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.schema.VectorColumn;
+import io.grape.model.schema.VectorSpec;
+import io.grape.model.stage.Similarity;
+import io.grape.model.stage.StageResult;
+import io.grape.store.text.Bm25Embedder;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.RowScorer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The inputs of a nearest, recommend, discover or context query, prepared for comparison with one named vector. */
+final class VectorQuery {
+    /** The number of rows that a stored multi-vector is assumed to have when charging the work meter. */
+    private static final int ASSUMED_MULTI_ROWS = 64;
+
+    private final StageContext context;
+    private final Query query;
+    private final VectorSpec spec;
+    private final Column column;
+    private final Row stored = new Row();
+
+    /** In the order of {@link Query#inputs}. */
+    private final List<Vector> inputs = new ArrayList<>();
+
+    private VectorQuery(StageContext context, Query query, VectorColumn vector) {
+        this.context = context;
+        this.query = query;
+        this.spec = vector.spec();
+        this.column = context.columnOf(vector);
+        for (VectorInput input : query.inputs()) {
+            if (!(input instanceof Vector value)) {
+                throw ModelException.badRequest(
+                        "a group cannot resolve point id " + input + "; send the point's vector");
+            }
+            Vector checked = vector.check("the query", value);
+            inputs.add(checked instanceof Vector.Text text ? Bm25Embedder.query(text) : checked);
+        }
+    }
+
+    /** Returns null if the request compares no vectors. */
+    static @Nullable VectorQuery of(StageContext context, QueryRequest request) {
+        Query query = request.query();
+        return query.inputs().isEmpty() && !(query instanceof Query.Context)
+                ? null
+                : new VectorQuery(context, query, context.schema().column(request.using()));
+    }
+
+    Column column() {
+        return column;
+    }
+
+    Metric metric() {
+        return spec.metric();
+    }
+
+    boolean needsStatistics() {
+        return spec.idf();
+    }
+
+    StageResult.Statistics localStatistics() {
+        var statistics = context.searcher()
+                .sparseStatistics(
+                        column.id(),
+                        Arrays.stream(sparseIndices())
+                                .mapToInt(index -> (int) index)
+                                .toArray());
+        return new StageResult.Statistics(
+                statistics.points(),
+                Arrays.stream(statistics.frequencies()).boxed().toList());
+    }
+
+    /** Multiplies each weight by its inverse document frequency; see Robertson and Zaragoza (2009). */
+    void applyIdf(StageResult.Statistics statistics) {
+        long[] indices = sparseIndices();
+        Checks.range("number of document frequencies", statistics.frequencies().size(), indices.length, indices.length);
+        inputs.replaceAll(input -> {
+            Vector.Sparse sparse = (Vector.Sparse) input;
+            float[] weights = sparse.values().clone();
+            for (int i = 0; i < weights.length; i++) {
+                long frequency = statistics
+                        .frequencies()
+                        .get(Arrays.binarySearch(indices, Integer.toUnsignedLong(sparse.indices()[i])));
+                weights[i] *= (float) StrictMath.log1p((statistics.points() - frequency + 0.5) / (frequency + 0.5));
+            }
+            return Vector.sparse(sparse.indices(), weights);
+        });
+    }
+
+    private long[] sparseIndices() {
+        return inputs.stream()
+                .flatMapToInt(input -> Arrays.stream(((Vector.Sparse) input).indices()))
+                .mapToLong(Integer::toUnsignedLong)
+                .sorted()
+                .distinct()
+                .toArray();
+    }
+
+    /** Returns the vector to search for, or null if the query needs {@link #exampleScorer}. */
+    @Nullable
+    Vector target() {
+        if (query instanceof Query.Recommend recommend && recommend.strategy() == Query.Strategy.AVERAGE_VECTOR) {
+            return Examples.average(inputs, recommend.positive().size());
+        }
+        return query instanceof Query.Nearest ? inputs.getFirst() : null;
+    }
+
+    /** Returns the score of a row against all inputs, or NaN if it lacks the vector. */
+    IntToDoubleFunction exampleScorer() {
+        List<RowScorer> scorers = inputs.stream().map(this::scorer).toList();
+        double[] similarities = new double[scorers.size()];
+        return row -> {
+            if (!context.view().hasVector(row, column.id())) {
+                return Double.NaN;
+            }
+            Arrays.setAll(similarities, i -> scorers.get(i).similarity(row));
+            return (float) Examples.score(query, similarities);
+        };
+    }
+
+    /** Returns a scorer that charges the work meter. */
+    RowScorer scorer(Vector input) {
+        if (input instanceof Vector.Sparse sparse) {
+            return row -> {
+                context.view().read(row, column.id(), stored);
+                context.meter()
+                        .charge(StageContext.ROW_COST + 8L * (stored.length(column.id()) + sparse.indices().length));
+                return (float) Similarity.dot(sparse, stored.sparseIndices(column), stored.sparseWeights(column));
+            };
+        }
+        float[][] rows = Similarity.rows(input);
+        RowScorer scorer = context.view().scorer(column, rows);
+        long cost =
+                (long) column.vectorBytes() * rows.length * (input instanceof Vector.Multi ? ASSUMED_MULTI_ROWS : 1);
+        return row -> {
+            context.meter().charge(cost);
+            return scorer.similarity(row);
+        };
+    }
+}
