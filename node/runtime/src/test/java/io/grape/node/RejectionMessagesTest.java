@@ -45,7 +45,7 @@ class RejectionMessagesTest {
                 "GRAPE_LIMITS_MAX_BATCH_POINTS", "20",
                 "GRAPE_LIMITS_MAX_DIMENSION", "16",
                 "GRAPE_LIMITS_MAX_COLLECTIONS", "2",
-                "GRAPE_JOURNAL_SEGMENT_MIB", "4",
+                "GRAPE_JOURNAL_SEGMENT_MIB", "16",
                 "GRAPE_CLUSTER_SHARDS", "16",
                 "GRAPE_HTTP_ENABLED", "false");
         grape = EmbeddedGrape.start(
