@@ -173,17 +173,17 @@ final class DeduplicationTable {
     }
 
     /**
-     * Merges a client's window from another group. If the table is full, an unknown client is skipped, because
-     * evicting a local client could cause local writes to be rejected until their senders see a newer index.
+     * Merges a client's window from another group. The table may exceed its capacity as a result, until clients expire.
+     * Skipping the window would let a replayed write apply twice: its known index refers to this group's log, so it
+     * proves nothing about the other group.
      */
     void merge(long clientId, ByteBuffer encoded, long index) {
         DeduplicationWindow incoming = DeduplicationWindow.decode(clientId, encoded);
         DeduplicationWindow local = windows.get(clientId);
-        if (local == null && windows.size() >= maxClients) {
-            return;
-        }
+
         if (local == null) {
-            local = addWindow(clientId);
+            local = new DeduplicationWindow(clientId, evictedThrough);
+            windows.put(clientId, local);
         } else {
             windowsHash -= local.hash();
         }

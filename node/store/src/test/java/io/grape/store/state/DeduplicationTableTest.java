@@ -36,6 +36,21 @@ class DeduplicationTableTest {
         }
     }
 
+    @Test
+    void fullTableKeepsMigratedAndLocalOutcomes() {
+        DeduplicationTable table = new DeduplicationTable(1);
+        DeduplicationWindow local = table.beginUpdate(1, 0);
+        local.put(1, 5, 1, (short) 0);
+        table.endUpdate(local, 5);
+        DeduplicationWindow migrated = new DeduplicationWindow(2, 0);
+        migrated.put(7, 100, 1, (short) 0);
+
+        table.merge(2, encoded(migrated.encode(buffer, 0)), 6);
+
+        assertThat(table.beginUpdate(2, 6).contains(7)).isTrue();
+        assertThat(table.beginUpdate(1, 6).contains(1)).isTrue();
+    }
+
     private ByteBuffer encoded(int length) {
         return ByteBuffer.wrap(buffer.byteArray(), 0, length).order(ByteOrder.LITTLE_ENDIAN);
     }
