@@ -183,7 +183,6 @@
             <validValue name="INVALID_COLLECTION" description="The collection's name, dimension or metric is invalid">62</validValue>
             <validValue name="DIMENSION_MISMATCH" description="The vector's dimension differs from the collection's">63</validValue>
             <validValue name="NOT_FINITE" description="A vector component is NaN or infinite">64</validValue>
-            <validValue name="ZERO_VECTOR" description="Cosine similarity is undefined for a zero vector">65</validValue>
             <validValue name="INVALID_K" description="k is less than 1 or exceeds the limit">66</validValue>
             <validValue name="BATCH_TOO_LARGE" description="The batch has too many points">67</validValue>
             <validValue name="EMPTY_BATCH" description="The batch has no points">68</validValue>

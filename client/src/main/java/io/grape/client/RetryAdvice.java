@@ -75,7 +75,6 @@ public enum RetryAdvice {
                     INVALID_COLLECTION,
                     DIMENSION_MISMATCH,
                     NOT_FINITE,
-                    ZERO_VECTOR,
                     INVALID_K,
                     INVALID_EF,
                     BATCH_TOO_LARGE,

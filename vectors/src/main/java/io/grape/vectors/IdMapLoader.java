@@ -7,7 +7,6 @@ import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +24,7 @@ final class IdMapLoader {
     /**
      * Starts loading the map.
      *
-     * @param opener opens or rebuilds the map; no rows are written while it runs
+     * @param opener builds the map; no rows are written while it runs
      * @param executor runs the load in the background, or null to load synchronously
      */
     IdMapLoader(Supplier<IdMap> opener, @Nullable Executor executor) {
@@ -62,23 +61,21 @@ final class IdMapLoader {
     }
 
     /**
-     * Returns the additional file bytes needed to grow the map to the given number of points. Returns 0 while
+     * Returns the additional budget needed to grow the map to the given number of points. Returns 0 while
      * loading, because the initial map has spare capacity.
      */
-    long newFileBytes(long points) {
+    long growthBytes(long points) {
         IdMap map = loadedMap;
-        return map == null ? 0 : map.newFileBytes(points);
+        return map == null ? 0 : map.growthBytes(points);
     }
 
     /** Cancels the load if it has not started; otherwise waits for it and closes the map. */
-    void close(Consumer<IdMap> closer) {
+    void close() {
         if (loadTask.cancel()) {
-            // The map was never opened or modified, so its clean-shutdown marker remains valid.
             return;
         }
         try {
-            IdMap map = map();
-            closer.accept(map);
+            map().close();
         } catch (VectorsException e) {
             if (loadedMap != null) {
                 throw e;

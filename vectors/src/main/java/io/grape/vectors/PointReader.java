@@ -1,45 +1,28 @@
 package io.grape.vectors;
 
 import io.grape.platform.HotPath;
-import io.grape.vectors.id.IdMap;
-import io.grape.vectors.id.PointKey;
-import io.grape.vectors.id.RowEntry;
-import io.grape.vectors.segment.ReaderPins;
-import io.grape.vectors.segment.Segment;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
 import java.util.BitSet;
-import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A reusable cursor that looks up points by id or iterates over them.
  *
- * <p>The vector and payload are copied into the reader's buffers and stay valid until the next {@link #get} or
- * {@link #next}. A reader therefore never keeps a file mapped or accesses an unmapped one. Vectors are returned bit
- * for bit as written. A concurrent write may become visible to a lookup slightly before it is visible to searches,
- * but never later.
+ * <p>Each call takes its own snapshot and copies the point, so unlike a {@link StoreView}, a reader may be kept across
+ * the steps of a long task without delaying the closing of its store.
  *
  * <p>Not thread-safe.
  */
 public final class PointReader implements AutoCloseable {
     private static final long NO_SNAPSHOT = -1;
-    private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-    private final PointStore store;
-    private final ReaderPins.Pin pin;
-    private final PointKey key = new PointKey();
-    private final RowEntry entry = new RowEntry();
-    private final UnsafeBuffer vector = new UnsafeBuffer();
-    private final ExpandableArrayBuffer payload = new ExpandableArrayBuffer();
-    private int payloadLength;
-    private long idHigh;
-    private long idLow;
+    private final StoreView view;
+    private final Supplier<@Nullable ShardRowIndex> shardIndex;
+    private final Row current = new Row();
     private long snapshotSequence = NO_SNAPSHOT;
-    private int nextSegment;
+
     private int nextRow;
     private @Nullable ShardRowIndex rowIndex;
     private BitSet selectedLists = new BitSet();
@@ -47,9 +30,15 @@ public final class PointReader implements AutoCloseable {
     private int nextListRow = ShardRowIndex.END;
     private int firstUnlistedRow;
 
-    PointReader(PointStore store) {
-        this.store = store;
-        this.pin = store.pins().newPin();
+    /** Creates a reader that owns the view. */
+    public PointReader(StoreView view) {
+        this(view, () -> null);
+    }
+
+    /** Creates a reader whose {@link #rewindTo(BitSet)} uses the store's shard index, if the supplier has one. */
+    public PointReader(StoreView view, Supplier<@Nullable ShardRowIndex> shardIndex) {
+        this.view = view;
+        this.shardIndex = shardIndex;
     }
 
     /**
@@ -60,27 +49,22 @@ public final class PointReader implements AutoCloseable {
      */
     @HotPath
     public boolean get(long idHigh, long idLow) {
-        store.enter(pin);
+        view.begin();
         try {
-            if (!find(idHigh, idLow)) {
-                return false;
+            int row = view.find(idHigh, idLow);
+            if (row != StoreView.NO_ROW) {
+                view.read(row, current);
             }
-            Segment segment = store.rows().segmentsAcquire()[entry.segment()];
-            copyVector(segment, entry.ordinal());
-            payloadLength = segment.payloadBytes(entry.ordinal());
-            if (payloadLength > 0) {
-                store.rows().readPayload(segment.payloadRef(entry.ordinal()), payloadLength, payload);
-            }
-            return true;
+            return row != StoreView.NO_ROW;
         } finally {
-            pin.leave();
+            view.end();
         }
     }
 
     /** Starts an iteration over all points. */
     public void rewind() {
         snapshotSequence = NO_SNAPSHOT;
-        nextSegment = 0;
+
         nextRow = 0;
         rowIndex = null;
         nextListRow = ShardRowIndex.END;
@@ -97,12 +81,21 @@ public final class PointReader implements AutoCloseable {
     public void rewindTo(ShardRowIndex index, BitSet listNumbers) {
         rewind();
         firstUnlistedRow = index.coveredRows();
-        nextSegment = store.rowVectors().segment(firstUnlistedRow);
-        nextRow = store.rowVectors().ordinal(firstUnlistedRow);
+        nextRow = firstUnlistedRow;
         rowIndex = index;
         selectedLists = listNumbers;
         currentList = -1;
         advanceListCursor(index);
+    }
+
+    /** Starts an iteration over the given shards with the store's shard index, or over all points if it has none. */
+    public void rewindTo(BitSet shards) {
+        ShardRowIndex index = shardIndex.get();
+        if (index == null) {
+            rewind();
+        } else {
+            rewindTo(index, shards);
+        }
     }
 
     /**
@@ -129,7 +122,8 @@ public final class PointReader implements AutoCloseable {
      */
     public void rewindToSnapshot() {
         rewind();
-        snapshotSequence = store.rows().publishedAcquire();
+        snapshotSequence = view.begin().sequence();
+        view.end();
     }
 
     /**
@@ -153,45 +147,31 @@ public final class PointReader implements AutoCloseable {
      * @throws io.grape.vectors.model.VectorsException with STORE_CLOSED if the store is closed
      */
     public IterationResult next(int maxRows, IdFilter filter) {
-        store.enter(pin);
+        view.begin();
         try {
-            long snapshot = snapshotSequence == NO_SNAPSHOT ? store.rows().publishedAcquire() : snapshotSequence;
-            Segment[] segments = store.rows().segmentsAcquire();
+            if (snapshotSequence != NO_SNAPSHOT) {
+                view.rewindTo(snapshotSequence);
+            }
             for (int remaining = maxRows; remaining > 0; remaining--) {
+                int row = nextListRow;
                 if (rowIndex != null) {
-                    int row = nextListRow;
                     advanceListCursor(rowIndex);
-                    Segment segment = segments[store.rowVectors().segment(row)];
-                    if (loadIfAccepted(segment, store.rowVectors().ordinal(row), snapshot, filter)) {
-                        return IterationResult.POINT;
-                    }
-                    continue;
-                }
-                while (nextSegment < segments.length && nextRow >= segments[nextSegment].rowsAt(snapshot)) {
-                    nextSegment++;
-                    nextRow = 0;
-                }
-                if (nextSegment >= segments.length) {
+                } else if (nextRow < view.rowCount()) {
+                    row = nextRow++;
+                } else {
                     return IterationResult.END;
                 }
-                if (loadIfAccepted(segments[nextSegment], nextRow++, snapshot, filter)) {
+                if (!view.isLive(row)) {
+                    filter.onDeletedRow(view.idHigh(row), view.idLow(row));
+                } else if (filter.accepts(view.idHigh(row), view.idLow(row))) {
+                    view.read(row, current);
                     return IterationResult.POINT;
                 }
             }
             return IterationResult.PAUSE;
         } finally {
-            pin.leave();
+            view.end();
         }
-    }
-
-    private boolean loadIfAccepted(Segment segment, int row, long snapshot, IdFilter filter) {
-        if (!segment.visibleAt(row, snapshot)) {
-            filter.onDeletedRow(segment.idHigh(row), segment.idLow(row));
-        } else if (filter.accepts(segment.idHigh(row), segment.idLow(row))) {
-            load(segment, row);
-            return true;
-        }
-        return false;
     }
 
     /** Selects the points that an iteration returns. Called for every live row examined. */
@@ -217,105 +197,29 @@ public final class PointReader implements AutoCloseable {
         END
     }
 
-    private void load(Segment segment, int row) {
-        idHigh = segment.idHigh(row);
-        idLow = segment.idLow(row);
-        entry.set(segment.index(), row, segment.version(row));
-        copyVector(segment, row);
-        payloadLength = segment.payloadBytes(row);
-        if (payloadLength > 0) {
-            store.rows().readPayload(segment.payloadRef(row), payloadLength, payload);
-        }
-    }
-
     /** Returns the high 64 bits of the id of the point found by {@link #next}. */
     public long idHigh() {
-        return idHigh;
+        return current.idHigh();
     }
 
     /** Returns the low 64 bits of the id of the point found by {@link #next}. */
     public long idLow() {
-        return idLow;
+        return current.idLow();
     }
 
-    @HotPath
-    private boolean find(long idHigh, long idLow) {
-        IdMap idMap = store.idMapIfReady();
-        if (idMap == null) {
-            return findByScan(idHigh, idLow);
-        }
-        key.set(idHigh, idLow);
-        return idMap.get(key, entry);
-    }
-
-    /** Finds a point by linear scan while the id map is loading. Takes about 10 ms per million rows. */
-    @HotPath
-    private boolean findByScan(long idHigh, long idLow) {
-        long snapshot = store.rows().publishedAcquire();
-        Segment[] segments = store.rows().segmentsAcquire();
-        for (Segment segment : segments) {
-            int rows = segment.rowsAt(snapshot);
-            for (int row = 0; row < rows; row++) {
-                if (segment.idLow(row) == idLow && segment.idHigh(row) == idHigh && segment.visibleAt(row, snapshot)) {
-                    entry.set(segment.index(), row, segment.version(row));
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    @HotPath
-    private void copyVector(Segment segment, int row) {
-        if (vector.capacity() == 0) {
-            allocateVectorBuffer();
-        }
-        MemorySegment memory = segment.memory();
-        long offset = segment.vectorOffset(row);
-        for (int i = 0; i < vector.capacity(); i += Integer.BYTES) {
-            vector.putInt(i, memory.get(INT, offset + i), ByteOrder.LITTLE_ENDIAN);
-        }
-    }
-
-    /** The buffer is allocated lazily, because most readers only iterate over ids. */
-    private void allocateVectorBuffer() {
-        vector.wrap(new byte[store.params().vectorBytes()]);
-    }
-
-    /**
-     * Returns the row number of the current point, for use in {@code SearchParameters.rows}. Overwriting a point
-     * changes its row number.
-     */
-    public int row() {
-        return store.rowVectors().row(entry.segment(), entry.ordinal());
+    /** Returns the current point, which is valid until the reader moves. */
+    public Row row() {
+        return current;
     }
 
     /** Returns the version of the current point. */
     public long version() {
-        return entry.version();
-    }
-
-    /**
-     * Returns the current point's vector: {@code dimension} little-endian float32 values starting at offset 0. The
-     * buffer is empty until a point has been found.
-     */
-    public DirectBuffer vector() {
-        return vector;
-    }
-
-    /** Returns a buffer whose first {@link #payloadLength} bytes are the current point's payload. */
-    public DirectBuffer payload() {
-        return payload;
-    }
-
-    /** Returns the payload length in bytes, or 0 if the point has no payload. */
-    public int payloadLength() {
-        return payloadLength;
+        return current.version();
     }
 
     /** Releases the reader pin. */
     @Override
     public void close() {
-        pin.close();
+        view.close();
     }
 }

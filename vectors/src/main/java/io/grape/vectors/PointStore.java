@@ -4,39 +4,44 @@ import io.grape.platform.HotPath;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.id.IdMap;
-import io.grape.vectors.id.IdMapOpener;
-import io.grape.vectors.id.LiveRows;
 import io.grape.vectors.id.PointKey;
 import io.grape.vectors.id.RowEntry;
+import io.grape.vectors.id.RowIds;
 import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.kernel.Kernels;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorParams;
-import io.grape.vectors.model.VectorValidator;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.query.StoreView;
 import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.segment.ReaderPins;
+import io.grape.vectors.segment.RecordTable;
 import io.grape.vectors.segment.RowTable;
-import io.grape.vectors.segment.Segment;
+import io.grape.vectors.segment.Scrubber;
+import io.grape.vectors.segment.StoreFiles;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
+import io.grape.vectors.segment.StoredColumn;
 import io.grape.vectors.unindexed.UnindexedCodes;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the points of one collection in one Raft group. Vectors, payloads and versions are kept in memory-mapped
- * files.
+ * Stores the points of one collection in one Raft group, in memory-mapped files.
  *
  * <h2>Threading</h2>
  *
- * <p>{@link #upsert}, {@link #delete}, {@link #checkpoint} and {@link #close} must be called by a single writer
- * thread. Other methods are thread-safe unless noted. Readers never block the writer or each other. A search reads a
- * snapshot: it sees each point at most once, and exactly once if the point existed throughout.
+ * <p>A single writer thread changes, checkpoints and closes the store. Its writes become visible together when it
+ * calls {@link #publish}. Other threads read snapshots through {@link #newView}. Methods that only report a value are
+ * thread-safe unless noted, and describe the published state.
  *
  * <h2>Durability</h2>
  *
@@ -45,58 +50,61 @@ import org.jspecify.annotations.Nullable;
  * {@link #checkpointPosition} gives the position to replay from. Later operations are deliberately discarded so that
  * replay does not apply them twice.
  *
+ * <p>Any method that reads stored data may throw a {@link VectorsException} with CORRUPT_FILE. If a write does, the
+ * store must not be written again.
+ *
  * <h2>Space reclamation</h2>
  *
- * <p>Rows of overwritten and deleted points continue to occupy space. {@link PointStoreStats} reports their number,
- * and {@link StoreCompaction} reclaims the space by copying the live rows to a new store.
+ * <p>Replaced rows and payloads, deleted rows and dropped columns occupy space until {@link StoreCompaction} copies
+ * the live data to a new store.
  */
 public final class PointStore implements AutoCloseable {
-    /** Maximum payload size of a point, in bytes. */
-    public static final int MAX_PAYLOAD_BYTES = 1 << 16;
-
-    private final PointStoreConfig config;
-    private final VectorParams params;
+    private final Path directory;
     private final DirectoryLock lock;
     private final DiskBudget budget;
     private final ReaderPins pins = new ReaderPins();
+    private final ReaderPins.Pin scrubPin = pins.newPin();
     private final RowTable rows;
-    private final StoreRows rowVectors;
-    private final IdMapOpener idMapOpener;
+    private final IdOrder idOrder;
+    private final Scrubber scrubber;
     private final IdMapLoader idMapLoader;
-    private final VectorValidator validator = new VectorValidator();
+    private final MappedView writerView;
     private final PointKey key = new PointKey();
     private final RowEntry entry = new RowEntry();
-    private final RowEntry previousEntry = new RowEntry();
+    private final Row upsertRow = new Row();
 
-    private volatile @Nullable StoreGraph graph;
-    private volatile long liveCount;
-    private volatile long stateHash;
+    /** Copy-on-write, by column id. The graphs of dropped columns stay open for older snapshots. */
+    private volatile Int2ObjectHashMap<StoreGraph> graphs = new Int2ObjectHashMap<>();
+
+    private volatile List<Column> columns;
     private volatile boolean closed;
     private long sequence;
     private long checkpointPosition;
 
     private PointStore(
-            PointStoreConfig config, DirectoryLock lock, DiskBudget budget, RowTable rows, OpenOptions options) {
-        StoreManifest manifest = options.manifest();
-        this.config = config;
-        this.params = config.params();
+            PointStoreConfig config,
+            DirectoryLock lock,
+            DiskBudget budget,
+            RowTable rows,
+            StoreManifest manifest,
+            @Nullable Executor idMapExecutor) {
+        this.directory = config.directory();
         this.lock = lock;
         this.budget = budget;
         this.rows = rows;
-        this.rowVectors = new StoreRows(rows, config);
-        this.liveCount = manifest.liveCount();
-        this.stateHash = manifest.stateHash();
+        this.idOrder = new IdOrder(rows);
+        this.scrubber = new Scrubber(rows);
+        this.columns = manifest.columns().stream()
+                .map(StoreManifest.ColumnState::column)
+                .toList();
         this.sequence = manifest.sequence();
         this.checkpointPosition = manifest.position();
-        this.idMapOpener =
-                new IdMapOpener(config.directory(), budget, pins, new LiveRowsView(rows, config.segmentRows()));
+        requireSameDefinitions(config.columns());
         this.idMapLoader = new IdMapLoader(
-                () -> idMapOpener.open(manifest.sequence(), manifest.liveCount(), config.initialIdEntries()),
-                options.idMapExecutor());
+                () -> IdMap.build(new TableIds(rows), manifest.counts().ids(), config.initialIdEntries(), budget, pins),
+                idMapExecutor);
+        this.writerView = new MappedView(this);
     }
-
-    private record OpenOptions(
-            StoreManifest manifest, @Nullable Executor idMapExecutor) {}
 
     /**
      * Opens the store in the configured directory at its last checkpoint, or creates an empty store.
@@ -105,34 +113,33 @@ public final class PointStore implements AutoCloseable {
      *     DISK_FULL or IO_FAILED
      */
     public static PointStore open(PointStoreConfig config) {
-        return open(
-                config, () -> new OpenOptions(StoreManifest.readOrCreate(config.directory(), config.sizes(0)), null));
+        return lockAndOpen(
+                config, () -> StoreManifest.readOrCreate(config.directory(), config.sizes(), config.columns()), null);
     }
 
     /**
      * Opens the store at a state that was captured by {@link #captureManifest} and then synced, discarding all later
      * changes. The manifest file written by {@link #checkpoint} is ignored.
      *
-     * <p>Searches work immediately, while the executor opens or rebuilds the id map. Until the map is ready, lookups
-     * scan the ids, and the first upsert or delete loads the map or waits for it.
+     * <p>Searches work immediately, while the executor builds the id map. Until the map is ready, lookups scan the
+     * ids, and the first write builds the map or waits for it.
      *
      * @throws VectorsException as for {@link #open(PointStoreConfig)}, except that id map failures are thrown by the
      *     first write
      */
     public static PointStore open(PointStoreConfig config, StoreManifest manifest, Executor background) {
-        return open(config, () -> new OpenOptions(manifest, background));
+        return lockAndOpen(config, () -> manifest, background);
     }
 
-    private static PointStore open(PointStoreConfig config, Supplier<OpenOptions> optionsSupplier) {
+    private static PointStore lockAndOpen(
+            PointStoreConfig config, Supplier<StoreManifest> source, @Nullable Executor background) {
         DirectoryLock lock = DirectoryLock.acquire(config.directory());
         RowTable rows = null;
         try {
             DiskBudget budget = new DiskBudget(config.budgetBytes(), config.diskSpace());
-            rows = new RowTable(
-                    config.directory(), config.layout(), config.payloadExtentBytes(), budget, config.preallocator());
-            OpenOptions options = optionsSupplier.get();
-            rows.open(options.manifest());
-            return new PointStore(config, lock, budget, rows, options);
+            StoreManifest manifest = source.get();
+            rows = RowTable.open(config.directory(), manifest, budget, config.preallocator());
+            return new PointStore(config, lock, budget, rows, manifest, background);
         } catch (RuntimeException e) {
             if (rows != null) {
                 rows.close();
@@ -143,274 +150,351 @@ public final class PointStore implements AutoCloseable {
     }
 
     /**
-     * Inserts a point, or overwrites the point with the same id. Searches that start after this call see the new
-     * point; a concurrent search sees either the old or the new one. Writer thread only; allocation-free in steady
-     * state.
+     * Inserts a point, or replaces the point with the same id. Values of unknown columns are ignored. Allocation-free
+     * in steady state.
      *
-     * @param vectors buffer with {@code dimension} little-endian float32 values at {@code offset}
      * @throws VectorsException with INVALID_VECTOR, PAYLOAD_TOO_LARGE, BUDGET_EXCEEDED, DISK_FULL or STORE_CLOSED;
      *     the store is left unchanged
+     */
+    @HotPath
+    public void put(Row row) {
+        IdMap idMap = beginWrite();
+        checkPayload(row);
+        for (StoredColumn column : rows.files().columns()) {
+            checkVector(row, column.column());
+        }
+        idMap.ensureCapacity(rows.idCount());
+        int number = rows.allocate(row);
+        key.set(row.idHigh(), row.idLow());
+        rows.append(row, idMap.advance(key, number), ++sequence);
+    }
+
+    /**
+     * Gives an existing point the version and payload of {@code row}, without moving or reindexing its vectors. Fails
+     * like {@link #put}.
+     *
+     * @return whether the point exists
+     */
+    @HotPath
+    public boolean setPayload(Row row) {
+        checkPayload(row);
+        int number = findForWrite(row.idHigh(), row.idLow());
+        if (number != StoreView.NO_ROW) {
+            rows.revise(number, row, sequence + 1);
+            sequence++;
+        }
+        return number != StoreView.NO_ROW;
+    }
+
+    /** Deletes a point and returns whether it existed. Needs no disk space. */
+    @HotPath
+    public boolean delete(long idHigh, long idLow) {
+        int number = findForWrite(idHigh, idLow);
+        if (number != StoreView.NO_ROW) {
+            rows.delete(number, sequence + 1);
+            sequence++;
+        }
+        return number != StoreView.NO_ROW;
+    }
+
+    /** Makes all writes so far visible to readers at once. */
+    @HotPath
+    public void publish() {
+        rows.adaptPageSize();
+        publishInBulk();
+    }
+
+    /** Publishes part of a bulk load, which uses huge pages however small the part is. */
+    @HotPath
+    void publishInBulk() {
+        requireOpen();
+        rows.publish(sequence);
+    }
+
+    /**
+     * Puts and publishes one point of a store whose first column is dense.
+     *
+     * @param vector buffer with {@code dimension} little-endian float32 values at {@code offset}
      */
     @HotPath
     public void upsert(
             long idHigh,
             long idLow,
             long version,
-            DirectBuffer vectors,
+            DirectBuffer vector,
             int offset,
             DirectBuffer payload,
             int payloadOffset,
             int payloadLength) {
+        put(upsertRow
+                .reset(idHigh, idLow, version)
+                .putDense(columns.getFirst(), vector, offset)
+                .putPayload(payload, payloadOffset, payloadLength));
+        publishInBulk();
+    }
+
+    /** Deletes one point, publishes the deletion, and returns whether the point existed. */
+    @HotPath
+    public boolean remove(long idHigh, long idLow) {
+        boolean existed = delete(idHigh, idLow);
+        publishInBulk();
+        return existed;
+    }
+
+    /**
+     * Adds and drops columns to match the list, and publishes the change. Existing rows have no value in a new column.
+     * Needs no disk space.
+     *
+     * @throws VectorsException with SHAPE_MISMATCH if the definition of an existing column differs
+     */
+    public void setColumns(List<Column> next) {
         requireOpen();
-        int prewrittenRow = rows.nextPrewrittenRow();
-        float inverseNorm = validator.inverseNorm(vectors, offset, params);
-        checkPayloadLength(payloadLength);
-        IdMap idMap = idMapLoader.map();
-        housekeeping(idMap);
-        idMap.ensureCapacity(liveCount);
-        Segment segment = rows.segmentForAppend();
-        long payloadRef = rows.appendPayload(payload, payloadOffset, payloadLength);
-
-        long writeSequence = sequence + 1;
-        int row = segment.rowsAcquire();
-        segment.writePoint(row, idHigh, idLow, version, writeSequence);
-        segment.writePayloadRef(row, payloadRef, payloadLength);
-        segment.writeInverseNorm(row, inverseNorm);
-        if (prewrittenRow != row) {
-            segment.writeVector(row, vectors, offset);
+        if (!next.equals(columns)) {
+            requireSameDefinitions(next);
+            // A drop changes the contents, so it must distinguish this state from the start of the last compaction.
+            sequence += next.containsAll(columns) ? 0 : 1;
+            rows.setColumns(next);
+            columns = List.copyOf(next);
+            publish();
         }
+    }
 
+    private void requireSameDefinitions(List<Column> expected) {
+        for (Column column : expected) {
+            StoredColumn stored = StoreFiles.find(rows.files().columns(), column.id());
+            if (stored != null && !stored.column().equals(column)) {
+                throw new VectorsException(
+                        Reason.SHAPE_MISMATCH,
+                        "store " + directory + " has " + stored.column() + ", but " + column + " was expected");
+            }
+        }
+    }
+
+    /** Returns the writer's own view, moved to include its unpublished writes. It must not be begun, ended or closed. */
+    @HotPath
+    public StoreView writerView() {
+        requireOpen();
+        idMapLoader.map();
+        rows.flush();
+        return writerView.moveToLatest(sequence);
+    }
+
+    @HotPath
+    private int findForWrite(long idHigh, long idLow) {
         key.set(idHigh, idLow);
-        boolean isOverwrite = idMap.replace(key, entry.set(segment.index(), row, version), previousEntry);
-        long hash = stateHash + RowHash.of(idHigh, idLow, version, vectors, offset, segment.layout());
-        if (isOverwrite) {
-            hash -= markDeleted(previousEntry.segment(), previousEntry.ordinal(), writeSequence);
-        } else {
-            liveCount = size() + 1;
-        }
-        stateHash = hash;
-        segment.rowsRelease(row + 1);
-        publish(writeSequence);
+        return beginWrite().get(key, entry) && rows.deletedAt(entry.row()) == RowTable.LATEST
+                ? entry.row()
+                : StoreView.NO_ROW;
     }
 
-    /**
-     * Writes the vectors of the next {@code count} upserts in advance. They must be contiguous from {@code offset}
-     * and in upsert order. A batched write is faster, and small batches avoid stalling on a huge-page fault. Writer
-     * thread only.
-     *
-     * @throws VectorsException as for {@link #upsert}
-     */
     @HotPath
-    public void prewriteVectors(int count, DirectBuffer vectors, int offset) {
+    private IdMap beginWrite() {
         requireOpen();
-        rows.prewriteVectors(count, vectors, offset);
-    }
-
-    /**
-     * Deletes a point. Writer thread only; allocation-free in steady state.
-     *
-     * @param version version of the deletion; not stored, because the store keeps no tombstone to compare it with
-     * @return whether the point existed
-     */
-    @HotPath
-    public boolean delete(long idHigh, long idLow, long version) {
-        requireOpen();
-        housekeeping(idMapLoader.map());
-        long writeSequence = sequence + 1;
-        if (!markDeleted(idHigh, idLow, writeSequence)) {
-            return false;
-        }
-        publish(writeSequence);
-        return true;
-    }
-
-    /**
-     * Marks a point's row as deleted at the given sequence number without publishing it. Needs no disk space.
-     *
-     * @return whether the point existed
-     */
-    @HotPath
-    boolean markDeleted(long idHigh, long idLow, long writeSequence) {
         IdMap idMap = idMapLoader.map();
-        key.set(idHigh, idLow);
-        if (!idMap.get(key, entry)) {
-            return false;
-        }
-        idMap.remove(key);
-        long hash = stateHash - markDeleted(entry.segment(), entry.ordinal(), writeSequence);
-        stateHash = hash;
-        liveCount = size() - 1;
-        return true;
-    }
-
-    /** Sets the current sequence number and makes all operations up to it visible to readers. Writer thread only. */
-    @HotPath
-    void publish(long newSequence) {
-        sequence = newSequence;
-        rows.publish(newSequence);
-    }
-
-    @HotPath
-    private long markDeleted(int segmentIndex, int row, long writeSequence) {
-        Segment segment = rows.segmentsAcquire()[segmentIndex];
-        segment.deletedAtRelease(row, writeSequence);
-        return RowHash.of(segment, row);
-    }
-
-    @HotPath
-    private void housekeeping(IdMap idMap) {
-        idMap.advanceResize(liveCount);
+        idMap.advanceResize(rows.idCount());
         if (pins.hasRetired()) {
             pins.reclaim();
+        }
+        return idMap;
+    }
+
+    private static void checkPayload(Row row) {
+        if (row.length(Row.PAYLOAD) > Row.MAX_VALUE_BYTES) {
+            throw new VectorsException(
+                    Reason.PAYLOAD_TOO_LARGE,
+                    "payload has " + row.length(Row.PAYLOAD) + " bytes, but the maximum is " + Row.MAX_VALUE_BYTES);
+        }
+    }
+
+    private static void checkVector(Row row, Column column) {
+        if (column.kind() == Column.Kind.DENSE
+                && row.has(column.id())
+                && row.length(column.id()) != column.vectorBytes()) {
+            throw new VectorsException(
+                    Reason.INVALID_VECTOR, "a value of " + row.length(column.id()) + " bytes does not match " + column);
         }
     }
 
     private void requireOpen() {
         if (closed) {
-            throw new VectorsException(Reason.STORE_CLOSED, "store " + config.directory() + " is closed");
+            throw new VectorsException(Reason.STORE_CLOSED, "store " + directory + " is closed");
+        }
+    }
+
+    /** Throws a {@link VectorsException} with STORE_CLOSED if the store is closed or the column has been dropped. */
+    public void requireColumn(int columnId) {
+        requireOpen();
+        if (StoreFiles.find(rows.files().columns(), columnId) == null) {
+            throw new VectorsException(Reason.STORE_CLOSED, "store " + directory + " has no column " + columnId);
         }
     }
 
     /**
-     * Returns whether {@code points} additional points with a total of {@code payloadBytes} of payload fit within the
-     * budget. Lets a leader reject a batch before appending it to the log. Thread-safe.
+     * Returns whether writes to {@code points} points, with {@code blobBytes} of payloads, sparse vectors and
+     * multi-vectors in total, fit within the budget. Lets a leader reject a batch before appending it to the log.
      */
-    public boolean hasCapacityFor(long points, long payloadBytes) {
-        StoreGraph storeGraph = graph;
-        long graphBytes = storeGraph == null ? 0 : storeGraph.graph().newFileBytes(rows.rowCount() + points);
-        return budget.fits(newFileBytes(points, payloadBytes) + graphBytes);
+    public boolean hasCapacityFor(long points, long blobBytes) {
+        long bytes = newFileBytes(points, blobBytes);
+        for (StoredColumn column : rows.files().columns()) {
+            StoreGraph graph = graph(column.column().id());
+            bytes += graph == null ? 0 : graph.graph().newFileBytes(rows.rowCount() + points);
+        }
+        return budget.fits(bytes);
     }
 
-    /**
-     * Returns the size of the new files required for the given additional points. Excludes graph files, because
-     * indexing can be deferred. Thread-safe.
-     */
+    /** Returns the space that such writes require. Excludes graph files, because indexing can be deferred. */
     @HotPath
-    public long newFileBytes(long points, long payloadBytes) {
-        return rows.newFileBytes(points, payloadBytes) + idMapLoader.newFileBytes(liveCount + points);
+    public long newFileBytes(long points, long blobBytes) {
+        return rows.newFileBytes(points, blobBytes) + idMapLoader.growthBytes(rows.publishedIdCount() + points);
     }
 
-    /** Returns the total size of all files, including the id map. Thread-safe. */
+    /** Returns the total size of all files and the id map. */
     @HotPath
     public long fileBytes() {
         return budget.reservedBytes();
     }
 
-    /** Creates a searcher for use by one thread. The caller must close it. */
+    /** Creates a view for use by one thread. The caller must close it. */
+    public StoreView newView() {
+        return new MappedView(this);
+    }
+
+    /** Creates a searcher of the first column for use by one thread. The caller must close it. */
     public Searcher newSearcher() {
-        return new Searcher(this, Kernels.distanceKernel());
+        return newSearcher(Kernels.distanceKernel());
     }
 
     /** Creates a searcher that uses the given kernel, for tests and benchmarks. */
     Searcher newSearcher(DistanceKernel kernel) {
-        return new Searcher(this, kernel);
+        return new Searcher(this, new MappedView(this), columns.getFirst(), kernel);
     }
 
     /** Creates a point reader for use by one thread. The caller must close it. */
     public PointReader newReader() {
-        return new PointReader(this);
+        return new PointReader(newView());
+    }
+
+    /** Attaches a graph to the first column; see {@link #newIndexer(int, GraphConfig)}. */
+    public GraphIndexer newIndexer(GraphConfig graphConfig) {
+        return newIndexer(columns.getFirst().id(), graphConfig);
     }
 
     /**
-     * Attaches a graph index to the store and returns its indexer. A store has no graph by default. May be called
-     * from any thread, but at most once.
+     * Attaches a graph index to a dense column and returns its indexer. A column has no graph by default. May be
+     * called from any thread, but at most once per column.
      *
      * <p>The graph is derived state in separate files, which count against the budget and are included in
      * checkpoints. Rows indexed at the last checkpoint are available immediately. A corrupt graph is rebuilt.
      *
-     * @throws VectorsException with DISK_FULL if there is no space to open the graph
+     * @throws VectorsException with DISK_FULL if there is no space to open the graph, or as {@link #requireColumn}
      */
-    public GraphIndexer newIndexer(GraphConfig graphConfig) {
-        requireOpen();
-        if (graph != null || graphConfig.dimension() != params.dimension()) {
+    public GraphIndexer newIndexer(int columnId, GraphConfig graphConfig) {
+        StoredColumn column = StoreFiles.find(rows.files().columns(), columnId);
+        requireColumn(columnId);
+        if (column == null
+                || column.dense() == null
+                || graph(columnId) != null
+                || graphConfig.dimension() != column.column().dimension()) {
             throw new IllegalStateException(
-                    "a store supports one graph with a matching dimension: hasGraph=" + (graph != null)
-                            + " graphDimension=" + graphConfig.dimension() + " storeDimension=" + params.dimension());
+                    "a dense column supports one graph with a matching dimension: column=" + columnId + " hasGraph="
+                            + (graph(columnId) != null) + " graphDimension=" + graphConfig.dimension());
         }
-        return GraphIndexer.open(this, () -> {
-            VectorGraph vectorGraph = VectorGraph.open(config.directory(), graphConfig, rowVectors, budget);
-            StoreGraph storeGraph = new StoreGraph(vectorGraph, new UnindexedCodes(vectorGraph, rowVectors));
-            graph = storeGraph;
-            return storeGraph;
-        });
+        StoreRows vectors = new StoreRows(rows, column.column(), column.dense());
+        return GraphIndexer.open(this, () -> openGraph(columnId, graphConfig, vectors));
+    }
+
+    private synchronized StoreGraph openGraph(int columnId, GraphConfig graphConfig, StoreRows vectors) {
+        try {
+            Files.createDirectories(graphDirectory(columnId));
+        } catch (IOException e) {
+            throw new VectorsException(
+                    Reason.DISK_FULL, "cannot create " + graphDirectory(columnId) + "; the disk may be full", e);
+        }
+        VectorGraph vectorGraph = VectorGraph.open(graphDirectory(columnId), graphConfig, vectors, budget);
+        StoreGraph graph = new StoreGraph(vectorGraph, new UnindexedCodes(vectorGraph, vectors));
+        Int2ObjectHashMap<StoreGraph> updated = new Int2ObjectHashMap<>(graphs);
+        updated.put(columnId, graph);
+        graphs = updated;
+        return graph;
+    }
+
+    /** Returns the directory of a column's graph files. Column 0, usually the only one, needs no subdirectory. */
+    public Path graphDirectory(int columnId) {
+        return columnId == 0 ? directory : directory.resolve("column-" + columnId);
+    }
+
+    /** Verifies more of the stored data; see {@link Scrubber#step}. Must always be called from the same thread. */
+    public long scrub(long maxBytes) {
+        enter(scrubPin);
+        try {
+            return scrubber.step(maxBytes);
+        } finally {
+            scrubPin.leave();
+        }
     }
 
     /** Returns the directory that contains the store's files. */
     public Path directory() {
-        return config.directory();
+        return directory;
     }
 
-    /** Returns the dimension and metric. */
-    public VectorParams params() {
-        return params;
+    /** Returns the columns. */
+    public List<Column> columns() {
+        return columns;
     }
 
-    /** Returns the number of rows, including deleted rows. Thread-safe. */
+    /** Returns the number of rows, including deleted rows. */
     public long rowCount() {
         return rows.rowCount();
     }
 
-    /** Returns the number of live points. Thread-safe. */
+    /** Returns the number of live points. */
     public long size() {
-        return liveCount;
+        return rows.size();
     }
 
-    /**
-     * Returns an order-independent 64-bit hash of the live (id, version, vector) triples, excluding payloads.
-     * Replicas with the same points have the same hash. Thread-safe, but only meaningful between writes.
-     */
+    /** Returns the sequence number of the last published write. */
+    public long sequence() {
+        return rows.publishedAcquire();
+    }
+
+    /** Returns the sum of the {@linkplain Row#digest digests} of the live points, for comparing replicas. */
     public long stateHash() {
-        return stateHash;
+        return rows.stateHash();
     }
 
-    /** Returns the store's statistics. Thread-safe; the values are not read atomically. */
+    /** Returns the store's statistics. The values are not read atomically. */
     public PointStoreStats stats() {
-        long livePoints = liveCount;
+        long livePoints = size();
         return new PointStoreStats(
                 livePoints,
-                Math.max(0, rows.rowCount() - livePoints),
-                rows.segmentsAcquire().length,
-                rows.extentCount(),
-                budget.reservedBytes(),
-                budget.limitBytes(),
+                Math.max(0, rowCount() - livePoints),
+                rows.files().fileCount(),
+                fileBytes(),
+                budgetBytes(),
                 idMapLoader.entries(),
-                rows.publishedAcquire());
+                sequence());
     }
 
-    /**
-     * Makes all applied operations durable and records the log {@code position} with them. Blocks until the files are
-     * synced. Writer thread only.
-     */
+    /** Makes all writes durable and records the log {@code position} with them. Blocks until the files are synced. */
     public void checkpoint(long position) {
-        requireOpen();
-        rows.sync();
-        captureManifest(position).write(config.directory());
+        StoreManifest manifest = captureManifest(position);
+        new StoreImage(directory, manifest).sync();
+        manifest.write(directory);
         checkpointPosition = position;
-        StoreGraph storeGraph = graph;
-        if (storeGraph != null) {
-            storeGraph.graph().checkpoint();
-        }
+        graphs.forEachInt((_, graph) -> graph.graph().checkpoint());
     }
 
     /**
-     * Returns a manifest of the current state without syncing any files. Once {@link StoreImage#sync} has returned,
-     * the manifest can be passed to {@link #open(PointStoreConfig, StoreManifest, Executor)} for as long as the files
-     * exist. Writer thread only; does not block.
+     * Publishes all writes and returns their manifest without syncing any files. Once {@link StoreImage#sync} has
+     * returned, the manifest can be passed to {@link #open(PointStoreConfig, StoreManifest, Executor)} for as long as
+     * the files exist. Writer thread only.
      *
      * @param position the caller's log position
      */
     public StoreManifest captureManifest(long position) {
-        requireOpen();
-        StoreManifest.Sizes sizes = config.sizes(rows.segmentsAcquire().length);
-        return new StoreManifest(
-                position,
-                sequence,
-                liveCount,
-                stateHash,
-                rows.rowCount(),
-                sizes,
-                rows.oldestSequence(),
-                rows.extentUsed());
+        publish();
+        return rows.manifest(position);
     }
 
     /** Returns the log position of the last checkpoint, or 0 for a new store. Writer thread only. */
@@ -418,43 +502,42 @@ public final class PointStore implements AutoCloseable {
         return checkpointPosition;
     }
 
-    /**
-     * Rejects new searches, waits for running searches, and unmaps the files. Does not sync the rows. Writer thread
-     * only.
-     */
+    /** Rejects new reads, waits for running ones, and unmaps the files without syncing them. */
     @Override
     public void close() {
-        // The clean-shutdown marker records the sequence number. Opening at any other sequence rebuilds the id map.
-        beginClose(idMap -> idMapOpener.closeAndMarkClean(idMap, sequence)).run();
+        beginDiscard().run();
     }
 
     /**
-     * Starts closing a store whose files are about to be deleted. Further use is rejected immediately. Unlike
-     * {@link #close}, this does not write the id map's clean-shutdown marker. Writer thread only.
+     * Starts closing the store. Further use is rejected immediately. Writer thread only.
      *
-     * @return a task that waits for running searches and the indexer and then unmaps the files; run it once, on any
-     *     thread, before deleting them
+     * @return a task that waits for running reads and indexers and then unmaps the files; run it once, on any thread,
+     *     before deleting them
      */
     public Runnable beginDiscard() {
-        return beginClose(IdMap::close);
+        if (closed) {
+            return () -> {};
+        }
+        closed = true;
+        writerView.close();
+        pins.retire(this::closeFiles);
+        return pins::reclaimAll;
     }
 
-    private Runnable beginClose(Consumer<IdMap> idMapCloser) {
-        if (!closed) {
-            closed = true;
-            pins.retire(() -> closeFiles(idMapCloser));
-            return pins::reclaimAll;
-        }
-        return () -> {};
-    }
-
-    private void closeFiles(Consumer<IdMap> idMapCloser) {
-        idMapLoader.close(idMapCloser);
-        if (graph != null) {
-            graph.graph().close();
-        }
+    private void closeFiles() {
+        idMapLoader.close();
+        graphs.forEachInt((_, graph) -> graph.graph().close());
         rows.close();
         lock.close();
+    }
+
+    /** Makes the next write take the number after the given one, so that a compacted copy keeps the numbering. */
+    void setSequence(long lastSequence) {
+        sequence = lastSequence;
+    }
+
+    long budgetBytes() {
+        return budget.limitBytes();
     }
 
     ReaderPins pins() {
@@ -462,17 +545,16 @@ public final class PointStore implements AutoCloseable {
     }
 
     @Nullable
-    StoreGraph graph() {
-        return graph;
+    StoreGraph graph(int columnId) {
+        return graphs.get(columnId);
     }
 
     RowTable rows() {
         return rows;
     }
 
-    @HotPath
-    StoreRows rowVectors() {
-        return rowVectors;
+    IdOrder idOrder() {
+        return idOrder;
     }
 
     @Nullable
@@ -490,37 +572,22 @@ public final class PointStore implements AutoCloseable {
         }
     }
 
-    private static void checkPayloadLength(int length) {
-        if (length < 0 || length > MAX_PAYLOAD_BYTES) {
-            throw new VectorsException(
-                    Reason.PAYLOAD_TOO_LARGE,
-                    "payload length must be between 0 and " + MAX_PAYLOAD_BYTES + " bytes, but was " + length);
-        }
-    }
-
-    /** Gives the id map access to rows by store-wide row number. Thread-safe while the store is open. */
-    private record LiveRowsView(RowTable rows, int segmentRows) implements LiveRows {
+    private record TableIds(RowTable table) implements RowIds {
         @Override
         public long rowCount() {
-            return rows.rowCount();
+            return table.files().rows().count();
         }
 
-        /** Returns the size of one more segment plus an equal amount of payload. */
         @Override
         public long nextFileBytes() {
-            return rows.newFileBytes(segmentRows, rows.segmentBytes());
+            return table.nextFileBytes();
         }
 
         @Override
-        public boolean read(long rowNumber, PointKey keyOut, RowEntry entryOut) {
-            Segment segment = rows.segmentsAcquire()[(int) (rowNumber / segmentRows)];
-            int row = (int) (rowNumber % segmentRows);
-            if (segment.deletedAtAcquire(row) != 0) {
-                return false;
-            }
-            keyOut.set(segment.idHigh(row), segment.idLow(row));
-            entryOut.set(segment.index(), row, segment.version(row));
-            return true;
+        public void read(long row, PointKey keyOut, RowEntry entryOut) {
+            long record = table.files().rows().verify((int) row);
+            keyOut.set(RecordTable.field(record, StoreFiles.ID_HIGH), RecordTable.field(record, StoreFiles.ID_LOW));
+            entryOut.set((int) row, (int) RecordTable.field(record, StoreFiles.PREVIOUS_ROW));
         }
     }
 }

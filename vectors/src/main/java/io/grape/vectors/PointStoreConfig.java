@@ -1,23 +1,22 @@
 package io.grape.vectors;
 
 import io.grape.platform.file.DiskSpace;
-import io.grape.vectors.kernel.DistanceKernel;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.segment.SegmentLayout;
 import io.grape.vectors.segment.StoreManifest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
  * Configuration of a {@link PointStore}.
  *
  * @param directory directory for the store's files; created if missing
- * @param params dimension and metric
- * @param segmentRows rows per segment file, a multiple of 16; fixed when the store is created
- * @param payloadExtentBytes size of each payload file; fixed when the store is created
+ * @param columns the columns of a new store
+ * @param segmentRows maximum rows per file, a power of two; fixed when the store is created
+ * @param payloadExtentBytes capacity of each payload file, a power of two; fixed when the store is created
  * @param budgetBytes maximum total size of all files, which also bounds mapped memory
  * @param initialIdEntries initial capacity of the id map
  * @param diskSpace reports the free space of the file system
@@ -26,34 +25,22 @@ import java.util.concurrent.Executor;
  */
 public record PointStoreConfig(
         Path directory,
-        VectorParams params,
+        List<Column> columns,
         int segmentRows,
         long payloadExtentBytes,
         long budgetBytes,
         long initialIdEntries,
         DiskSpace diskSpace,
         Executor preallocator) {
-    private static final long SEGMENT_TARGET_BYTES = 64L << 20;
-    private static final int MIN_SEGMENT_ROWS = 1 << 12;
-    private static final int MAX_SEGMENT_ROWS = 1 << 20;
-    private static final long MAX_SEGMENT_BYTES = 1L << 33;
-    private static final long MIN_EXTENT_BYTES = 2L * PointStore.MAX_PAYLOAD_BYTES;
-    private static final long MAX_EXTENT_BYTES = 1L << 30;
+    private static final long MIN_EXTENT_BYTES = 128L << 10;
     private static final long DEFAULT_EXTENT_BYTES = 16L << 20;
     private static final long DEFAULT_ID_ENTRIES = 1L << 15;
     private static final long MIN_ID_ENTRIES = 1L << 10;
-    private static final int SEGMENTS_PER_BUDGET = 16;
+    private static final int EXTENT_BYTES_PER_ROW = 128;
     private static final int EXTENTS_PER_BUDGET = 64;
     private static final int BUDGET_BYTES_PER_ID = 1 << 12;
 
     public PointStoreConfig {
-        require(segmentRows > 0 && segmentRows % SegmentLayout.ROW_MULTIPLE == 0, "segmentRows", segmentRows);
-        long stride = DistanceKernel.strideBytes(params.dimension());
-        require(segmentRows * stride <= MAX_SEGMENT_BYTES, "segmentRows", segmentRows);
-        require(
-                payloadExtentBytes >= MIN_EXTENT_BYTES && payloadExtentBytes <= MAX_EXTENT_BYTES,
-                "payloadExtentBytes",
-                payloadExtentBytes);
         require(budgetBytes > 0, "budgetBytes", budgetBytes);
         require(initialIdEntries >= 64 && initialIdEntries <= 1L << 32, "initialIdEntries", initialIdEntries);
     }
@@ -61,30 +48,28 @@ public record PointStoreConfig(
     /** Creates a configuration without background page preallocation. */
     public PointStoreConfig(
             Path directory,
-            VectorParams params,
+            List<Column> columns,
             int segmentRows,
             long payloadExtentBytes,
             long budgetBytes,
             long initialIdEntries,
             DiskSpace diskSpace) {
-        this(directory, params, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, diskSpace, _ -> {});
+        this(directory, columns, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, diskSpace, _ -> {});
     }
 
     /**
-     * Returns the default configuration: segments of about 64 MiB, payload files of 16 MiB, and an initial id map
+     * Returns the default configuration: segments of up to 64 MiB, payload files of 16 MiB, and an initial id map
      * capacity of 32,768 points. For budgets below 1 GiB, such as one group's share of a collection's budget, the
      * sizes are scaled down so that the first files do not exhaust the budget.
      */
-    public static PointStoreConfig of(Path directory, VectorParams params, long budgetBytes) {
-        long segmentBytes = Math.min(SEGMENT_TARGET_BYTES, budgetBytes / SEGMENTS_PER_BUDGET);
-        long rows = segmentBytes / (DistanceKernel.strideBytes(params.dimension()) + SegmentLayout.COLUMN_BYTES);
-        int segmentRows = (int) Math.max(MIN_SEGMENT_ROWS, Math.min(MAX_SEGMENT_ROWS, Long.highestOneBit(rows)));
+    public static PointStoreConfig of(Path directory, List<Column> columns, long budgetBytes) {
+        long extentBytes = Math.clamp(
+                Long.highestOneBit(budgetBytes / EXTENTS_PER_BUDGET), MIN_EXTENT_BYTES, DEFAULT_EXTENT_BYTES);
         return new PointStoreConfig(
                 directory,
-                params,
-                segmentRows,
-                Math.clamp(
-                        Long.highestOneBit(budgetBytes / EXTENTS_PER_BUDGET), MIN_EXTENT_BYTES, DEFAULT_EXTENT_BYTES),
+                columns,
+                (int) (extentBytes / EXTENT_BYTES_PER_ROW),
+                extentBytes,
                 budgetBytes,
                 Math.clamp(budgetBytes / BUDGET_BYTES_PER_ID, MIN_ID_ENTRIES, DEFAULT_ID_ENTRIES),
                 path -> Files.getFileStore(path).getUsableSpace());
@@ -93,14 +78,21 @@ public record PointStoreConfig(
     /** Returns a copy that preallocates pages on the given executor. */
     public PointStoreConfig withPreallocator(Executor executor) {
         return new PointStoreConfig(
-                directory, params, segmentRows, payloadExtentBytes, budgetBytes, initialIdEntries, diskSpace, executor);
+                directory,
+                columns,
+                segmentRows,
+                payloadExtentBytes,
+                budgetBytes,
+                initialIdEntries,
+                diskSpace,
+                executor);
     }
 
     /** Returns a copy that uses the given source of free disk space. */
     public PointStoreConfig withDiskSpace(DiskSpace newDiskSpace) {
         return new PointStoreConfig(
                 directory,
-                params,
+                columns,
                 segmentRows,
                 payloadExtentBytes,
                 budgetBytes,
@@ -109,16 +101,8 @@ public record PointStoreConfig(
                 preallocator);
     }
 
-    StoreManifest.Sizes sizes(int segments) {
-        return new StoreManifest.Sizes(segments, segmentRows, payloadExtentBytes);
-    }
-
-    SegmentLayout layout() {
-        return new SegmentLayout(
-                params.metric().code(),
-                params.dimension(),
-                DistanceKernel.strideBytes(params.dimension()),
-                segmentRows);
+    StoreManifest.Sizes sizes() {
+        return new StoreManifest.Sizes(segmentRows, payloadExtentBytes);
     }
 
     private static void require(boolean condition, String name, long value) {

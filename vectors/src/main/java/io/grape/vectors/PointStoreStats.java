@@ -5,8 +5,7 @@ package io.grape.vectors;
  *
  * @param livePoints number of points that a search can return
  * @param deletedRows number of rows of overwritten and deleted points that still occupy space
- * @param segments number of segment files
- * @param payloadFiles number of payload files
+ * @param segments number of data files
  * @param fileBytes total size of all files, including the id map
  * @param budgetBytes maximum total size of all files
  * @param idMapEntries capacity of the id map
@@ -16,7 +15,7 @@ public record PointStoreStats(
         long livePoints,
         long deletedRows,
         int segments,
-        int payloadFiles,
+
         long fileBytes,
         long budgetBytes,
         long idMapEntries,

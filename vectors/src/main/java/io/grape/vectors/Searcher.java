@@ -1,269 +1,250 @@
 package io.grape.vectors;
 
 import io.grape.platform.HotPath;
-import io.grape.vectors.id.IdMap;
 import io.grape.vectors.kernel.DistanceKernel;
-import io.grape.vectors.model.Metric;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorParams;
-import io.grape.vectors.model.VectorValidator;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.query.RowFilter;
+import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.SearchParameters;
 import io.grape.vectors.query.SearchStrategy;
-import io.grape.vectors.segment.ReaderPins;
-import io.grape.vectors.segment.Segment;
+import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.segment.DenseVectors;
 import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
-import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Runs k-nearest-neighbor searches over a snapshot of a store, either exactly by scanning or approximately with the
- * graph index.
+ * Runs k-nearest-neighbor searches on one dense column, either exactly by scanning or approximately with its graph.
+ * The record and vector of every result are verified.
  *
  * <p>A searcher is reusable, and results stay valid until the next search. It allocates only when k, {@code ef} or
  * the graph is larger than in any previous search. Not thread-safe.
  */
-public final class Searcher implements AutoCloseable {
+public final class Searcher implements Hits, AutoCloseable {
     /** Upper limit for both k and {@code ef}. */
     public static final int MAX_K = 1 << 14;
 
     /** Default candidate list size. Twice k is used if that is larger. */
     public static final int DEFAULT_EF = 128;
 
-    private static final ValueLayout.OfFloat FLOAT = ValueLayout.JAVA_FLOAT.withOrder(ByteOrder.LITTLE_ENDIAN);
-
-    private final VectorValidator validator = new VectorValidator();
     private final PointStore store;
-    private final VectorParams vectorParams;
-    private final ReaderPins.Pin pin;
+    private final MappedView view;
+    private final Column column;
     private final Arena arena = Arena.ofShared();
-    private final MemorySegment query;
-    private final float[] queryValues;
-    private final ExactScorer scorer;
-    private final SearchParameters defaultParams = new SearchParameters();
+    private final float[] query;
+    private final QueryDistance distance;
+    private final TopK topK;
+    private final Row verified = new Row();
+    private final SearchParameters defaultParameters = new SearchParameters();
+    private @Nullable ExactScorer exactScorer;
     private @Nullable GraphQuery graphQuery;
+    private long[] idHighs = {};
+    private long[] idLows = {};
+    private long[] versions = {};
     private SearchStrategy strategy = SearchStrategy.EXACT_SCAN;
     private int effectiveEf;
+    private long scannedRows;
+    private long visitedRows;
 
-    Searcher(PointStore store, DistanceKernel kernel) {
+    Searcher(PointStore store, MappedView view, Column column, DistanceKernel kernel) {
         this.store = store;
-        this.vectorParams = store.params();
-        this.pin = store.pins().newPin();
-        this.query = arena.allocate(
-                DistanceKernel.strideBytes(vectorParams.dimension()), DistanceKernel.ROW_ALIGNMENT_BYTES);
-        this.queryValues = new float[vectorParams.dimension()];
-        this.scorer = new ExactScorer(store.rowVectors(), vectorParams, kernel, query);
+        this.view = view;
+        this.column = column;
+        this.query = new float[column.dimension()];
+        this.distance = new QueryDistance(column, kernel, arena);
+        this.topK = new TopK(view);
+    }
+
+    /** Finds the exact k nearest points, and returns their number. */
+    @HotPath
+    public int search(DirectBuffer vector, int offset, int k) {
+        return search(vector, offset, k, defaultParameters.reset().exact(true));
+    }
+
+    /** Finds the approximate k nearest points with a candidate list of size {@code ef}, and returns their number. */
+    @HotPath
+    public int search(DirectBuffer vector, int offset, int k, int ef) {
+        return search(vector, offset, k, defaultParameters.reset().ef(ef));
     }
 
     /**
-     * Finds the exact k nearest points, nearest first. Ties are broken by unsigned id.
+     * Finds the k nearest points in the latest snapshot. Uses the graph if one exists, the parameters permit it, and
+     * it is expected to be faster than a scan.
      *
      * @param vector buffer with {@code dimension} little-endian float32 values at {@code offset}
      * @param k maximum number of results, from 1 to {@value #MAX_K}
-     * @return the number of results, also available from {@link #count}
-     * @throws VectorsException with INVALID_K, INVALID_VECTOR or STORE_CLOSED
+     * @return the number of results
+     * @throws VectorsException with INVALID_K, INVALID_EF, INVALID_VECTOR, CORRUPT_FILE or STORE_CLOSED
      */
     @HotPath
-    public int search(DirectBuffer vector, int offset, int k) {
-        return search(vector, offset, k, defaultParams.reset().exact(true));
+    public int search(DirectBuffer vector, int offset, int k, SearchParameters parameters) {
+        view.begin();
+        try {
+            searchSnapshot(vector, offset, k, parameters);
+            return count();
+        } finally {
+            view.end();
+        }
     }
 
-    /**
-     * Finds the approximate k nearest points by searching the graph and scanning the unindexed rows. Falls back to
-     * exact search if there is no graph or it yields too few results; see {@link #isExact}.
-     *
-     * @param ef candidate list size, raised to k if smaller; larger values trade speed for recall
-     * @return the number of results, also available from {@link #count}
-     * @throws VectorsException with INVALID_K, INVALID_EF, INVALID_VECTOR or STORE_CLOSED
-     */
+    /** Searches the current snapshot of the view. */
     @HotPath
-    public int search(DirectBuffer vector, int offset, int k, int ef) {
-        return search(vector, offset, k, defaultParams.reset().ef(ef));
-    }
-
-    /**
-     * Finds the k nearest points subject to the given parameters. Uses the graph if one exists, the parameters permit
-     * it, and it is expected to be faster than a scan.
-     *
-     * <p>A search with an id allowlist reads the latest version of each point. All other searches read a single
-     * snapshot.
-     *
-     * @param searchParams search options; not modified, and reusable once this method returns
-     * @return the number of results, also available from {@link #count}
-     * @throws VectorsException with INVALID_K, INVALID_EF, INVALID_VECTOR or STORE_CLOSED
-     */
-    @HotPath
-    public int search(DirectBuffer vector, int offset, int k, SearchParameters searchParams) {
-        checkK(k);
-        checkEf(searchParams.ef());
-        prepareQuery(vector, offset);
-        scorer.begin(k, searchParams);
+    void searchSnapshot(DirectBuffer vector, int offset, int k, SearchParameters parameters) {
+        checkLimits(k, parameters.ef());
+        for (int i = 0; i < query.length; i++) {
+            query[i] = vector.getFloat(offset + i * Float.BYTES, ByteOrder.LITTLE_ENDIAN);
+        }
+        QueryDistance.prepare(column, query);
+        distance.setQuery(query);
+        topK.reset(k, Float.isNaN(parameters.scoreLimit()) ? Float.POSITIVE_INFINITY : orient(parameters.scoreLimit()));
         strategy = SearchStrategy.EXACT_SCAN;
         effectiveEf = 0;
-        store.enter(pin);
+        scannedRows = 0;
+        visitedRows = 0;
+        DenseVectors vectors = view.dense(column.id());
+        if (vectors != null) {
+            collect(vectors, k, parameters);
+            topK.sort();
+            verifyResults(parameters.meter());
+        }
+    }
+
+    @HotPath
+    private void collect(DenseVectors vectors, int k, SearchParameters parameters) {
+        ExactScorer scorer = exactScorer(vectors);
+        GraphQuery graph = parameters.isExact() ? null : graphQuery(vectors);
+        scorer.begin(parameters);
         try {
-            execute(k, searchParams);
+            if (graph == null || graph.begin() == 0) {
+                scorer.collectRange(0, view.rowCount());
+                return;
+            }
+            int ef = parameters.ef() == SearchParameters.DEFAULT_EF
+                    ? Math.clamp(2L * k, DEFAULT_EF, MAX_K)
+                    : Math.max(k, parameters.ef());
+            strategy = graph.search(query, k, ef, view.size(), parameters.filter(), scorer, parameters.meter());
+            effectiveEf = graph.ef();
+            scannedRows = graph.scannedRows();
+            visitedRows = graph.visitedRows();
         } finally {
-            pin.leave();
+            scannedRows += scorer.end();
         }
-        scorer.topK().sort();
-        return scorer.topK().count();
     }
 
     @HotPath
-    private void execute(int k, SearchParameters searchParams) {
-        IdMap ids = searchParams.idFilterMode() == SearchParameters.IdFilterMode.ALLOWED ? store.idMapIfReady() : null;
-        if (ids != null) {
-            scorer.scoreAllowedIds(ids, store.rows().segmentsAcquire());
-            return;
+    private void verifyResults(WorkMeter meter) {
+        if (versions.length < count()) {
+            growResults();
         }
-        GraphQuery graph =
-                searchParams.isExact() || searchParams.idFilterMode() == SearchParameters.IdFilterMode.ALLOWED
-                        ? null
-                        : graphQuery();
-        int indexedRows = graph == null ? 0 : graph.begin();
-        long snapshot = store.rows().publishedAcquire();
-        Segment[] segments = store.rows().segmentsAcquire();
-        RoaringBitmap allowed = searchParams.rows();
-        long candidateCount = allowed == null ? store.rows().rowCount() : allowed.getLongCardinality();
-        if (graph == null || indexedRows == 0 || scorer.stopIfExpired()) {
-            scorer.scanAll(segments, snapshot, allowed, candidateCount);
-            return;
+        // A separate pass lets the cache misses overlap.
+        for (int i = 0; i < count(); i++) {
+            versions[i] = store.rows().files().rows().prefetch(topK.row(i));
         }
-        scorer.snapshot(segments, snapshot);
-        strategy = graph.search(
-                queryValues,
-                k,
-                baseEf(k, searchParams),
-                store.size(),
-                allowed == null ? searchParams.filter() : RowFilter.of(allowed),
-                scorer,
-                searchParams.meter());
-        effectiveEf = graph.ef();
-        scorer.addScanned((int) graph.scannedRows());
+        for (int i = 0; i < count(); i++) {
+            meter.charge(column.vectorBytes());
+            view.read(topK.row(i), column.id(), verified);
+            idHighs[i] = verified.idHigh();
+            idLows[i] = verified.idLow();
+            versions[i] = verified.version();
+        }
     }
 
-    /** Returns the strategy of the last search. */
-    public SearchStrategy strategy() {
-        return strategy;
+    private void growResults() {
+        idHighs = new long[count()];
+        idLows = new long[count()];
+        versions = new long[count()];
     }
 
-    /** Returns the number of rows that the last search through the index scored, by estimate or exactly. */
-    public long visitedRows() {
-        return graphQuery == null ? 0 : graphQuery.visitedRows();
+    private ExactScorer exactScorer(DenseVectors vectors) {
+        if (exactScorer == null) {
+            exactScorer = new ExactScorer(view, column, vectors, distance, topK);
+        }
+        return exactScorer;
     }
 
-    @HotPath
-    private static int baseEf(int k, SearchParameters searchParams) {
-        return searchParams.ef() == SearchParameters.DEFAULT_EF
-                ? Math.min(MAX_K, Math.max(DEFAULT_EF, 2 * k))
-                : Math.max(k, searchParams.ef());
-    }
-
-    private @Nullable GraphQuery graphQuery() {
-        StoreGraph graph = store.graph();
-        if (graphQuery == null && graph != null) {
-            graphQuery = new GraphQuery(graph, store.rowVectors());
+    private @Nullable GraphQuery graphQuery(DenseVectors vectors) {
+        StoreGraph graph = graphQuery == null ? store.graph(column.id()) : null;
+        if (graph != null) {
+            graphQuery = new GraphQuery(graph, new StoreRows(store.rows(), column, vectors));
         }
         return graphQuery;
     }
 
-    /**
-     * Validates the query and copies it off-heap. For cosine, the query is normalized here; rows are scaled by their
-     * stored inverse norm during scoring.
-     */
-    @HotPath
-    private void prepareQuery(DirectBuffer vector, int offset) {
-        double squaredNorm = validator.squaredNorm(vector, offset, vectorParams.dimension());
-        VectorValidator.Result result = VectorValidator.classify(squaredNorm, vectorParams.metric());
-        if (result != VectorValidator.Result.OK) {
-            rejectVector(result);
-        }
-        float scale = vectorParams.metric() == Metric.COSINE ? (float) (1.0 / Math.sqrt(squaredNorm)) : 1;
-        for (int i = 0; i < queryValues.length; i++) {
-            queryValues[i] = vector.getFloat(offset + (i << 2), ByteOrder.LITTLE_ENDIAN) * scale;
-        }
-        MemorySegment.copy(queryValues, 0, query, FLOAT, 0, queryValues.length);
-    }
-
-    private static void rejectVector(VectorValidator.Result result) {
-        throw new VectorsException(Reason.INVALID_VECTOR, "invalid query vector: " + result);
-    }
-
-    private static void checkK(int k) {
+    private static void checkLimits(int k, int ef) {
         if (k < 1 || k > MAX_K) {
             throw new VectorsException(Reason.INVALID_K, "k must be between 1 and " + MAX_K + ", but was " + k);
         }
-    }
-
-    private static void checkEf(int ef) {
         if (ef < 0 || ef > MAX_K) {
             throw new VectorsException(Reason.INVALID_EF, "ef must be between 0 and " + MAX_K + ", but was " + ef);
         }
     }
 
-    /** Returns the number of results of the last search. */
+    /** Converts between a score and a key of {@link TopK}, in either direction. */
+    @HotPath
+    private float orient(float value) {
+        return column.metric().largerIsNearer() ? 0 - value : value;
+    }
+
+    @Override
     public int count() {
-        return scorer.topK().count();
+        return topK.count();
+    }
+
+    @Override
+    public int row(int i) {
+        return topK.row(Objects.checkIndex(i, count()));
     }
 
     /** Returns the high 64 bits of the id of result {@code i}. */
     public long idHigh(int i) {
-        return scorer.topK().idHigh(Objects.checkIndex(i, count()));
+        return idHighs[Objects.checkIndex(i, count())];
     }
 
     /** Returns the low 64 bits of the id of result {@code i}. */
     public long idLow(int i) {
-        return scorer.topK().idLow(Objects.checkIndex(i, count()));
+        return idLows[Objects.checkIndex(i, count())];
     }
 
     /** Returns the version of result {@code i}. */
     public long version(int i) {
-        return scorer.topK().version(Objects.checkIndex(i, count()));
+        return versions[Objects.checkIndex(i, count())];
     }
 
-    /** Returns the score of result {@code i}, as defined by the store's {@link Metric}. */
+    @Override
     public float score(int i) {
-        float key = scorer.topK().key(Objects.checkIndex(i, count()));
-        return vectorParams.metric() == Metric.EUCLIDEAN ? (float) Math.sqrt(key) : 0 - key;
+        return orient(topK.key(Objects.checkIndex(i, count())));
     }
 
-    /** Returns whether the last search is guaranteed to have found the k nearest points that pass its filters. */
+    @Override
     public boolean isExact() {
-        return strategy == SearchStrategy.EXACT_SCAN && scorer.isComplete();
+        return strategy == SearchStrategy.EXACT_SCAN;
     }
 
-    /** Returns whether the last search finished before its deadline. */
-    public boolean isComplete() {
-        return scorer.isComplete();
+    @Override
+    public SearchStrategy strategy() {
+        return strategy;
     }
 
-    /**
-     * Returns the {@code ef} of the last search after scaling for deletions and filters, or 0 if the graph was not
-     * used.
-     */
+    @Override
     public int ef() {
         return effectiveEf;
     }
 
-    /**
-     * Returns the number of rows that the last search scanned, including deleted rows but excluding visited graph
-     * nodes.
-     */
+    @Override
     public long scannedRows() {
-        return scorer.scanned();
+        return scannedRows;
     }
 
-    /** Frees the query buffer and releases the reader pin. */
     @Override
-    public void close() {
-        pin.close();
+    public long visitedRows() {
+        return visitedRows;
+    }
+
+    void freeBuffers() {
         if (graphQuery != null) {
             graphQuery.close();
             graphQuery = null;
@@ -271,5 +252,12 @@ public final class Searcher implements AutoCloseable {
         if (arena.scope().isAlive()) {
             arena.close();
         }
+    }
+
+    /** Frees the buffers and closes the view. */
+    @Override
+    public void close() {
+        view.close();
+        freeBuffers();
     }
 }

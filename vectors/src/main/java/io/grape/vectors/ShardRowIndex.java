@@ -2,7 +2,8 @@ package io.grape.vectors;
 
 import io.grape.platform.HotPath;
 import io.grape.vectors.segment.ReaderPins;
-import io.grape.vectors.segment.Segment;
+import io.grape.vectors.segment.RecordTable;
+import io.grape.vectors.segment.StoreFiles;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.IntBuffer;
@@ -68,23 +69,17 @@ public final class ShardRowIndex {
     public void catchUp(int maxRows) {
         store.enter(pin);
         try {
-            long snapshot = store.rows().publishedAcquire();
-            Segment[] segments = store.rows().segmentsAcquire();
-            StoreRows storeRows = store.rowVectors();
-            int row = coveredRows;
-            int end = row + maxRows;
-            while (row < end && storeRows.segment(row) < segments.length) {
-                Segment segment = segments[storeRows.segment(row)];
-                int first = storeRows.ordinal(row);
-                int last = Math.min(segment.rowsAt(snapshot), first + end - row);
-                if (last <= first) {
-                    break;
-                }
-                for (int ordinal = first; ordinal < last; ordinal++) {
-                    prepend(row++, partitioner.listFor(segment.idHigh(ordinal), segment.idLow(ordinal)));
-                }
+            RecordTable records = store.rows().files().rows();
+            int end = (int) Math.min(store.rowCount(), (long) coveredRows + maxRows);
+            for (int row = coveredRows; row < end; row++) {
+                long record = records.verify(row);
+                prepend(
+                        row,
+                        partitioner.listFor(
+                                RecordTable.field(record, StoreFiles.ID_HIGH),
+                                RecordTable.field(record, StoreFiles.ID_LOW)));
+                coveredRows = row + 1;
             }
-            coveredRows = row;
         } finally {
             pin.leave();
         }

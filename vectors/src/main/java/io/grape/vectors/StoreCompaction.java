@@ -1,70 +1,88 @@
 package io.grape.vectors;
 
-import io.grape.platform.HotPath;
 import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.segment.Segment;
-import org.agrona.ExpandableArrayBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import io.grape.vectors.segment.RecordTable;
+import io.grape.vectors.segment.RowTable;
+import io.grape.vectors.segment.StoreFiles;
+import io.grape.vectors.segment.StoreManifest;
 
 /**
- * Incrementally copies the live rows of a source store to an empty target while the source continues to serve reads
- * and writes. On completion the target holds the same points without the previously deleted rows, and the caller
- * switches to it.
+ * Incrementally copies the live data of a source store to an empty target while the source continues to serve reads
+ * and writes. On completion the target holds the same points, and the caller switches to it.
  *
- * <p>Rows are copied in order and keep their sequence numbers, so the target continues the source's sequence. Rows
- * written during compaction are appended to the source and are therefore copied too. If a point is overwritten or
- * deleted after its row was copied, the caller must report it to {@link #onRowDeleted}. Rows deleted before the
- * {@linkplain #startSequence start sequence} are dropped, so the target cannot serve earlier snapshots.
+ * <p>The rows that are live at the {@linkplain #startSequence start sequence} are copied first. Later writes are then
+ * replayed from the source's records with their original sequence numbers, so the target can serve every snapshot
+ * since the start. All data is verified as it is read, and keeps its checksums.
  *
- * <p>Must be used on the writer thread of both stores. Until {@link #finish}, only the target's indexer may read the
- * target.
+ * <p>Must be used on the writer thread of both stores, while the source has no unpublished writes. Until {@link
+ * #finish}, only the target's indexers may read the target.
  */
 public final class StoreCompaction {
-    /**
-     * Cost of copying a row, relative to a cost of 1 for skipping one. Skipping must progress quickly, because rows
-     * written in the meantime also have to be copied.
-     */
+    /** Cost of copying a small row or replaying a write, relative to a cost of 1 for skipping a row. */
     public static final int COPY_COST = 128;
+
+    private static final int BYTES_PER_COST = 128;
+    private static final long MIN_GARBAGE_BYTES = 64L << 20;
+    private static final int MIN_GARBAGE_BUDGET_DIVISOR = 8;
 
     private final PointStore source;
     private final PointStore target;
-    private final UnsafeBuffer vector = new UnsafeBuffer();
-    private final ExpandableArrayBuffer payload = new ExpandableArrayBuffer();
+    private final RowTable table;
+    private final StoreFiles files;
+    private final Row row = new Row();
     private final long startSequence;
-    private long nextRow;
+    private int nextRow;
+    private int nextRevision;
+    private int nextDeletion;
 
     /**
      * Creates a compaction.
      *
      * @param source the store to compact, which remains in use
-     * @param target an empty store with the same dimension and metric, whose oldest readable sequence is the source's
-     *     {@link #startSequence}
+     * @param target a store opened with {@link #targetManifest}
      */
     public StoreCompaction(PointStore source, PointStore target) {
         if (target.rowCount() > 0
-                || !target.params().equals(source.params())
+                || !target.columns().equals(source.columns())
                 || target.rows().oldestSequence() != startSequence(source)) {
             throw new IllegalArgumentException("cannot compact " + source.directory() + " into " + target.directory()
-                    + ": the target must be empty and match the source's dimension, metric and sequence");
+                    + ": the target must be empty and match the source's columns and sequence");
         }
         this.source = source;
         this.target = target;
+        this.table = source.rows();
+        this.files = table.files();
         this.startSequence = startSequence(source);
+        this.nextRevision = files.revisions().count();
+        this.nextDeletion = files.deletions().count();
     }
 
-    /** Returns the oldest sequence that remains readable after a compaction started now. Writer thread only. */
+    /** Returns the oldest sequence that remains readable after a compaction started now. */
     public static long startSequence(PointStore source) {
-        return source.rows().publishedAcquire();
+        return source.sequence();
+    }
+
+    /** Returns the manifest of the empty target for a compaction started now. */
+    public static StoreManifest targetManifest(PointStore source) {
+        return StoreManifest.empty(source.captureManifest(0).sizes(), source.columns(), startSequence(source));
     }
 
     /**
-     * Returns whether deleted rows make up at least two thirds of the store and reach the given minimum. Thread-safe.
+     * Returns whether at least two thirds of the rows or of the bytes are garbage, and there is enough of it. Garbage
+     * bytes include replaced payloads and dropped columns.
      */
     public static boolean shouldCompact(PointStore store, long minDeletedRows) {
-        long liveRows = store.size();
-        long deletedRows = store.rowCount() - liveRows;
-        return deletedRows >= minDeletedRows && deletedRows >= 2 * liveRows;
+        long minGarbageBytes = Math.min(MIN_GARBAGE_BYTES, store.budgetBytes() / MIN_GARBAGE_BUDGET_DIVISOR);
+        return store.rowCount() - store.size() >= Math.max(minDeletedRows, 2 * store.size())
+                || store.rows().garbageBytes()
+                        >= Math.max(minGarbageBytes, 2 * store.rows().liveBytes());
+    }
+
+    /** Returns the amount written to the source so far, in rows of {@link #COPY_COST}, for pacing {@link #copy}. */
+    public long sourceWrites() {
+        return source.sequence() + (table.garbageBytes() + table.liveBytes()) / (BYTES_PER_COST * COPY_COST);
     }
 
     /** Returns whether the target's id map is loaded, so that {@link #copy} will not block on it. */
@@ -73,62 +91,62 @@ public final class StoreCompaction {
     }
 
     /**
-     * Copies the next batch of rows.
+     * Copies the next batch of rows or writes.
      *
-     * @param workBudget work limit for this call; a skipped row costs 1 and a copied row costs {@link #COPY_COST}
-     * @return whether all source rows have been processed
-     * @throws io.grape.vectors.model.VectorsException with BUDGET_EXCEEDED, DISK_FULL, or INVALID_VECTOR for a
-     *     corrupt row; the compaction must be aborted
+     * @param workBudget work limit for this call; see {@link #COPY_COST}
+     * @return whether the target has caught up with the source
+     * @throws VectorsException with BUDGET_EXCEEDED, DISK_FULL or CORRUPT_FILE; the compaction must be aborted
      */
     public boolean copy(int workBudget) {
-        Segment[] segments = source.rows().segmentsAcquire();
-        long end = source.rowCount();
-        for (int remaining = workBudget; remaining > 0 && nextRow < end; nextRow++) {
-            int capacity = segments[0].layout().rowCapacity();
-            Segment segment = segments[(int) (nextRow / capacity)];
-            int row = (int) (nextRow % capacity);
-            boolean isNeeded = segment.visibleAt(row, startSequence);
-            if (isNeeded) {
-                copy(segment, row);
-            }
-            remaining -= isNeeded ? COPY_COST : 1;
+        target.setColumns(source.columns());
+        for (int remaining = workBudget; remaining > 0 && !isCaughtUp(); ) {
+            remaining -= step();
         }
-        return nextRow == end;
+        target.publishInBulk();
+        return isCaughtUp();
     }
 
-    private void copy(Segment segment, int row) {
-        vector.wrap(segment.vectorAddress(row), source.params().vectorBytes());
-        int length = segment.payloadBytes(row);
-        if (length > 0) {
-            source.rows().readPayload(segment.payloadRef(row), length, payload);
-        }
-        target.publish(segment.createdAt(row) - 1);
-        target.upsert(segment.idHigh(row), segment.idLow(row), segment.version(row), vector, 0, payload, 0, length);
-        long deletedAt = segment.deletedAtAcquire(row);
-        if (deletedAt != 0) {
-            target.markDeleted(segment.idHigh(row), segment.idLow(row), deletedAt);
-        }
+    private boolean isCaughtUp() {
+        return nextRow == files.rows().count()
+                && nextRevision == files.revisions().count()
+                && nextDeletion == files.deletions().count();
     }
 
-    /**
-     * Deletes the target's copy of a point after the source has overwritten or deleted it. Needs no disk space, so it
-     * cannot fail the log entry being applied.
-     */
-    @HotPath
-    public void onRowDeleted(long idHigh, long idLow) {
-        if (target.rowCount() > 0) {
-            target.markDeleted(idHigh, idLow, source.rows().publishedAcquire());
+    /** Processes the record with the lowest sequence number and returns the cost. */
+    private int step() {
+        if (nextRow < files.rows().count() && table.deletedAt(nextRow) <= startSequence) {
+            nextRow++;
+            return 1;
         }
+        long appendedAt = sequenceOf(files.rows(), nextRow);
+        long revisedAt = sequenceOf(files.revisions(), nextRevision);
+        long deletedAt = sequenceOf(files.deletions(), nextDeletion);
+        long sequence = Math.min(appendedAt, Math.min(revisedAt, deletedAt));
+        target.setSequence(sequence - 1);
+        if (sequence == appendedAt) {
+            target.put(table.read(nextRow++, Math.max(sequence, startSequence), files.columns(), row));
+            nextDeletion += deletedAt == sequence ? 1 : 0;
+        } else if (sequence == revisedAt) {
+            target.setPayload(table.readRevision(nextRevision++, row));
+        } else {
+            table.readId((int) files.deletions().get(nextDeletion++, StoreFiles.ROW), sequence, row);
+            target.delete(row.idHigh(), row.idLow());
+        }
+        return Math.max(COPY_COST, row.encodedLength() / BYTES_PER_COST);
+    }
+
+    private static long sequenceOf(RecordTable records, int index) {
+        return index < records.count() ? records.get(index, StoreFiles.SEQUENCE) : Long.MAX_VALUE;
     }
 
     /**
      * Completes the compaction and verifies the target. Call after {@link #copy} returns true.
      *
-     * @throws VectorsException with CORRUPT_FILE if the point counts or state hashes differ, which means that one of
-     *     the stores is corrupt and the compaction must be aborted
+     * @throws VectorsException with CORRUPT_FILE if the point counts or state hashes differ
      */
     public void finish() {
-        target.publish(source.rows().publishedAcquire());
+        target.setSequence(source.sequence());
+        target.publish();
         if (target.size() != source.size() || target.stateHash() != source.stateHash()) {
             throw new VectorsException(
                     Reason.CORRUPT_FILE,

@@ -1,139 +1,120 @@
 package io.grape.vectors;
 
+import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import io.grape.vectors.graph.RowVectors;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
+import io.grape.vectors.model.RowHash;
+import io.grape.vectors.segment.DenseVectors;
+import io.grape.vectors.segment.RecordTable;
 import io.grape.vectors.segment.RowTable;
-import io.grape.vectors.segment.Segment;
+import io.grape.vectors.segment.StoreFiles;
+import java.lang.foreign.ValueLayout;
 
-/**
- * Gives the graph access to the rows of a store by store-wide row number. May be used by any thread that holds a
- * reader pin.
- */
+/** Gives a graph access to the published rows of one dense column. Usable by any thread that holds a reader pin. */
 final class StoreRows implements RowVectors {
-    private static final int NO_SHIFT = -1;
+    private final RowTable table;
+    private final RecordTable records;
+    private final Column column;
+    private final DenseVectors vectors;
 
-    private final RowTable rows;
-    private final int capacity;
-    private final int shift;
-    private final int strideBytes;
-    private final Metric metric;
-
-    StoreRows(RowTable rows, PointStoreConfig config) {
-        this.rows = rows;
-        this.capacity = config.segmentRows();
-        this.shift = Integer.bitCount(capacity) == 1 ? Integer.numberOfTrailingZeros(capacity) : NO_SHIFT;
-        this.strideBytes = config.layout().strideBytes();
-        this.metric = config.params().metric();
-    }
-
-    /** Returns the number of rows per segment. */
-    @HotPath
-    int capacity() {
-        return capacity;
-    }
-
-    /**
-     * Returns the segment index of a row. Uses a shift for power-of-two segment sizes, because a division costs as
-     * much as a distance computation.
-     */
-    @HotPath
-    int segment(int row) {
-        return shift == NO_SHIFT ? row / capacity : row >>> shift;
-    }
-
-    /** Returns the ordinal of a row within its segment. */
-    @HotPath
-    int ordinal(int row) {
-        return shift == NO_SHIFT ? row % capacity : row & (capacity - 1);
-    }
-
-    /** Returns the store-wide row number for a segment index and ordinal. */
-    @HotPath
-    int row(int segment, int ordinal) {
-        return segment * capacity + ordinal;
-    }
-
-    /** Returns the current segments. The array is never modified. */
-    @HotPath
-    Segment[] segments() {
-        return rows.segmentsAcquire();
-    }
-
-    @HotPath
-    private Segment segmentFor(int row) {
-        return rows.segmentsAcquire()[segment(row)];
+    StoreRows(RowTable table, Column column, DenseVectors vectors) {
+        this.table = table;
+        this.records = table.files().rows();
+        this.column = column;
+        this.vectors = vectors;
     }
 
     @Override
     public long rowCount() {
-        return rows.rowCount();
+        return table.rowCount();
     }
 
-    /** Returns the size of one more segment plus an equal amount of payload. */
     @Override
     public long nextFileBytes() {
-        return rows.newFileBytes(capacity, rows.segmentBytes());
+        return table.nextFileBytes();
+    }
+
+    @HotPath
+    @Override
+    public boolean hasVector(int row) {
+        return vectors.has(row);
     }
 
     @HotPath
     @Override
     public long address(int row) {
-        return segmentFor(row).vectorAddress(ordinal(row));
+        return vectors.address(row);
     }
 
     @HotPath
     @Override
     public long prefetch(int row) {
-        return segmentFor(row).prefetch(ordinal(row));
+        return row < vectors.firstRow() ? 0 : vectors.prefetch(row) + table.deletedAt(row);
     }
 
     @HotPath
     @Override
     public float scale(int row) {
-        if (metric == Metric.COSINE) {
-            return segmentFor(row).inverseNorm(ordinal(row));
+        if (column.metric() != Metric.COSINE || column.isNormalized()) {
+            return 1;
         }
-        return 1;
+        long address = address(row);
+        long squaredNorm = 0;
+        for (int i = 0; i < column.dimension(); i++) {
+            long value = Byte.toUnsignedLong(AddressSpace.ALL.get(ValueLayout.JAVA_BYTE, address + i));
+            squaredNorm += value * value;
+        }
+        return squaredNorm == 0 ? 0 : (float) (1 / Math.sqrt((double) squaredNorm));
     }
 
     @HotPath
     @Override
     public Metric metric() {
-        return metric;
+        return column.metric();
+    }
+
+    @HotPath
+    @Override
+    public int elementBytes() {
+        return column.datatype().bytes();
     }
 
     @Override
     public int strideBytes() {
-        return strideBytes;
+        return DenseVectors.strideBytes(column);
     }
 
     @Override
     public long sequence() {
-        return rows.publishedAcquire();
+        return table.publishedAcquire();
     }
 
     @HotPath
     @Override
     public boolean isLiveAt(int row, long sequence) {
-        return segmentFor(row).visibleAt(ordinal(row), sequence);
+        return deletedAt(row) > (sequence == LATEST ? sequence() : sequence);
     }
 
+    @HotPath
     @Override
     public long deletedAt(int row) {
-        long deletedAt = segmentFor(row).deletedAtAcquire(ordinal(row));
-        return deletedAt == 0 ? LATEST : deletedAt;
+        return vectors.has(row) ? table.deletedAt(row) : 0;
     }
 
     @HotPath
     @Override
     public long createdAt(int row) {
-        return segmentFor(row).createdAt(ordinal(row));
+        return records.get(row, StoreFiles.SEQUENCE);
     }
 
     @Override
     public long fingerprint(int row) {
-        Segment segment = segmentFor(row);
-        return RowHash.of(segment, ordinal(row)) ^ segment.createdAt(ordinal(row));
+        return RowHash.ofPoint(
+                records.get(row, StoreFiles.ID_HIGH),
+                records.get(row, StoreFiles.ID_LOW),
+                createdAt(row),
+                vectors.has(row) ? vectors.checksum(row) : 0);
     }
 }

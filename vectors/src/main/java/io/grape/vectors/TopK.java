@@ -1,6 +1,7 @@
 package io.grape.vectors;
 
 import io.grape.platform.HotPath;
+import io.grape.vectors.query.StoreView;
 
 /**
  * Collects the k best rows in a binary heap stored in parallel arrays, with the worst row at the root.
@@ -9,26 +10,23 @@ import io.grape.platform.HotPath;
  * thread-safe.
  */
 final class TopK {
+    private final StoreView view;
     private float[] keys = {};
-    private long[] idHighs = {};
-    private long[] idLows = {};
-    private long[] versions = {};
+    private int[] rows = {};
     private int limit;
     private int count;
-    private float initialThreshold = Float.POSITIVE_INFINITY;
+    private float initialThreshold;
 
-    /**
-     * Clears the heap and sets its size limit. Allocates only if k exceeds the current capacity.
-     *
-     * @param maxKey largest acceptable key
-     */
+    TopK(StoreView view) {
+        this.view = view;
+    }
+
+    /** Clears the heap and sets its size and largest acceptable key. Allocates only if k exceeds the capacity. */
     void reset(int k, float maxKey) {
         initialThreshold = maxKey;
         if (keys.length < k) {
             keys = new float[k];
-            idHighs = new long[k];
-            idLows = new long[k];
-            versions = new long[k];
+            rows = new int[k];
         }
         limit = k;
         count = 0;
@@ -42,20 +40,17 @@ final class TopK {
 
     /** Offers a row whose key does not exceed {@link #threshold}. If the heap is full, the worst row is dropped. */
     @HotPath
-    void offer(float key, long idHigh, long idLow, long version) {
+    void offer(float key, int row) {
         if (count < limit) {
             int child = count++;
-            while (child > 0) {
+            while (child > 0 && isWorse(key, row, (child - 1) >>> 1)) {
                 int parent = (child - 1) >>> 1;
-                if (!isWorse(key, idHigh, idLow, parent)) {
-                    break;
-                }
-                move(parent, child);
+                set(child, keys[parent], rows[parent]);
                 child = parent;
             }
-            set(child, key, idHigh, idLow, version);
-        } else if (!isWorse(key, idHigh, idLow, 0)) {
-            siftDown(key, idHigh, idLow, version, count);
+            set(child, key, row);
+        } else if (!isWorse(key, row, 0)) {
+            siftDown(key, row, count);
         }
     }
 
@@ -64,55 +59,43 @@ final class TopK {
     void sort() {
         for (int end = count - 1; end > 0; end--) {
             float key = keys[end];
-            long high = idHighs[end];
-            long low = idLows[end];
-            long version = versions[end];
-            move(0, end);
-            siftDown(key, high, low, version, end);
+            int row = rows[end];
+            set(end, keys[0], rows[0]);
+            siftDown(key, row, end);
         }
     }
 
     @HotPath
-    private void siftDown(float key, long high, long low, long version, int size) {
+    private void siftDown(float key, int row, int size) {
         int parent = 0;
-        for (; ; ) {
+        while (2 * parent + 1 < size) {
             int child = 2 * parent + 1;
-            if (child >= size) {
-                break;
-            }
-            if (child + 1 < size && isWorse(keys[child + 1], idHighs[child + 1], idLows[child + 1], child)) {
+            if (child + 1 < size && isWorse(keys[child + 1], rows[child + 1], child)) {
                 child++;
             }
-            if (isWorse(key, high, low, child)) {
+            if (isWorse(key, row, child)) {
                 break;
             }
-            move(child, parent);
+            set(parent, keys[child], rows[child]);
             parent = child;
         }
-        set(parent, key, high, low, version);
+        set(parent, key, row);
     }
 
-    /** Returns whether the given key and id rank after the row at {@code index}. */
+    /** Returns whether the given row ranks after the one at {@code index}. */
     @HotPath
-    private boolean isWorse(float key, long high, long low, int index) {
+    private boolean isWorse(float key, int row, int index) {
         if (key != keys[index]) {
             return key > keys[index];
         }
-        int order = Long.compareUnsigned(high, idHighs[index]);
-        return order != 0 ? order > 0 : Long.compareUnsigned(low, idLows[index]) > 0;
+        int order = Long.compareUnsigned(view.idHigh(row), view.idHigh(rows[index]));
+        return order != 0 ? order > 0 : Long.compareUnsigned(view.idLow(row), view.idLow(rows[index])) > 0;
     }
 
     @HotPath
-    private void move(int from, int to) {
-        set(to, keys[from], idHighs[from], idLows[from], versions[from]);
-    }
-
-    @HotPath
-    private void set(int index, float key, long high, long low, long version) {
+    private void set(int index, float key, int row) {
         keys[index] = key;
-        idHighs[index] = high;
-        idLows[index] = low;
-        versions[index] = version;
+        rows[index] = row;
     }
 
     int count() {
@@ -123,15 +106,7 @@ final class TopK {
         return keys[index];
     }
 
-    long idHigh(int index) {
-        return idHighs[index];
-    }
-
-    long idLow(int index) {
-        return idLows[index];
-    }
-
-    long version(int index) {
-        return versions[index];
+    int row(int index) {
+        return rows[index];
     }
 }

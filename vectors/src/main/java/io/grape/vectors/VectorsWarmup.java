@@ -3,14 +3,15 @@ package io.grape.vectors;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.id.IdMap;
 import io.grape.vectors.kernel.Kernels;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteOrder;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -84,7 +85,7 @@ public final class VectorsWarmup implements Runnable {
 
     private static void indexAndSearch(PointStoreConfig config, boolean withGraphs, BooleanSupplier shouldStop) {
         SplittableRandom random = new SplittableRandom(1);
-        UnsafeBuffer vector = new UnsafeBuffer(new byte[config.params().vectorBytes()]);
+        UnsafeBuffer vector = new UnsafeBuffer(new byte[DIMENSION * Float.BYTES]);
         try (PointStore store = PointStore.open(config);
                 GraphIndexer indexer = store.newIndexer(GraphConfig.of(DIMENSION));
                 Searcher searcher = store.newSearcher()) {
@@ -124,7 +125,7 @@ public final class VectorsWarmup implements Runnable {
     private static PointStoreConfig config(Path directory) {
         return new PointStoreConfig(
                 directory,
-                new VectorParams(DIMENSION, Metric.COSINE),
+                List.of(Column.dense(0, DIMENSION, Metric.COSINE)),
                 SEGMENT_ROWS,
                 EXTENT_BYTES,
                 BUDGET_BYTES,
@@ -133,7 +134,7 @@ public final class VectorsWarmup implements Runnable {
     }
 
     private static void exercise(PointStoreConfig config) {
-        UnsafeBuffer vector = new UnsafeBuffer(new byte[config.params().vectorBytes()]);
+        UnsafeBuffer vector = new UnsafeBuffer(new byte[DIMENSION * Float.BYTES]);
         vector.putFloat(0, 1, ByteOrder.LITTLE_ENDIAN);
         for (int round = 0; round < 2; round++) {
             try (PointStore store = PointStore.open(config);
@@ -143,7 +144,7 @@ public final class VectorsWarmup implements Runnable {
                     store.upsert(0, i, i, vector, 0, vector, 0, i % 2);
                     reader.get(0, i);
                 }
-                store.delete(0, 0, 1);
+                store.remove(0, 0);
                 searcher.search(vector, 0, POINTS);
                 store.checkpoint(POINTS);
             }

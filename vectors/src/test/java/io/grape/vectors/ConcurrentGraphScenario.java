@@ -40,7 +40,7 @@ class ConcurrentGraphScenario {
                 for (int version = 1; version <= OPERATIONS; version++) {
                     int id = random.nextInt(IDS);
                     if (random.nextInt(10) == 0) {
-                        store.delete(0, id, version);
+                        store.remove(0, id);
                     } else {
                         TestVectors.put(store, id, version, vector(id, version));
                     }

@@ -53,7 +53,7 @@ class ConcurrentSearchScenario {
                 for (int version = 1; version <= OPERATIONS; version++) {
                     int id = random.nextInt(PERMANENT + TRANSIENT);
                     if (id >= PERMANENT && random.nextBoolean()) {
-                        store.delete(0, id, version);
+                        store.remove(0, id);
                     } else {
                         upsert(store, id, version, vector, payload);
                     }
@@ -97,8 +97,13 @@ class ConcurrentSearchScenario {
                 int id = random.nextInt(PERMANENT);
                 assertThat(reader.get(0, id)).isTrue();
                 fill(vector, id, reader.version());
-                assertVectorEquals(reader.vector(), vector);
-                assertThat(reader.payload().getLong(0)).isEqualTo(reader.version());
+                assertVectorEquals(
+                        new UnsafeBuffer(
+                                reader.row().buffer(),
+                                reader.row().offset(0),
+                                reader.row().length(0)),
+                        vector);
+                assertThat(new UnsafeBuffer(reader.row().payload()).getLong(0)).isEqualTo(reader.version());
                 rounds++;
             } while (!done.get());
         }

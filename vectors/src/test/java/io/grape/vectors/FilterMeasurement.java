@@ -4,13 +4,15 @@ import com.sun.management.ThreadMXBean;
 import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -35,8 +37,8 @@ final class FilterMeasurement {
         int ef = Integer.parseInt(arguments[2]);
         Path directory = Files.createTempDirectory("filter");
         PointStoreConfig config =
-                PointStoreConfig.of(directory, new VectorParams(dimension, Metric.EUCLIDEAN), 16L << 30);
-        IndexConfig index = new IndexConfig(true, 1, Long.MAX_VALUE, GraphConfig.of(dimension));
+                PointStoreConfig.of(directory, List.of(Column.dense(0, dimension, Metric.EUCLIDEAN)), 16L << 30);
+        IndexConfig index = new IndexConfig(true, 1, Long.MAX_VALUE, _ -> GraphConfig.of(dimension));
         try (VectorCollection collection = VectorCollection.open(config, index);
                 Searcher searcher = collection.newSearcher()) {
             Random random = new Random(1);
@@ -83,7 +85,11 @@ final class FilterMeasurement {
             for (int query = 0; query < QUERIES; query++) {
                 UnsafeBuffer vector = clustered(queries, dimension);
                 long start = THREADS.getCurrentThreadCpuTime();
-                searcher.search(vector, 0, K, searchParams.reset().rows(allowed).ef(ef));
+                searcher.search(
+                        vector,
+                        0,
+                        K,
+                        searchParams.reset().filter(RowFilter.of(allowed)).ef(ef));
                 defaultTotalNs += THREADS.getCurrentThreadCpuTime() - start;
                 graphSearches += searcher.isExact() ? 0 : 1;
                 Set<Long> found = new HashSet<>();

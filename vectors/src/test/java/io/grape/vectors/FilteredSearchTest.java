@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;
 import io.grape.vectors.query.SearchStrategy;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
@@ -45,7 +46,7 @@ class FilteredSearchTest {
     @BeforeAll
     static void load(@TempDir Path directory) {
         store = PointStore.open(
-                PointStoreConfig.of(directory, new VectorParams(DIMENSION, Metric.EUCLIDEAN), 1L << 30));
+                PointStoreConfig.of(directory, List.of(Column.dense(0, DIMENSION, Metric.EUCLIDEAN)), 1L << 30));
         indexer = store.newIndexer(new GraphConfig(DIMENSION, 4_096, 48, 256, 1));
         Random random = new Random(1);
         for (int row = 0; row < ROWS; row++) {

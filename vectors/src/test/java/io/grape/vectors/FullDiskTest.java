@@ -1,16 +1,16 @@
 package io.grape.vectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -49,20 +49,6 @@ class FullDiskTest {
     }
 
     @Test
-    void openFailsWithoutSpaceForIdMapAndSucceedsOnceSpaceIsFreed() throws IOException {
-        Path filler = fillDisk(1);
-        PointStoreConfig config = config(1 << 16);
-        assertThatThrownBy(() -> PointStore.open(config))
-                .isInstanceOfSatisfying(
-                        VectorsException.class, ex -> assertThat(ex.reason()).isEqualTo(Reason.DISK_FULL));
-        Files.delete(filler);
-        try (PointStore store = PointStore.open(config)) {
-            put(store, 1);
-            assertThat(store.size()).isEqualTo(1);
-        }
-    }
-
-    @Test
     void upsertOnFullDiskChangesNothingAndSucceedsOnceSpaceIsFreed() throws IOException {
         try (PointStore store = PointStore.open(config(1 << 15))) {
             put(store, 0);
@@ -93,7 +79,7 @@ class FullDiskTest {
     private PointStoreConfig config(int idEntries) {
         return new PointStoreConfig(
                 disk.resolve("store"),
-                new VectorParams(DIMENSION, Metric.EUCLIDEAN),
+                List.of(Column.dense(0, DIMENSION, Metric.EUCLIDEAN)),
                 1 << 14,
                 1 << 20,
                 1L << 30,

@@ -172,7 +172,7 @@ class GraphCrashScenario {
 
         static void apply(VectorCollection collection, long n) {
             if (isDelete(n)) {
-                collection.remove(0, id(n), n);
+                collection.remove(0, id(n));
             } else {
                 collection.add(0, id(n), n, buffer(vector(id(n), n)), 0, TestVectors.NO_PAYLOAD, 0, 0);
             }

@@ -152,7 +152,7 @@ class GraphDataTest {
                 put(store, row, 1, distribution.vector(dimension, row, random));
             }
             for (int id = 0; id < rows; id += 9) {
-                store.delete(0, id, 2);
+                store.remove(0, id);
             }
             GraphSearchTest.drain(indexer);
             int hits = 0;

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.graph.GraphSearcher;
-import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.query.WorkMeter;
 import java.io.IOException;
@@ -49,20 +48,20 @@ class GraphLifecycleTest {
             }
             GraphSearchTest.drain(indexer);
             for (int id = 0; id < POINTS - 200; id++) {
-                store.delete(0, id, 2);
+                store.remove(0, id);
             }
             GraphSearchTest.drain(indexer);
             // Some deleted nodes may remain: those deleted after the last pass, or too few to trigger one.
             assertThat(indexer.nodeCount()).isBetween(200L, Math.max(350L, POINTS / 16));
             try (GraphSearcher searcher =
-                    new GraphSearcher(Objects.requireNonNull(store.graph()).graph())) {
+                    new GraphSearcher(Objects.requireNonNull(store.graph(0)).graph())) {
                 searcher.begin();
                 searcher.prepare(clustered(random));
                 searcher.search(400, 400, WorkMeter.UNLIMITED);
                 int found = searcher.count();
                 int live = 0;
                 for (int i = 0; i < found; i++) {
-                    live += store.rowVectors().isLiveAt(searcher.row(i), RowVectors.LATEST) ? 1 : 0;
+                    live += store.writerView().isLive(searcher.row(i)) ? 1 : 0;
                 }
                 assertThat(live).isBetween(195, 200);
                 assertThat(found).isLessThanOrEqualTo((int) indexer.nodeCount());
@@ -113,12 +112,12 @@ class GraphLifecycleTest {
             assertThat(searcher.ef()).isEqualTo(100);
             // Too few deletions to trigger graph maintenance.
             for (int id = 0; id < 90; id++) {
-                store.delete(0, id, 2);
+                store.remove(0, id);
             }
             searcher.search(buffer(clustered(random)), 0, K, 100);
             assertThat(searcher.ef()).isEqualTo(110);
             for (int id = 90; id < 900; id++) {
-                store.delete(0, id, 2);
+                store.remove(0, id);
             }
             searcher.search(buffer(clustered(random)), 0, K, 100);
             assertThat(searcher.ef()).as("capped at twice the requested ef").isEqualTo(200);

@@ -2,8 +2,8 @@ package io.grape.vectors;
 
 import com.sun.management.ThreadMXBean;
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
@@ -32,7 +32,7 @@ final class GraphMeasurement {
 
     public static void main(String[] arguments) throws Exception {
         int dimension = Integer.parseInt(arguments[3]);
-        VectorParams params = new VectorParams(dimension, Metric.valueOf(arguments[4]));
+        Column column = Column.dense(0, dimension, Metric.valueOf(arguments[4]));
         GraphConfig defaults = GraphConfig.of(dimension);
         GraphConfig config = new GraphConfig(
                 dimension,
@@ -44,10 +44,10 @@ final class GraphMeasurement {
         FloatBuffer queries = map(arguments[1]).asFloatBuffer();
         IntBuffer groundTruth = map(arguments[2]).asIntBuffer();
         Path directory = Files.createTempDirectory("graph");
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, params, 16L << 30));
+        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, List.of(column), 16L << 30));
                 GraphIndexer indexer = store.newIndexer(config);
                 Searcher searcher = store.newSearcher()) {
-            UnsafeBuffer vector = new UnsafeBuffer(new byte[params.vectorBytes()]);
+            UnsafeBuffer vector = new UnsafeBuffer(new byte[column.vectorBytes()]);
             int rows = base.capacity() / dimension;
             for (int row = 0; row < rows; row++) {
                 fill(vector, base, row, dimension);
@@ -63,7 +63,7 @@ final class GraphMeasurement {
             System.out.printf("checkpoint %.0f ms%n", (System.nanoTime() - start) / 1e6);
         }
         long start = System.nanoTime();
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, params, 16L << 30));
+        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, List.of(column), 16L << 30));
                 GraphIndexer indexer = store.newIndexer(config)) {
             System.out.printf("open %.1f ms, backlog %d%n", (System.nanoTime() - start) / 1e6, indexer.backlog());
         }

@@ -32,7 +32,7 @@ class GraphRecoveryTest {
     void findsPointsRemovedFromGraphAfterCheckpoint() {
         crashAfter((store, indexer) -> {
             for (int id = 0; id < 450; id++) {
-                store.delete(0, id, 2);
+                store.remove(0, id);
             }
             GraphSearchTest.drain(indexer);
         });
@@ -72,7 +72,7 @@ class GraphRecoveryTest {
             fill(store, 500, POINTS);
             store.checkpoint(1);
             for (int id = 500; id < POINTS; id++) {
-                store.delete(0, id, 2);
+                store.remove(0, id);
             }
             GraphSearchTest.drain(indexer);
             indexer.checkpoint();
@@ -85,7 +85,7 @@ class GraphRecoveryTest {
     void recoversFromRepeatedCrashesDuringReindexing() {
         crashAfter((store, indexer) -> {
             for (int id = 0; id < 450; id++) {
-                store.delete(0, id, 2);
+                store.remove(0, id);
             }
             GraphSearchTest.drain(indexer);
         });

@@ -83,7 +83,7 @@ class GraphReplicasTest {
             for (int i = 0; i < POINTS; i++) {
                 put(store, withUpdates ? i % 1_200 : i, i, TestVectors.random(data, DIMENSION));
                 if (withUpdates && i % 7 == 0) {
-                    store.delete(0, i * 37L % 1_200, i);
+                    store.remove(0, i * 37L % 1_200);
                 }
                 if (schedule.nextInt(meanIndexInterval) == 0) {
                     indexer.buildWork(1 + schedule.nextInt(30));

@@ -112,7 +112,7 @@ class GraphSearchTest {
             assertThat(searcher.idLow(0)).isEqualTo(1_000);
             assertThat(searcher.scannedRows()).isZero();
             put(store, 1_000, 2, TestVectors.random(random, dimension));
-            store.delete(0, searcher.idLow(1), 3);
+            store.remove(0, searcher.idLow(1));
             long deleted = searcher.idLow(1);
             searcher.search(buffer(target), 0, 400, 500);
             Set<Long> seen = new HashSet<>();
@@ -134,7 +134,7 @@ class GraphSearchTest {
             }
             drain(indexer);
             for (int id = 0; id < 250; id++) {
-                store.delete(0, id, 2);
+                store.remove(0, id);
             }
             assertThat(searcher.search(buffer(0, 0), 0, 50, 50)).isEqualTo(50);
             assertThat(searcher.idLow(0)).isEqualTo(250);

@@ -1,11 +1,12 @@
 package io.grape.vectors;
 
-import static io.grape.vectors.TestVectors.buffer;
 import static io.grape.vectors.TestVectors.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.model.Metric;
+import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;
+import io.grape.vectors.query.StoreView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,8 +18,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Runs a writer, two indexers and two searchers concurrently, with approximate, exact and filtered searches. Each
@@ -73,7 +76,7 @@ class GraphStressScenario {
             boolean isDelete = random.nextInt(8) == 0;
             startedVersions.set(id, isDelete ? -version : version);
             if (isDelete) {
-                store.delete(0, id, version);
+                store.remove(0, id);
             } else {
                 TestVectors.put(store, id, version, vector(id, version));
             }
@@ -105,7 +108,7 @@ class GraphStressScenario {
         SearchParameters searchParams = new SearchParameters();
         long[] versionsBefore = new long[IDS];
         int rounds = 0;
-        try (Searcher searcher = store.newSearcher()) {
+        try (StoreView view = store.newView()) {
             do {
                 for (int id = 0; id < IDS; id++) {
                     versionsBefore[id] = completedVersions.get(id);
@@ -114,14 +117,16 @@ class GraphStressScenario {
                 int searchType = random.nextInt(4);
                 searchParams.reset().ef(60).exact(searchType == 1);
                 long filterId = random.nextInt(IDS);
+                view.begin();
                 if (searchType > 1) {
-                    searchParams.idFilterMode(
-                            searchType == 2
-                                    ? SearchParameters.IdFilterMode.ALLOWED
-                                    : SearchParameters.IdFilterMode.DENIED);
-                    searchParams.ids().add(0, filterId);
+                    RoaringBitmap rows = new RoaringBitmap();
+                    IntStream.of(view.find(0, filterId)).filter(row -> row >= 0).forEach(rows::add);
+                    searchParams.filter(
+                            RowFilter.of(searchType == 2 ? rows : RoaringBitmap.flip(rows, 0L, view.rowCount())));
                 }
-                searcher.search(buffer(query), 0, searchType == 1 ? IDS : 15, searchParams);
+                Searcher searcher = (Searcher)
+                        view.search(view.columns().getFirst(), query, searchType == 1 ? IDS : 15, searchParams);
+                view.end();
                 Set<Long> seen = verifyResults(searcher, query, versionsBefore);
                 if (searchType == 2) {
                     assertThat(seen).isSubsetOf(filterId);

@@ -4,13 +4,12 @@ import static io.grape.vectors.TestVectors.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.model.VectorsException;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,8 +25,6 @@ class IdMapCapacityTest {
     @TempDir
     Path directory;
 
-    private long freeBytes = Long.MAX_VALUE;
-
     private PointStoreConfig config(String name, long budgetBytes) {
         return config(name, budgetBytes, ROWS);
     }
@@ -35,12 +32,12 @@ class IdMapCapacityTest {
     private PointStoreConfig config(String name, long budgetBytes, int segmentRows) {
         return new PointStoreConfig(
                 directory.resolve(name),
-                new VectorParams(2, Metric.DOT),
+                List.of(Column.dense(0, 2, Metric.DOT)),
                 segmentRows,
                 1 << 17,
                 budgetBytes,
                 ID_ENTRIES,
-                path -> freeBytes);
+                path -> Long.MAX_VALUE);
     }
 
     /** Returns a configuration whose budget barely covers the rows and the initial id map. */
@@ -67,10 +64,10 @@ class IdMapCapacityTest {
     }
 
     @Test
-    void fullMapAllowsDeletesAndGrowsOnceSpaceIsFreed() {
-        try (PointStore store = PointStore.open(config("full", 1L << 30))) {
+    void fullMapAllowsDeletesAndGrowsWithLargerBudget() {
+        try (PointStore store = PointStore.open(tightConfig())) {
             put(store, 0, 1, 1, 1);
-            freeBytes = 0;
+
             assertThatThrownBy(() -> {
                         for (int id = 1; id < ROWS; id++) {
                             put(store, id, 1, 1, 1);
@@ -78,10 +75,12 @@ class IdMapCapacityTest {
                     })
                     .isInstanceOfSatisfying(
                             VectorsException.class,
-                            ex -> assertThat(ex.reason()).isEqualTo(Reason.DISK_FULL));
+                            ex -> assertThat(ex.reason()).isEqualTo(Reason.BUDGET_EXCEEDED));
             assertThat(store.size()).isBetween(ID_ENTRIES / 2L, (long) ID_ENTRIES);
-            assertThat(store.delete(0, 0, 2)).isTrue();
-            freeBytes = Long.MAX_VALUE;
+            assertThat(store.remove(0, 0)).isTrue();
+            store.checkpoint(1);
+        }
+        try (PointStore store = PointStore.open(config("tight", 1L << 30))) {
             for (int id = 0; id < 2 * ID_ENTRIES; id++) {
                 put(store, id, 3, 1, 1);
             }
@@ -90,30 +89,31 @@ class IdMapCapacityTest {
     }
 
     @Test
-    void fullStoreCanRebuildIdMapWithinBudget() throws IOException {
+    void fullStoreCanRebuildIdMapWithinBudget() {
         PointStoreConfig config = tightConfig();
         int points;
         try (PointStore store = PointStore.open(config)) {
             points = fillToCapacity(store);
             store.checkpoint(1);
         }
-        // Simulate a crash.
-        Files.delete(config.directory().resolve("ids.clean"));
+
         try (PointStore store = PointStore.open(config)) {
             assertThat(store.size()).isEqualTo(points);
-            assertThat(store.delete(0, 0, 2)).isTrue();
+            assertThat(store.remove(0, 0)).isTrue();
         }
     }
 
     /** The map reaches its resize threshold between the capacity check and the last admitted write. */
     @Test
     void resizeDoesNotConsumeSpaceOfAdmittedRows() {
-        int rows = 704;
-        long resizedMapBytes = 2L * ID_ENTRIES * 64;
+        int rows = 256;
+        long resizedMapBytes = 2L * ID_ENTRIES * 48;
         PointStoreConfig unconstrained = config("unconstrained", 1L << 30, rows);
         long budget;
         try (PointStore store = PointStore.open(unconstrained)) {
-            put(store, 0, 1, 1, 1);
+            for (int id = 0; id < 600; id++) {
+                put(store, id, 1, 1, 1);
+            }
             budget = store.fileBytes() + resizedMapBytes;
         }
         try (PointStore store = PointStore.open(config("tight", budget, rows))) {

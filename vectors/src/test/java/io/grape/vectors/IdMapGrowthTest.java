@@ -7,11 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.segment.ReaderPins;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -25,7 +22,7 @@ class IdMapGrowthTest {
     Path directory;
 
     @Test
-    void mapStaysCorrectWhileGrowingUnderUpdatesAndDeletes() throws IOException {
+    void mapStaysCorrectWhileGrowingUnderUpdatesAndDeletes() {
         PointStoreConfig config = config(directory, 2, Metric.DOT);
         Random random = new Random(5);
         Map<Long, Long> versions = new HashMap<>();
@@ -37,13 +34,9 @@ class IdMapGrowthTest {
             assertContents(store, versions);
             store.checkpoint(6_000);
         }
-        Path map = singleMapFile();
-        assertThat(directory.resolve("ids.clean")).exists();
         try (PointStore store = PointStore.open(config)) {
-            assertThat(directory.resolve("ids.clean")).doesNotExist();
             assertContents(store, versions);
         }
-        assertThat(singleMapFile()).as("map file is reused").isEqualTo(map).isNotEqualTo(directory.resolve("ids-0"));
     }
 
     /**
@@ -74,83 +67,11 @@ class IdMapGrowthTest {
     private static void applyWrite(
             PointStore store, Map<Long, Long> versions, long id, long version, boolean isDelete) {
         if (isDelete) {
-            store.delete(0, id, version);
+            store.remove(0, id);
             versions.remove(id);
         } else {
             put(store, id, version, id, version);
             versions.put(id, version);
-        }
-    }
-
-    private Path singleMapFile() throws IOException {
-        try (var files = Files.list(directory)) {
-            List<Path> maps = files.filter(file -> file.getFileName().toString().startsWith("ids-"))
-                    .toList();
-            assertThat(maps).hasSize(1);
-            return maps.getFirst();
-        }
-    }
-
-    @Test
-    void bitFlipInMapTriggersRebuildAndNeverReturnsWrongPoint() throws IOException {
-        PointStoreConfig config = config(directory, 2, Metric.DOT);
-        Map<Long, Long> versions = new HashMap<>();
-        try (PointStore store = PointStore.open(config)) {
-            for (long id = 0; id < 500; id++) {
-                put(store, id, 7, 1, 1);
-                versions.put(id, 7L);
-            }
-            store.checkpoint(1);
-        }
-        Random random = new Random(9);
-        for (int round = 0; round < 20; round++) {
-            Path map = singleMapFile();
-            byte[] bytes = Files.readAllBytes(map);
-            int offset = random.nextInt(bytes.length);
-            bytes[offset] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-            Files.write(map, bytes);
-            try (PointStore store = PointStore.open(config)) {
-                assertContents(store, versions);
-            }
-        }
-    }
-
-    @Test
-    void corruptCleanMarkerOrMissingMapTriggersRebuild() throws IOException {
-        PointStoreConfig config = config(directory, 2, Metric.DOT);
-        Map<Long, Long> versions = Map.of(1L, 1L, 2L, 1L);
-        try (PointStore store = PointStore.open(config)) {
-            put(store, 1, 1, 1, 1);
-            put(store, 2, 1, 1, 1);
-            store.checkpoint(1);
-        }
-        Files.write(directory.resolve("ids.clean"), new byte[40]);
-        try (PointStore store = PointStore.open(config)) {
-            assertContents(store, versions);
-        }
-        Path map;
-        try (var files = Files.list(directory)) {
-            map = files.filter(file -> file.getFileName().toString().startsWith("ids-"))
-                    .findFirst()
-                    .orElseThrow();
-        }
-        Files.delete(map);
-        try (PointStore store = PointStore.open(config)) {
-            assertContents(store, versions);
-        }
-    }
-
-    /** Writing the marker takes nearly a second per million points, and collections are dropped on the apply thread. */
-    @Test
-    void discardDoesNotWriteCleanMarker() {
-        PointStoreConfig config = config(directory, 2, Metric.DOT);
-        PointStore store = PointStore.open(config);
-        put(store, 1, 1, 1, 1);
-        store.checkpoint(1);
-        store.beginDiscard().run();
-        assertThat(directory.resolve("ids.clean")).doesNotExist();
-        try (PointStore reopened = PointStore.open(config)) {
-            assertContents(reopened, Map.of(1L, 1L));
         }
     }
 
@@ -170,23 +91,6 @@ class IdMapGrowthTest {
         reader.leave();
         closer.join();
         PointStore.open(config).close();
-    }
-
-    /** Closing must succeed on a full disk, because space may not be freed until the store is closed. */
-    @Test
-    void storeClosesEvenIfCleanMarkerCannotBeWritten() throws IOException {
-        PointStoreConfig config = config(directory, 2, Metric.DOT);
-        Path cleanMarker = directory.resolve("ids.clean");
-        try (PointStore store = PointStore.open(config)) {
-            put(store, 1, 1, 1, 1);
-            store.checkpoint(1);
-            // A directory at the marker's path makes the write fail.
-            Files.createDirectory(cleanMarker);
-        }
-        Files.delete(cleanMarker);
-        try (PointStore store = PointStore.open(config)) {
-            assertContents(store, Map.of(1L, 1L));
-        }
     }
 
     private static void assertContents(PointStore store, Map<Long, Long> versions) {

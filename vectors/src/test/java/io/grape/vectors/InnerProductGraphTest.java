@@ -85,7 +85,7 @@ class InnerProductGraphTest {
             searcher.search(buffer(query), 0, 2, EF);
             assertThat(searcher.isExact()).isFalse();
             assertThat(new long[] {searcher.idLow(0), searcher.idLow(1)}).containsExactly(POINTS, bestId);
-            store.delete(0, bestId, 2);
+            store.remove(0, bestId);
             searcher.search(buffer(query), 0, 2, EF);
             assertThat(searcher.idLow(1)).isNotEqualTo(bestId);
         }

@@ -44,9 +44,10 @@ class PointStoreProperty {
             for (int version = 1; version <= operations; version++) {
                 long id = random.nextInt(1 + operations / 2);
                 if (random.nextInt(4) == 0) {
-                    assertThat(store.delete(0, id, version)).isEqualTo(model.remove(id) != null);
+                    assertThat(store.remove(0, id)).isEqualTo(model.remove(id) != null);
                 } else {
-                    float[] vector = TestVectors.random(random, config.params().dimension());
+                    float[] vector = TestVectors.random(
+                            random, config.columns().getFirst().dimension());
                     put(store, id, version, vector);
                     model.put(id, vector);
                 }
@@ -66,12 +67,13 @@ class PointStoreProperty {
 
     private static void assertMatchesModel(PointStore store, Map<Long, float[]> model, Random random) {
         assertThat(store.size()).isEqualTo(model.size());
-        Metric metric = store.params().metric();
+        Metric metric = store.columns().getFirst().metric();
         try (Searcher simd = store.newSearcher();
                 Searcher scalar = store.newSearcher(new ScalarKernel());
                 PointReader reader = store.newReader()) {
             for (int round = 0; round < 3; round++) {
-                float[] query = TestVectors.random(random, store.params().dimension());
+                float[] query =
+                        TestVectors.random(random, store.columns().getFirst().dimension());
                 int k = 1 + random.nextInt(model.size() + 3);
                 int found = simd.search(buffer(query), 0, k);
                 assertThat(found).isEqualTo(Math.min(k, model.size()));

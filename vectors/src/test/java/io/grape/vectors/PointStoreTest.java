@@ -1,24 +1,24 @@
 package io.grape.vectors;
 
-import static io.grape.vectors.TestVectors.NO_PAYLOAD;
 import static io.grape.vectors.TestVectors.buffer;
 import static io.grape.vectors.TestVectors.config;
 import static io.grape.vectors.TestVectors.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorParams;
-import io.grape.vectors.model.VectorValidator;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.segment.FileHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -59,8 +59,8 @@ class PointStoreTest {
             assertThat(searcher.search(buffer(1, 1), 0, 5)).isEqualTo(1);
             assertThat(searcher.version(0)).isEqualTo(11);
             assertThat(searcher.score(0)).isEqualTo(4f);
-            assertThat(store.delete(0, 1, 12)).isTrue();
-            assertThat(store.delete(0, 1, 13)).isFalse();
+            assertThat(store.remove(0, 1)).isTrue();
+            assertThat(store.remove(0, 1)).isFalse();
             assertThat(searcher.search(buffer(1, 1), 0, 5)).isZero();
             assertThat(store.size()).isZero();
             assertThat(store.stateHash()).isZero();
@@ -70,25 +70,23 @@ class PointStoreTest {
 
     @Test
     void getReturnsVectorPayloadAndVersionAsWritten() {
-        byte[] bytes = new byte[PointStore.MAX_PAYLOAD_BYTES];
+        byte[] bytes = new byte[Row.MAX_VALUE_BYTES];
         new Random(3).nextBytes(bytes);
         UnsafeBuffer payload = new UnsafeBuffer(bytes);
         UnsafeBuffer vector = buffer(0, 0.1f, -0f, 1e-40f, 3.5f);
-        try (PointStore store = PointStore.open(config(directory, 4, Metric.COSINE));
+        try (PointStore store = PointStore.open(config(directory, 4, Metric.DOT));
                 PointReader reader = store.newReader()) {
             for (int length : new int[] {0, 1, 7, 4096, bytes.length, bytes.length, 5}) {
                 store.upsert(9, length, 42, vector, Float.BYTES, payload, bytes.length - length, length);
                 assertThat(reader.get(9, length)).isTrue();
                 assertThat(reader.version()).isEqualTo(42);
-                assertThat(reader.vector().compareTo(new UnsafeBuffer(vector, Float.BYTES, 16)))
-                        .isZero();
-                assertThat(reader.payloadLength()).isEqualTo(length);
-                for (int i = 0; i < length; i++) {
-                    assertThat(reader.payload().getByte(i)).isEqualTo(bytes[bytes.length - length + i]);
-                }
+                assertThat(reader.row().dense(store.columns().getFirst())).containsExactly(0.1f, -0f, 1e-40f, 3.5f);
+                assertThat(Arrays.mismatch(
+                                reader.row().payload(), Arrays.copyOfRange(bytes, bytes.length - length, bytes.length)))
+                        .isNegative();
             }
             assertThat(reader.get(9, 8)).isFalse();
-            assertThat(store.stats().payloadFiles()).isGreaterThan(1);
+            assertThat(directory.resolve("payload-1")).exists();
         }
     }
 
@@ -100,41 +98,31 @@ class PointStoreTest {
             assertRejected(Reason.INVALID_VECTOR, () -> put(store, 2, 1, Float.NaN, 0));
             assertRejected(Reason.INVALID_VECTOR, () -> put(store, 2, 1, Float.POSITIVE_INFINITY, 0));
             assertRejected(Reason.INVALID_VECTOR, () -> put(store, 2, 1, 3e38f, 0));
-            assertRejected(Reason.INVALID_VECTOR, () -> put(store, 2, 1, 0, -0f));
+
             assertRejected(
-                    Reason.PAYLOAD_TOO_LARGE,
-                    () -> store.upsert(0, 2, 1, buffer(1, 1), 0, NO_PAYLOAD, 0, PointStore.MAX_PAYLOAD_BYTES + 1));
+                    Reason.PAYLOAD_TOO_LARGE, () -> store.put(new Row().putPayload(new byte[Row.MAX_VALUE_BYTES + 1])));
             assertRejected(Reason.INVALID_K, () -> searcher.search(buffer(1, 1), 0, 0));
             assertRejected(Reason.INVALID_K, () -> searcher.search(buffer(1, 1), 0, Searcher.MAX_K + 1));
-            assertRejected(Reason.INVALID_VECTOR, () -> searcher.search(buffer(0, 0), 0, 1));
+            assertRejected(Reason.INVALID_VECTOR, () -> searcher.search(buffer(0, Float.NaN), 0, 1));
             assertThat(store.size()).isEqualTo(1);
             assertThat(store.stats().sequence()).isEqualTo(1);
         }
     }
 
     @Test
-    void validatorClassifiesInvalidVectors() {
-        VectorValidator validator = new VectorValidator();
-        assertThat(validator.validate(buffer(1, 2), 0, 2, Metric.COSINE)).isEqualTo(VectorValidator.Result.OK);
-        assertThat(validator.validate(buffer(0, 0), 0, 2, Metric.DOT)).isEqualTo(VectorValidator.Result.OK);
-        assertThat(validator.validate(buffer(0, 0), 0, 2, Metric.COSINE)).isEqualTo(VectorValidator.Result.ZERO_VECTOR);
-        assertThat(validator.validate(buffer(1, Float.NaN), 0, 2, Metric.DOT))
-                .isEqualTo(VectorValidator.Result.NOT_FINITE);
-        assertThat(validator.validate(buffer(Float.NaN, 1, 2), Float.BYTES, 2, Metric.DOT))
-                .isEqualTo(VectorValidator.Result.OK);
-    }
-
-    @Test
     void outOfRangeDimensionOrConfigIsRejected() {
-        assertRejected(Reason.INVALID_SHAPE, () -> new VectorParams(0, Metric.DOT));
-        assertRejected(Reason.INVALID_SHAPE, () -> new VectorParams(4097, Metric.DOT));
-        VectorParams params = new VectorParams(4096, Metric.DOT);
-        assertThat(PointStoreConfig.of(directory, params, 1).segmentRows()).isEqualTo(4096);
+        assertRejected(Reason.INVALID_SHAPE, () -> Column.dense(0, 0, Metric.DOT));
+        assertRejected(Reason.INVALID_SHAPE, () -> Column.dense(0, 65_537, Metric.DOT));
+        List<Column> params = List.of(Column.dense(0, 4096, Metric.DOT));
+        assertThat(PointStoreConfig.of(directory, params, 1).segmentRows()).isEqualTo(1024);
         assertRejected(
-                Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, params, 17, 1 << 20, 1, 64, p -> 0));
-        assertRejected(Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, params, 16, 1, 1, 64, p -> 0));
+                Reason.INVALID_CONFIG,
+                () -> new PointStoreConfig(directory, params, 17, 1 << 20, 1, 64, p -> 0).sizes());
         assertRejected(
-                Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, params, 16, 1 << 20, 0, 64, p -> 0));
+                Reason.INVALID_CONFIG, () -> new PointStoreConfig(directory, params, 16, 1, 1, 64, p -> 0).sizes());
+        assertRejected(
+                Reason.INVALID_CONFIG,
+                () -> new PointStoreConfig(directory, params, 16, 1 << 20, 0, 64, p -> 0).sizes());
     }
 
     @Test
@@ -145,11 +133,11 @@ class PointStoreTest {
             for (int i = 0; i < 200; i++) {
                 put(store, i, 1, i, 1, 2);
             }
-            store.delete(0, 3, 2);
+            store.remove(0, 3);
             store.checkpoint(777);
             hashAtCheckpoint = store.stateHash();
             put(store, 4, 3, 9, 9, 9);
-            store.delete(0, 5, 3);
+            store.remove(0, 5);
             put(store, 1000, 3, 1, 1, 1);
         }
         for (int round = 0; round < 2; round++) {
@@ -188,7 +176,7 @@ class PointStoreTest {
         }
         try (PointStore store = PointStore.open(config)) {
             assertThat(store.size()).isZero();
-            assertThat(directory.resolve("segment-0")).doesNotExist();
+            assertThat(directory.resolve("segment-0-0")).doesNotExist();
             assertThat(directory.resolve("payload-0")).doesNotExist();
             put(store, 1, 1, 1, 1, 1);
             assertThat(store.size()).isEqualTo(1);
@@ -202,7 +190,7 @@ class PointStoreTest {
             store.upsert(0, 1, 1, buffer(1, 1, 2), 0, new UnsafeBuffer(new byte[9]), 0, 9);
             store.checkpoint(1);
         }
-        for (String name : new String[] {"segment-0", "payload-0", "manifest"}) {
+        for (String name : new String[] {"segment-0-0", "rows-0", "payload-0", "manifest"}) {
             Path file = directory.resolve(name);
             byte[] intact = Files.readAllBytes(file);
             overwrite(file, 0, (byte) 'X');
@@ -223,15 +211,13 @@ class PointStoreTest {
     }
 
     @Test
-    void mismatchedVectorParamsOrSegmentSizeIsRejected() {
+    void mismatchedColumnIsRejected() {
         try (PointStore store = PointStore.open(config(directory, 3, Metric.DOT))) {
             put(store, 1, 1, 1, 2, 3);
             store.checkpoint(1);
         }
         assertRejected(Reason.SHAPE_MISMATCH, () -> PointStore.open(config(directory, 3, Metric.COSINE)));
-        assertRejected(Reason.CORRUPT_FILE, () -> PointStore.open(config(directory, 40, Metric.DOT)));
-        VectorParams params = new VectorParams(3, Metric.DOT);
-        assertRejected(Reason.SHAPE_MISMATCH, () -> PointStore.open(PointStoreConfig.of(directory, params, 1L << 30)));
+        assertRejected(Reason.SHAPE_MISMATCH, () -> PointStore.open(config(directory, 40, Metric.DOT)));
     }
 
     @Test
@@ -240,27 +226,6 @@ class PointStoreTest {
         try (PointStore store = PointStore.open(config)) {
             assertRejected(Reason.STORE_LOCKED, () -> PointStore.open(config));
             assertThat(store.size()).isZero();
-        }
-    }
-
-    @Test
-    void payloadFileOfUnalignedSizeCanBeFilledCompletely() {
-        PointStoreConfig defaults = config(directory, 3, Metric.DOT);
-        int extentBytes = (1 << 17) + 5;
-        PointStoreConfig config = new PointStoreConfig(
-                directory, defaults.params(), 64, extentBytes, 1L << 28, 64, path -> Long.MAX_VALUE);
-        UnsafeBuffer payload = new UnsafeBuffer(new byte[PointStore.MAX_PAYLOAD_BYTES]);
-        int remainingBytes = extentBytes - FileHeader.BYTES - payload.capacity();
-        try (PointStore store = PointStore.open(config)) {
-            store.upsert(0, 1, 1, buffer(1, 2, 3), 0, payload, 0, payload.capacity());
-            store.upsert(0, 2, 1, buffer(1, 2, 3), 0, payload, 0, remainingBytes);
-            store.checkpoint(1);
-        }
-        try (PointStore store = PointStore.open(config);
-                PointReader reader = store.newReader()) {
-            assertThat(store.stats().payloadFiles()).isEqualTo(1);
-            assertThat(reader.get(0, 2)).isTrue();
-            assertThat(reader.payloadLength()).isEqualTo(remainingBytes);
         }
     }
 
@@ -285,7 +250,7 @@ class PointStoreTest {
             assertThat(store.size()).isEqualTo(stored);
             assertThat(store.stats().fileBytes()).isLessThanOrEqualTo(budget);
             assertThat(searcher.search(buffer(vector), 0, 100)).isEqualTo(Math.min(100, stored));
-            assertThat(store.delete(0, 0, 2)).isTrue();
+            assertThat(store.remove(0, 0)).isTrue();
         }
     }
 
@@ -294,11 +259,11 @@ class PointStoreTest {
         PointStoreConfig unconstrained = config(directory, 3, Metric.DOT);
         long[] freeBytes = {Long.MAX_VALUE};
         PointStoreConfig config = new PointStoreConfig(
-                directory, unconstrained.params(), 64, 1 << 17, 1L << 28, 64, path -> freeBytes[0]);
+                directory, unconstrained.columns(), 64, 1 << 17, 1L << 28, 64, path -> freeBytes[0]);
         try (PointStore store = PointStore.open(config)) {
             freeBytes[0] = 100;
             assertRejected(Reason.DISK_FULL, () -> put(store, 1, 1, 1, 2, 3));
-            assertThat(directory.resolve("segment-0")).doesNotExist();
+            assertThat(directory.resolve("segment-0-0")).doesNotExist();
             freeBytes[0] = Long.MAX_VALUE;
             put(store, 1, 1, 1, 2, 3);
             assertThat(store.size()).isEqualTo(1);
@@ -332,7 +297,7 @@ class PointStoreTest {
             put(second, 2, 2, 2, 2);
             put(second, 1, 1, 1, 1);
             assertThat(second.stateHash()).isNotEqualTo(first.stateHash());
-            second.delete(0, 3, 4);
+            second.remove(0, 3);
             assertThat(second.stateHash()).isEqualTo(first.stateHash());
             put(second, 1, 2, 1, 1);
             assertThat(second.stateHash()).isNotEqualTo(first.stateHash());

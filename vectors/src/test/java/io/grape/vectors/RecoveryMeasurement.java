@@ -1,11 +1,12 @@
 package io.grape.vectors;
 
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 
 /**
@@ -28,7 +29,7 @@ final class RecoveryMeasurement {
         int rows = Integer.parseInt(arguments[2]);
         int dimension = Integer.parseInt(arguments[3]);
         PointStoreConfig config =
-                PointStoreConfig.of(directory, new VectorParams(dimension, Metric.EUCLIDEAN), 16L << 30);
+                PointStoreConfig.of(directory, List.of(Column.dense(0, dimension, Metric.EUCLIDEAN)), 16L << 30);
         GraphConfig defaults = GraphConfig.of(dimension);
         GraphConfig graph =
                 new GraphConfig(dimension, defaults.nodesPerFile(), 32, defaults.trainingRows(), defaults.seed());

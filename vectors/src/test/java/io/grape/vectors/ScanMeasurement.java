@@ -1,13 +1,14 @@
 package io.grape.vectors;
 
 import com.sun.management.ThreadMXBean;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -29,22 +30,22 @@ final class ScanMeasurement {
         new VectorsWarmup(parent).run();
         System.out.printf("warm-up %.0f ms%n", (System.nanoTime() - start) / 1e6);
         for (Metric metric : Metric.values()) {
-            measure(parent.resolve(metric.name()), new VectorParams(dimension, metric), rows);
+            measure(parent.resolve(metric.name()), Column.dense(0, dimension, metric), rows);
         }
     }
 
-    private static void measure(Path directory, VectorParams params, int rows) {
+    private static void measure(Path directory, Column column, int rows) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long start = System.nanoTime();
-        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, params, 4L << 30));
+        try (PointStore store = PointStore.open(PointStoreConfig.of(directory, List.of(column), 4L << 30));
                 Searcher searcher = store.newSearcher()) {
             double openMs = (System.nanoTime() - start) / 1e6;
             Random random = new Random(1);
-            UnsafeBuffer vector = new UnsafeBuffer(new byte[params.vectorBytes()]);
+            UnsafeBuffer vector = new UnsafeBuffer(new byte[column.vectorBytes()]);
             long[] putNs = new long[rows];
             long allocated = 0;
             for (int i = 0; i < rows; i++) {
-                fill(vector, params.dimension(), random);
+                fill(vector, column.dimension(), random);
                 long allocatedBefore = threads.getCurrentThreadAllocatedBytes();
                 long operationStartNs = System.nanoTime();
                 store.upsert(0, i, i, vector, 0, vector, 0, 16);
@@ -56,7 +57,7 @@ final class ScanMeasurement {
             Arrays.sort(putNs);
             System.out.printf(
                     "%s open %.1f ms; upsert p50 %.1f p99 %.1f p99.9 %.1f max %.0f us, %.1f B%n",
-                    params.metric(),
+                    column.metric(),
                     openMs,
                     putNs[rows / 2] / 1e3,
                     putNs[(int) (rows * 0.99)] / 1e3,
@@ -65,7 +66,7 @@ final class ScanMeasurement {
                     allocated / (rows / 2.0));
             long[] searchNs = new long[ROUNDS];
             for (int round = 0; round < 2 * ROUNDS; round++) {
-                fill(vector, params.dimension(), random);
+                fill(vector, column.dimension(), random);
                 long allocatedBefore = threads.getCurrentThreadAllocatedBytes();
                 long operationStartNs = System.nanoTime();
                 searcher.search(vector, 0, 10);
@@ -79,7 +80,7 @@ final class ScanMeasurement {
                     searchNs[0] / 1e6,
                     p50 / 1e6,
                     searchNs[ROUNDS - 1] / 1e6,
-                    rows * (double) params.vectorBytes() / searchNs[0],
+                    rows * (double) column.vectorBytes() / searchNs[0],
                     rows * 1e3 / searchNs[0],
                     allocated);
         }

@@ -9,7 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;
+import io.grape.vectors.query.StoreView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Tests filters, score limits and deadlines, using exact search as the reference. */
+/** Tests filters, score limits and work meters, using exact search as the reference. */
 class SearchParametersTest {
     private static final int DIMENSION = 12;
     private static final int POINTS = 900;
@@ -45,7 +47,7 @@ class SearchParametersTest {
                 searchParams.reset().exact(true).scoreLimit(limit);
                 assertThat(ids(searcher, searcher.search(buffer(vector), 0, 40, searchParams)))
                         .isEqualTo(all.subList(0, 12));
-                float stricterLimit = metric == Metric.EUCLIDEAN ? Math.nextDown(limit) : Math.nextUp(limit);
+                float stricterLimit = !metric.largerIsNearer() ? Math.nextDown(limit) : Math.nextUp(limit);
                 searchParams.scoreLimit(stricterLimit);
                 assertThat(ids(searcher, searcher.search(buffer(vector), 0, 40, searchParams)))
                         .isEqualTo(all.subList(0, 11));
@@ -81,30 +83,6 @@ class SearchParametersTest {
 
     @ParameterizedTest
     @CsvSource({"false", "true"})
-    void onlyAllowedIdsAreScored(boolean indexed) {
-        try (PointStore store = populatedStore(Metric.COSINE);
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
-                Searcher searcher = store.newSearcher()) {
-            if (indexed) {
-                GraphSearchTest.drain(indexer);
-            }
-            store.delete(0, 30, 9);
-            put(store, 60, 2, vector(1));
-            searchParams.reset().idFilterMode(SearchParameters.IdFilterMode.ALLOWED);
-            for (long id = 0; id < POINTS + 100; id += 30) {
-                searchParams.ids().add(0, id);
-                searchParams.ids().add(0, id);
-            }
-            float[] query = TestVectors.random(new Random(77), DIMENSION);
-            List<Long> found = ids(searcher, searcher.search(buffer(query), 0, 100, searchParams));
-            assertThat(searcher.isExact()).isTrue();
-            assertThat(searcher.scannedRows()).isEqualTo(29);
-            assertThat(found).isEqualTo(expectedIds(store, query, 100, id -> id % 30 == 0));
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"false", "true"})
     void deniedIdsAreExcluded(boolean exact) {
         try (PointStore store = populatedStore(Metric.EUCLIDEAN);
                 GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
@@ -112,12 +90,9 @@ class SearchParametersTest {
             indexer.buildWork(POINTS - 100);
             float[] query = TestVectors.random(new Random(78), DIMENSION);
             List<Long> deniedIds = expectedIds(store, query, 5, id -> true);
-            searchParams
-                    .reset()
-                    .exact(exact)
-                    .idFilterMode(SearchParameters.IdFilterMode.DENIED)
-                    .ef(200);
-            deniedIds.forEach(id -> searchParams.ids().add(0, id));
+            RoaringBitmap rows = RoaringBitmap.bitmapOfRange(0, POINTS);
+            deniedIds.forEach(id -> rows.remove(id.intValue()));
+            searchParams.reset().exact(exact).ef(200).filter(RowFilter.of(rows));
             List<Long> found = ids(searcher, searcher.search(buffer(query), 0, K, searchParams));
             List<Long> expected = expectedIds(store, query, K, id -> !deniedIds.contains(id));
             if (exact) {
@@ -126,12 +101,11 @@ class SearchParametersTest {
                 assertThat(found).hasSize(K).doesNotContainAnyElementsOf(deniedIds);
                 assertThat(found.stream().filter(expected::contains).count()).isGreaterThanOrEqualTo(K - 1);
             }
-            assertThat(searcher.isExact()).isEqualTo(exact);
         }
     }
 
     @Test
-    void nonexistentDeniedIdsDoNotSuppressExactFallback() {
+    void deletedNeighborhoodDoesNotHideResults() {
         try (PointStore store = PointStore.open(config(directory, 2, Metric.EUCLIDEAN));
                 GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(2));
                 Searcher searcher = store.newSearcher()) {
@@ -140,15 +114,9 @@ class SearchParametersTest {
             }
             GraphSearchTest.drain(indexer);
             for (int id = 0; id < 250; id++) {
-                store.delete(0, id, 2);
+                store.remove(0, id);
             }
-            searchParams
-                    .reset()
-                    .idFilterMode(SearchParameters.IdFilterMode.DENIED)
-                    .ef(K);
-            for (int id = 1_000; id < 1_060; id++) {
-                searchParams.ids().add(0, id);
-            }
+            searchParams.reset().ef(K);
             assertThat(ids(searcher, searcher.search(buffer(0, 0), 0, K, searchParams)))
                     .containsExactly(250L, 251L, 252L, 253L, 254L, 255L, 256L, 257L);
         }
@@ -162,10 +130,9 @@ class SearchParametersTest {
                 Searcher searcher = store.newSearcher()) {
             GraphSearchTest.drain(indexer);
             RoaringBitmap rows = new RoaringBitmap();
-            try (PointReader reader = store.newReader()) {
+            try (StoreView view = store.newView().begin()) {
                 for (int id = 0; id < POINTS; id += stride) {
-                    assertThat(reader.get(0, id)).isTrue();
-                    rows.add(reader.row());
+                    rows.add(view.find(0, id));
                 }
             }
             rows.add(POINTS + 5_000);
@@ -180,7 +147,7 @@ class SearchParametersTest {
                                 buffer(vector),
                                 0,
                                 K,
-                                searchParams.reset().ef(24).rows(rows)));
+                                searchParams.reset().ef(24).filter(RowFilter.of(rows))));
                 assertThat(found).hasSameSizeAs(expected).allMatch(id -> id % stride == 0);
                 if (searcher.isExact()) {
                     assertThat(found).isEqualTo(expected);
@@ -199,29 +166,26 @@ class SearchParametersTest {
         try (PointStore store = populatedStore(Metric.EUCLIDEAN);
                 Searcher searcher = store.newSearcher()) {
             assertThat(searcher.search(
-                            buffer(vector(1)), 0, K, searchParams.reset().rows(new RoaringBitmap())))
+                            buffer(vector(1)), 0, K, searchParams.reset().filter(RowFilter.of(new RoaringBitmap()))))
                     .isZero();
         }
     }
 
     @Test
-    void expiredDeadlineStopsSearchAndMarksItIncomplete() {
+    void exactScanChargesMeterAndCanBeCancelled() {
         try (PointStore store = populatedStore(Metric.EUCLIDEAN);
-                GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
                 Searcher searcher = store.newSearcher()) {
-            long[] nowNs = {Long.MAX_VALUE - 5};
-            searchParams.reset().exact(true).deadline(() -> nowNs[0]++, Long.MAX_VALUE - 3);
-            assertThat(searcher.search(buffer(vector(1)), 0, K, searchParams)).isPositive();
-            assertThat(searcher.isComplete()).isFalse();
-            assertThat(searcher.isExact()).isFalse();
+            searchParams.reset().exact(true).meter(_ -> {
+                throw new IllegalStateException("cancelled");
+            });
+            assertThatThrownBy(() -> searcher.search(buffer(vector(1)), 0, K, searchParams))
+                    .hasMessage("cancelled");
             assertThat(searcher.scannedRows()).isLessThan(POINTS);
-            GraphSearchTest.drain(indexer);
-            searchParams.reset().deadline(() -> 10, 10);
-            assertThat(searcher.search(buffer(vector(1)), 0, K, searchParams)).isZero();
-            assertThat(searcher.isComplete()).isFalse();
-            searchParams.reset().deadline(() -> 9, 10);
-            assertThat(searcher.search(buffer(vector(1)), 0, K, searchParams)).isEqualTo(K);
-            assertThat(searcher.isComplete()).isTrue();
+
+            long[] charged = {0};
+            assertThat(searcher.search(buffer(vector(1)), 0, K, searchParams.meter(bytes -> charged[0] += bytes)))
+                    .isEqualTo(K);
+            assertThat(charged[0]).isGreaterThanOrEqualTo((long) POINTS * DIMENSION * Float.BYTES);
         }
     }
 

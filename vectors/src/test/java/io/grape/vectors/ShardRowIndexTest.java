@@ -6,14 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.PointReader.IdFilter;
 import io.grape.vectors.PointReader.IterationResult;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,7 +43,12 @@ class ShardRowIndexTest {
                 return visitedIds;
             }
             if (result == IterationResult.POINT) {
-                assertThat((long) reader.vector().getFloat(0)).isEqualTo(reader.version());
+                assertThat((long) new UnsafeBuffer(
+                                        reader.row().buffer(),
+                                        reader.row().offset(0),
+                                        reader.row().length(0))
+                                .getFloat(0))
+                        .isEqualTo(reader.version());
                 visitedIds.add(reader.idLow());
             }
             rowIndex.catchUp(random.nextInt(30));
@@ -78,7 +84,7 @@ class ShardRowIndexTest {
         long id = random.nextInt(100);
         long version = expected.size() + random.nextInt(1000);
         if (random.nextInt(4) == 0) {
-            store.delete(0, id, version);
+            store.remove(0, id);
             expected.remove(id);
         } else {
             put(store, id, version, version, 1);
@@ -91,7 +97,7 @@ class ShardRowIndexTest {
     void rowsOfOtherListsAreNotExamined() {
         int rows = 70_000; // spans several chunks
         PointStoreConfig config =
-                PointStoreConfig.of(directory.resolve("many"), new VectorParams(1, Metric.EUCLIDEAN), 1L << 28);
+                PointStoreConfig.of(directory.resolve("many"), List.of(Column.dense(0, 1, Metric.EUCLIDEAN)), 1L << 28);
         try (PointStore store = PointStore.open(config);
                 PointReader reader = store.newReader()) {
             for (long id = 0; id < rows; id++) {

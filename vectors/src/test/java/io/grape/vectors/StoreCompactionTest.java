@@ -5,10 +5,11 @@ import static io.grape.vectors.TestVectors.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.platform.AddressSpace;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.segment.Segment;
+import io.grape.vectors.query.StoreView;
 import io.grape.vectors.segment.StoreManifest;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,22 +37,20 @@ class StoreCompactionTest {
 
     private PointStore openTarget(PointStore source, String name) {
         PointStoreConfig config = config(directory.resolve(name), DIMENSION, Metric.EUCLIDEAN);
-        return PointStore.open(
-                config, StoreManifest.empty(config.sizes(0), StoreCompaction.startSequence(source)), Runnable::run);
+        return PointStore.open(config, StoreCompaction.targetManifest(source), Runnable::run);
     }
 
-    /** Upserts or deletes a random point and returns its id. */
-    private long write(PointStore store, Random random) {
+    /** Upserts or deletes a random point. */
+    private void write(PointStore store, Random random) {
         long id = random.nextInt(IDS);
         if (random.nextInt(4) == 0) {
-            store.delete(0, id, ++version);
+            store.remove(0, id);
             expected.remove(id);
         } else {
             byte[] payload = payload(++version);
             store.upsert(0, id, version, buffer(vector(version)), 0, new UnsafeBuffer(payload), 0, payload.length);
             expected.put(id, version);
         }
-        return id;
     }
 
     private static float[] vector(long version) {
@@ -94,9 +94,9 @@ class StoreCompactionTest {
         StoreCompaction compaction = new StoreCompaction(source, target);
         TreeMap<Long, Long> expectedAtSnapshot = new TreeMap<>(expected);
         long snapshotSequence = StoreCompaction.startSequence(source);
-        while (!compaction.copy(1 + random.nextInt(4 * StoreCompaction.COPY_COST))) {
+        while (!compaction.copy(1 + random.nextInt(8 * StoreCompaction.COPY_COST))) {
             for (int i = random.nextInt(5); i > 0; i--) {
-                compaction.onRowDeleted(0, write(source, random));
+                write(source, random);
                 if (random.nextInt(50) == 0) {
                     expectedAtSnapshot = new TreeMap<>(expected);
                     snapshotSequence = StoreCompaction.startSequence(source);
@@ -105,15 +105,13 @@ class StoreCompactionTest {
         }
         compaction.finish();
         assertThat(target.rowCount()).isLessThan(source.rowCount());
-        try (PointScanner scanner = new PointScanner(target)) {
-            assertThat(scanner.scan(true, 0, 0, IDS, expiredSequence)).isEqualTo(PointScanner.SNAPSHOT_EXPIRED);
-            scanner.finish();
-            int found = scanner.scan(true, 0, 0, IDS, snapshotSequence);
+        try (StoreView view = target.newView().begin()) {
+            assertThat(view.rewindTo(expiredSequence)).isFalse();
+            assertThat(view.rewindTo(snapshotSequence)).isTrue();
             TreeMap<Long, Long> seen = new TreeMap<>();
-            for (int i = 0; i < found; i++) {
-                seen.put(scanner.idLow(i), scanner.version(i));
-            }
-            scanner.finish();
+            IntStream.range(0, view.rowCount())
+                    .filter(view::isLive)
+                    .forEach(row -> seen.put(view.idLow(row), view.version(row)));
             assertThat(seen).as("snapshot taken during compaction").isEqualTo(expectedAtSnapshot);
         }
         return target;
@@ -127,25 +125,23 @@ class StoreCompactionTest {
                 assertThat(reader.get(0, id)).as("point %d", id).isEqualTo(expectedVersion != null);
                 if (expectedVersion != null) {
                     assertThat(reader.version()).isEqualTo(expectedVersion);
-                    assertThat(reader.vector().getFloat(0)).isEqualTo((float) expectedVersion);
-                    byte[] payload = new byte[reader.payloadLength()];
-                    reader.payload().getBytes(0, payload);
-                    assertThat(payload).isEqualTo(payload(expectedVersion));
+                    assertThat(reader.row().dense(store.columns().getFirst())).isEqualTo(vector(expectedVersion));
+                    assertThat(reader.row().payload()).isEqualTo(payload(expectedVersion));
                 }
             }
         }
     }
 
     @Test
-    void propagatingDeletionNeedsNoSpaceInTarget() {
+    void fullTargetFailsCompactionButNotWrites() {
         try (PointStore source = PointStore.open(config(directory.resolve("from"), DIMENSION, Metric.EUCLIDEAN))) {
             TestVectors.put(source, 1, 1, 1, 2, 3);
             PointStoreConfig full = config(directory.resolve("into"), DIMENSION, Metric.EUCLIDEAN, 1);
-            StoreManifest empty = StoreManifest.empty(full.sizes(0), StoreCompaction.startSequence(source));
+            StoreManifest empty = StoreCompaction.targetManifest(source);
             try (PointStore target = PointStore.open(full, empty, task -> {})) {
                 StoreCompaction compaction = new StoreCompaction(source, target);
                 TestVectors.put(source, 1, 2, 1, 2, 3);
-                compaction.onRowDeleted(0, 1);
+
                 assertThatThrownBy(() -> compaction.copy(7 * StoreCompaction.COPY_COST))
                         .isInstanceOf(VectorsException.class);
             }
@@ -158,10 +154,11 @@ class StoreCompactionTest {
                 PointStore target = openTarget(source, "into")) {
             StoreCompaction compaction = new StoreCompaction(source, target);
             TestVectors.put(source, 1, 1, 1, 2, 3);
-            Segment segment = source.rows().segmentsAcquire()[0];
-            segment.memory().set(ValueLayout.JAVA_BYTE, segment.vectorOffset(0), (byte) 1);
-            assertThat(compaction.copy(7 * StoreCompaction.COPY_COST)).isTrue();
-            assertThatThrownBy(compaction::finish)
+            AddressSpace.ALL.set(
+                    ValueLayout.JAVA_BYTE,
+                    source.rows().files().columns()[0].dense().address(0),
+                    (byte) 1);
+            assertThatThrownBy(() -> compaction.copy(StoreCompaction.COPY_COST))
                     .isInstanceOfSatisfying(
                             VectorsException.class,
                             failure -> assertThat(failure.reason()).isEqualTo(Reason.CORRUPT_FILE));

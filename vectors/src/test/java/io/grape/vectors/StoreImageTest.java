@@ -6,10 +6,12 @@ import static io.grape.vectors.TestVectors.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.segment.ImageReader;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
@@ -44,12 +46,12 @@ class StoreImageTest {
         PointStoreConfig config = config(directory.resolve("a"), 3, Metric.DOT);
         try (PointStore store = PointStore.open(config)) {
             fill(store, 0, 150);
-            store.delete(0, 3, 2);
+            store.remove(0, 3);
             StoreManifest manifest = store.captureManifest(777);
-            StoreImage image = StoreImage.of(config.directory(), config.params(), manifest);
+            StoreImage image = new StoreImage(config.directory(), manifest);
             byte[][] originalFiles = read(image);
             fill(store, 100, 260);
-            store.delete(0, 5, 3);
+            store.remove(0, 5);
             assertThat(read(image)).isDeepEqualTo(originalFiles);
 
             // The copied files form a complete store.
@@ -65,7 +67,7 @@ class StoreImageTest {
                 assertThat(reader.get(0, 3)).isFalse();
                 assertThat(reader.get(0, 5)).isTrue();
                 assertThat(reader.get(0, 149)).isTrue();
-                assertThat(reader.payloadLength()).isEqualTo(149 % 40);
+                assertThat(reader.row().length(Row.PAYLOAD)).isEqualTo(149 % 40);
                 assertThat(reader.get(0, 150)).isFalse();
             }
         }
@@ -73,14 +75,14 @@ class StoreImageTest {
 
     @Test
     void unusedRangesCoverMostOfSmallStoreButExcludeDeletionFields() {
-        PointStoreConfig config = PointStoreConfig.of(directory, new VectorParams(3, Metric.DOT), 1L << 30);
+        PointStoreConfig config = PointStoreConfig.of(directory, List.of(Column.dense(0, 3, Metric.DOT)), 1L << 30);
         try (PointStore store = PointStore.open(config)) {
             fill(store, 0, 150);
-            StoreImage before = StoreImage.of(directory, config.params(), store.captureManifest(1));
+            StoreImage before = new StoreImage(directory, store.captureManifest(1));
             for (int id = 0; id < 150; id++) {
-                store.delete(0, id, 200);
+                store.remove(0, id);
             }
-            byte[][] after = read(StoreImage.of(directory, config.params(), store.captureManifest(2)));
+            byte[][] after = read(new StoreImage(directory, store.captureManifest(2)));
 
             byte[] zeros = new byte[512];
             for (int file = 0; file < after.length; file++) {
@@ -107,9 +109,8 @@ class StoreImageTest {
             fill(storeB, 0, 130);
             StoreManifest manifest = storeA.captureManifest(1);
             fill(storeA, 20, 40);
-            assertThat(read(StoreImage.of(configA.directory(), configA.params(), manifest)))
-                    .isDeepEqualTo(
-                            read(StoreImage.of(configB.directory(), configB.params(), storeB.captureManifest(1))));
+            assertThat(read(new StoreImage(configA.directory(), manifest)))
+                    .isDeepEqualTo(read(new StoreImage(configB.directory(), storeB.captureManifest(1))));
         }
     }
 
@@ -119,9 +120,9 @@ class StoreImageTest {
         PointStoreConfig config = config(directory, 3, Metric.DOT);
         try (PointStore store = PointStore.open(config)) {
             fill(store, 0, 150);
-            StoreImage image = StoreImage.of(config.directory(), config.params(), store.captureManifest(1));
+            StoreImage image = new StoreImage(config.directory(), store.captureManifest(1));
             Path file = directory.resolve(image.fileName(1));
-            try (StoreImage.OpenFile openFile = image.open(1);
+            try (ImageReader openFile = image.open(1);
                     FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 MemorySegment target = MemorySegment.ofArray(new byte[8]);
                 openFile.read(0, 8, target);
@@ -146,7 +147,7 @@ class StoreImageTest {
             fill(store, 0, 70);
             first = store.captureManifest(1);
             fill(store, 40, 140);
-            store.delete(0, 1, 9);
+            store.remove(0, 1);
             second = store.captureManifest(2);
             fill(store, 0, 200);
             finalHash = store.stateHash();
@@ -158,7 +159,7 @@ class StoreImageTest {
                 assertThat(searcher.search(buffer(1, 1, 1), 0, 500)).isEqualTo((int) manifest.liveCount());
                 if (manifest == first) {
                     fill(store, 40, 140);
-                    store.delete(0, 1, 9);
+                    store.remove(0, 1);
                     assertThat(store.stateHash()).isEqualTo(second.stateHash());
                 }
                 fill(store, 0, 200);
@@ -173,18 +174,18 @@ class StoreImageTest {
         try (PointStore store = PointStore.open(config)) {
             fill(store, 0, 700);
             StoreManifest before = store.captureManifest(1);
-            byte[][] originalFiles = read(StoreImage.of(config.directory(), config.params(), before));
+            byte[][] originalFiles = read(new StoreImage(config.directory(), before));
             fill(store, 650, 900);
-            store.delete(0, 5, 3);
-            StoreImage image = StoreImage.of(config.directory(), config.params(), store.captureManifest(2));
+            store.remove(0, 5);
+            StoreImage image = new StoreImage(config.directory(), store.captureManifest(2));
             byte[][] currentFiles = read(image);
             int unchangedWords = 0;
             for (int file = 0; file < currentFiles.length; file++) {
-                int previousFile = image.previousFileIndex(before, file);
+                int previousFile = image.indexIn(new StoreImage(directory, before), file);
                 for (int offset = 0;
                         previousFile != StoreImage.NEW_FILE && offset < currentFiles[file].length;
                         offset += 8) {
-                    if (image.isUnchangedSince(before, file, offset, 8)) {
+                    if (image.isUnchangedSince(new StoreImage(directory, before), file, offset, 8)) {
                         unchangedWords++;
                         assertThat(Arrays.equals(
                                         currentFiles[file],
@@ -214,32 +215,35 @@ class StoreImageTest {
             StoreManifest first = store.captureManifest(1);
             fill(store, 0, 10);
             StoreManifest second = store.captureManifest(2);
-            StoreImage image = StoreImage.of(config.directory(), config.params(), second);
+            StoreImage image = new StoreImage(config.directory(), second);
             AtomicInteger chunks = new AtomicInteger();
 
             image.syncIncrementally(null, bytes -> chunks.incrementAndGet());
-            assertThat(chunks.getAndSet(0)).isEqualTo(image.fileCount());
-            image.syncIncrementally(first, bytes -> chunks.incrementAndGet());
-            assertThat(chunks.getAndSet(0)).isEqualTo(2);
-            image.syncIncrementally(second, bytes -> chunks.incrementAndGet());
+            assertThat(chunks.getAndSet(0))
+                    .as("8 files of checksums, vectors and rows, 1 of deletions and payloads")
+                    .isEqualTo(3 * 8 + 2);
+            image.syncIncrementally(new StoreImage(directory, first), bytes -> chunks.incrementAndGet());
+            assertThat(chunks.getAndSet(0)).isEqualTo(5);
+            image.syncIncrementally(new StoreImage(directory, second), bytes -> chunks.incrementAndGet());
             assertThat(chunks).hasValue(0);
         }
     }
 
     @Test
     void writebackAfterLargeAppendCoversRestOfSegmentUnthrottled() {
-        VectorParams params = new VectorParams(256, Metric.DOT);
-        UnsafeBuffer vector = new UnsafeBuffer(new byte[params.vectorBytes()]);
-        // A segment holds 8 MiB of vectors, of which 2 MiB are written.
+        List<Column> params = List.of(Column.dense(0, 256, Metric.DOT));
+        UnsafeBuffer vector = new UnsafeBuffer(new byte[params.getFirst().vectorBytes()]);
+        // A segment holds 16 MiB of vectors, of which 2 MiB are written.
         try (PointStore store = PointStore.open(PointStoreConfig.of(directory, params, 256L << 20))) {
             for (int i = 0; i < 2_048; i++) {
                 store.upsert(0, i, 1, vector, 0, vector, 0, 0);
             }
             List<Integer> chunks = new ArrayList<>();
 
-            StoreImage.of(directory, params, store.captureManifest(1)).syncIncrementally(null, chunks::add);
+            new StoreImage(directory, store.captureManifest(1)).syncIncrementally(null, chunks::add);
 
-            assertThat(chunks).containsExactly(1 << 19, 1 << 19, 1 << 19, 1 << 19, 0, 0, 0);
+            assertThat(chunks)
+                    .containsExactly(2_048 * 8, 1 << 19, 1 << 19, 1 << 19, 1 << 19, 0, 0, 0, 0, 0, 0, 0, 2_048 * 64);
         }
     }
 
@@ -250,7 +254,7 @@ class StoreImageTest {
         try (PointStore store = PointStore.open(config)) {
             fill(store, 0, 100);
             put(store, 7, 1000, 9, 9, 9);
-            store.delete(0, 8, 1);
+            store.remove(0, 8);
             image = store.captureManifest(1);
         }
         try (PointStore store = PointStore.open(config, image, idMap -> {});
@@ -261,7 +265,7 @@ class StoreImageTest {
                 assertThat(reader.get(0, 8)).isFalse();
                 assertThat(reader.get(0, 5_000)).isFalse();
                 // A write blocks until the id map is loaded. Later lookups use the map.
-                assertThat(store.delete(0, 5_000, 1)).isFalse();
+                assertThat(store.remove(0, 5_000)).isFalse();
                 assertThat(store.idMapIfReady()).isNotNull();
             }
         }
@@ -271,7 +275,7 @@ class StoreImageTest {
         byte[][] files = new byte[image.fileCount()][];
         for (int file = 0; file < files.length; file++) {
             byte[] bytes = new byte[(int) image.fileBytes(file)];
-            try (StoreImage.OpenFile openFile = image.open(file)) {
+            try (ImageReader openFile = image.open(file)) {
                 // Read in chunks, as snapshot streaming does.
                 for (int offset = 0; offset < bytes.length; offset += 4096) {
                     int length = Math.min(4096, bytes.length - offset);

@@ -1,9 +1,10 @@
 package io.grape.vectors;
 
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -22,7 +23,7 @@ final class TestVectors {
     static PointStoreConfig config(Path directory, int dimension, Metric metric, long budgetBytes) {
         return new PointStoreConfig(
                 directory,
-                new VectorParams(dimension, metric),
+                List.of(Column.dense(0, dimension, metric)),
                 SEGMENT_ROWS,
                 1 << 17,
                 budgetBytes,

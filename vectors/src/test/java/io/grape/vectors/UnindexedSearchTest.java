@@ -5,8 +5,8 @@ import static io.grape.vectors.TestVectors.config;
 import static io.grape.vectors.TestVectors.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ class UnindexedSearchTest {
                 for (int i = 0; i < 150; i++) {
                     long id = random.nextInt(6_000);
                     if (random.nextInt(6) == 0) {
-                        store.delete(0, id, round);
+                        store.remove(0, id);
                         versions.remove(id);
                     } else {
                         put(store, id, round, clustered(random, dimension));
@@ -196,7 +196,7 @@ class UnindexedSearchTest {
         AtomicLong usableBytes = new AtomicLong(Long.MAX_VALUE);
         PointStoreConfig config = new PointStoreConfig(
                 directory,
-                new VectorParams(dimension, Metric.COSINE),
+                List.of(Column.dense(0, dimension, Metric.COSINE)),
                 1 << 12,
                 1 << 17,
                 1 << 28,

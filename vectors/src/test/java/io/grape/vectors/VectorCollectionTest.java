@@ -75,7 +75,7 @@ class VectorCollectionTest {
             assertThat(collection.isBacklogFull()).isTrue();
             searcher.search(query(), 0, 5, 50);
             assertThat(searcher.scannedRows()).isEqualTo(21);
-            assertThat(collection.remove(0, 3, 2)).isTrue();
+            assertThat(collection.remove(0, 3)).isTrue();
             assertThat(collection.points().size()).isEqualTo(160);
         }
         assertThat(builder.doWork()).as("a closed collection is deregistered").isZero();
@@ -136,7 +136,7 @@ class VectorCollectionTest {
     @Test
     void collectionWithIndexDisabledHasNoGraph() {
         try (VectorCollection collection =
-                VectorCollection.open(config(directory, DIMENSION, Metric.COSINE), IndexConfig.disabled(DIMENSION))) {
+                VectorCollection.open(config(directory, DIMENSION, Metric.COSINE), IndexConfig.disabled())) {
             fill(collection, 0, 50);
             assertThat(collection.buildWork(10)).isZero();
             assertThat(collection.stats().index()).isEqualTo(IndexState.OFF);
@@ -149,7 +149,7 @@ class VectorCollectionTest {
     void indexingPausesWithoutSpaceAndSearchesFallBackToScan() {
         try (VectorCollection collection = VectorCollection.open(
                         config(directory, DIMENSION, Metric.EUCLIDEAN, 400_000),
-                        new IndexConfig(true, 20, 1, new GraphConfig(DIMENSION, 1 << 12, 40, 16, 1)));
+                        new IndexConfig(true, 20, 1, _ -> new GraphConfig(DIMENSION, 1 << 12, 40, 16, 1)));
                 Searcher searcher = collection.newSearcher()) {
             fill(collection, 0, 60);
             assertThat(collection.buildWork(10)).isZero();
@@ -168,7 +168,7 @@ class VectorCollectionTest {
     void pointsAreAdmittedWhenFirstGraphFileDoesNotFit() {
         try (VectorCollection collection = VectorCollection.open(
                 config(directory, DIMENSION, Metric.EUCLIDEAN, 400_000),
-                new IndexConfig(true, 20, 1, new GraphConfig(DIMENSION, 1 << 12, 40, 16, 1)))) {
+                new IndexConfig(true, 20, 1, _ -> new GraphConfig(DIMENSION, 1 << 12, 40, 16, 1)))) {
             fill(collection, 0, 60);
             assertThat(collection.hasCapacityFor(100, 0)).isTrue();
             assertThat(collection.buildWork(10)).isZero();
@@ -193,7 +193,7 @@ class VectorCollectionTest {
         };
         try (VectorCollection collection = VectorCollection.open(
                 config(directory, DIMENSION, Metric.EUCLIDEAN, 1 << 28).withDiskSpace(nearlyFull),
-                new IndexConfig(true, 20, 1, new GraphConfig(DIMENSION, 1 << 12, 40, 16, 1)))) {
+                new IndexConfig(true, 20, 1, _ -> new GraphConfig(DIMENSION, 1 << 12, 40, 16, 1)))) {
             fill(collection, 0, 60);
 
             assertThat(collection.buildWork(10)).isZero();
@@ -205,7 +205,7 @@ class VectorCollectionTest {
     @Test
     void newGraphDoesNotConsumeSpaceOfAdmittedPoints() {
         GraphConfig graph = new GraphConfig(DIMENSION, 1 << 10, 40, 16, 1);
-        IndexConfig index = new IndexConfig(true, 20, 1 << 20, graph);
+        IndexConfig index = new IndexConfig(true, 20, 1 << 20, _ -> graph);
         long budget;
         try (VectorCollection unconstrained =
                 VectorCollection.open(configWithLargeIdMap("unconstrained", 1 << 28), index)) {
@@ -226,7 +226,7 @@ class VectorCollectionTest {
         PointStoreConfig defaults = config(directory.resolve(name), DIMENSION, Metric.EUCLIDEAN, budgetBytes);
         return new PointStoreConfig(
                 defaults.directory(),
-                defaults.params(),
+                defaults.columns(),
                 defaults.segmentRows(),
                 1 << 17,
                 budgetBytes,
@@ -238,7 +238,8 @@ class VectorCollectionTest {
     void capacityCheckAccountsForNextGraphFile() {
         GraphConfig graph = new GraphConfig(DIMENSION, 64, 40, 16, 1);
         try (VectorCollection collection = VectorCollection.open(
-                config(directory, DIMENSION, Metric.EUCLIDEAN, 1 << 18), new IndexConfig(true, 20, 1 << 20, graph))) {
+                config(directory, DIMENSION, Metric.EUCLIDEAN, 1 << 18),
+                new IndexConfig(true, 20, 1 << 20, _ -> graph))) {
             int added = 0;
             while (collection.hasCapacityFor(1, 0) && added < 5_000) {
                 fill(collection, added, ++added);
@@ -355,10 +356,10 @@ class VectorCollectionTest {
 
     @Test
     void invalidIndexConfigIsRejected() {
-        assertThatThrownBy(() -> new IndexConfig(true, 0, 1, GraphConfig.of(3)))
+        assertThatThrownBy(() -> new IndexConfig(true, 0, 1, _ -> GraphConfig.of(3)))
                 .isInstanceOfSatisfying(
                         VectorsException.class, e -> assertThat(e.reason()).isEqualTo(Reason.INVALID_CONFIG));
-        assertThat(IndexConfig.of(3).minRows()).isEqualTo(2_000);
+        assertThat(IndexConfig.defaults().minRows()).isEqualTo(2_000);
     }
 
     private VectorCollection open(int minRows, int maxUnindexedRows) {
@@ -373,7 +374,7 @@ class VectorCollectionTest {
 
     private StoreManifest syncedManifest(VectorCollection collection, long position) {
         StoreManifest manifest = collection.points().captureManifest(position);
-        StoreImage.of(directory, collection.points().params(), manifest).sync();
+        new StoreImage(directory, manifest).sync();
         return manifest;
     }
 
@@ -383,7 +384,7 @@ class VectorCollectionTest {
 
     static IndexConfig indexConfig(int dimension, int minRows, int maxUnindexedRows) {
         return new IndexConfig(
-                true, minRows, (long) maxUnindexedRows * ROW_BYTES, new GraphConfig(dimension, 256, 40, 16, 1));
+                true, minRows, (long) maxUnindexedRows * ROW_BYTES, _ -> new GraphConfig(dimension, 256, 40, 16, 1));
     }
 
     static void fill(VectorCollection collection, int from, int to) {

@@ -5,13 +5,15 @@ import io.grape.vectors.Searcher;
 import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -42,7 +44,7 @@ public class GraphBenchmark {
     private static final int QUERIES = 256;
     private static final int SEGMENT_ROWS = 1 << 19;
     private static final long BUDGET_BYTES = 2L << 30;
-    private static final long EXTENT_BYTES = 1 << 20;
+    private static final long EXTENT_BYTES = 64 << 20;
 
     @Param({"20000"})
     public int points;
@@ -64,6 +66,7 @@ public class GraphBenchmark {
     private final UnsafeBuffer noPayload = new UnsafeBuffer(new byte[0]);
     private final SearchParameters parameters = new SearchParameters();
     private final RoaringBitmap evenRows = new RoaringBitmap();
+    private RowFilter evenFilter;
     private int queryIndex;
     private int lastWrittenId;
 
@@ -73,13 +76,13 @@ public class GraphBenchmark {
         directory = Files.createTempDirectory("graph-benchmark");
         PointStoreConfig config = new PointStoreConfig(
                 directory,
-                new VectorParams(dimension, metric),
+                List.of(Column.dense(0, dimension, metric)),
                 SEGMENT_ROWS,
                 EXTENT_BYTES,
                 BUDGET_BYTES,
                 4L * points,
                 path -> Long.MAX_VALUE);
-        IndexConfig index = new IndexConfig(true, 1, Long.MAX_VALUE, GraphConfig.of(dimension));
+        IndexConfig index = new IndexConfig(true, 1, Long.MAX_VALUE, _ -> GraphConfig.of(dimension));
         collection = VectorCollection.open(config, index);
         searcher = collection.newSearcher();
         SplittableRandom random = new SplittableRandom(5);
@@ -91,6 +94,7 @@ public class GraphBenchmark {
                 evenRows.add(id);
             }
         }
+        evenFilter = RowFilter.of(evenRows);
         long workCount = 1;
         while (workCount > 0) {
             workCount = collection.buildWork(1_000);
@@ -124,27 +128,7 @@ public class GraphBenchmark {
     /** Searches the graph with a filter that matches every second row. */
     @Benchmark
     public long graphSearchWithRowFilter() {
-        parameters.reset().ef(ef).rows(evenRows);
-        return search();
-    }
-
-    /** Searches the graph with eight ids excluded. */
-    @Benchmark
-    public long graphSearchWithDeniedIds() {
-        parameters.reset().ef(ef).idFilterMode(SearchParameters.IdFilterMode.DENIED);
-        for (int id = 0; id < 8; id++) {
-            parameters.ids().add(0, id);
-        }
-        return search();
-    }
-
-    /** Looks up and scores eight allowed ids. */
-    @Benchmark
-    public long searchWithAllowedIds() {
-        parameters.reset().idFilterMode(SearchParameters.IdFilterMode.ALLOWED);
-        for (int id = 0; id < 8; id++) {
-            parameters.ids().add(0, id);
-        }
+        parameters.reset().ef(ef).filter(evenFilter);
         return search();
     }
 

@@ -1,15 +1,11 @@
 package io.grape.benchmarks.micro;
 
 import io.grape.vectors.id.IdMap;
-import io.grape.vectors.id.IdMapOpener;
-import io.grape.vectors.id.LiveRows;
 import io.grape.vectors.id.PointKey;
 import io.grape.vectors.id.RowEntry;
+import io.grape.vectors.id.RowIds;
 import io.grape.vectors.segment.DiskBudget;
 import io.grape.vectors.segment.ReaderPins;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -39,7 +35,6 @@ public class IdMapBenchmark {
     @Param({"65536", "1048576"})
     public int entries;
 
-    private Path directory = Path.of("");
     private IdMap idMap;
     private final PointKey key = new PointKey();
     private final RowEntry entry = new RowEntry();
@@ -48,12 +43,11 @@ public class IdMapBenchmark {
 
     /** Fills the map. */
     @Setup(Level.Trial)
-    public void setUp() throws IOException {
-        directory = Files.createTempDirectory("id-map");
+    public void setUp() {
         DiskBudget budget = new DiskBudget(Long.MAX_VALUE / 2, path -> Long.MAX_VALUE / 2);
-        idMap = new IdMapOpener(directory, budget, new ReaderPins(), new NoRows()).open(0, 0, 2L * entries);
+        idMap = IdMap.build(new NoRows(), 0, 2L * entries, budget, new ReaderPins());
         for (int row = 0; row < entries; row++) {
-            idMap.put(key.set(0, id(row)), entry.set(0, row, 1));
+            idMap.advance(key.set(0, id(row)), row);
         }
         SplittableRandom random = new SplittableRandom(7);
         for (int i = 0; i < SAMPLE_SIZE; i++) {
@@ -74,7 +68,7 @@ public class IdMapBenchmark {
     @Benchmark
     public long chronicleMap() {
         idMap.get(key.set(0, nextId()), entry);
-        return entry.ordinal();
+        return entry.row();
     }
 
     /** Looks up an absent id. */
@@ -83,39 +77,21 @@ public class IdMapBenchmark {
         return idMap.get(key.set(1, nextId()), entry);
     }
 
-    /** Returns the map's file size per entry of capacity. */
-    double fileBytesPerEntry() throws IOException {
-        long bytes = 0;
-        try (var files = Files.list(directory)) {
-            for (Path file : files.toList()) {
-                bytes += Files.size(file);
-            }
-        }
-        // The map is sized for twice its entry count, as it is just after a resize.
-        return (double) bytes / (2L * entries);
-    }
-
-    /** Closes the map and deletes its files. */
+    /** Frees the map. */
     @TearDown(Level.Trial)
-    public void tearDown() throws IOException {
+    public void tearDown() {
         idMap.close();
-        try (var files = Files.list(directory)) {
-            for (Path file : files.toList()) {
-                Files.delete(file);
-            }
-        }
-        Files.delete(directory);
     }
 
-    private static final class NoRows implements LiveRows {
+    private static final class NoRows implements RowIds {
         @Override
         public long rowCount() {
             return 0;
         }
 
         @Override
-        public boolean read(long row, PointKey target, RowEntry value) {
-            return false;
+        public void read(long row, PointKey target, RowEntry value) {
+            throw new IndexOutOfBoundsException(row);
         }
     }
 }

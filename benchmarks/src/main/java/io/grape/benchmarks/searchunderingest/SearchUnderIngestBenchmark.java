@@ -15,7 +15,6 @@ import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -125,11 +124,12 @@ public final class SearchUnderIngestBenchmark {
             VectorSet set, Path directory, Settings settings, int preloadedRows, int round, PrintWriter out)
             throws IOException {
         Directories.deleteRecursively(directory);
-        VectorParams params = new VectorParams(set.dimension(), set.isAngular() ? Metric.COSINE : Metric.EUCLIDEAN);
+        var params = List.of(io.grape.vectors.model.Column.dense(
+                0, set.dimension(), set.isAngular() ? Metric.COSINE : Metric.EUCLIDEAN));
         try (ExecutorService preallocator = Executors.newSingleThreadExecutor();
                 VectorCollection collection = VectorCollection.open(
                         PointStoreConfig.of(directory, params, BUDGET_BYTES).withPreallocator(preallocator),
-                        IndexConfig.of(set.dimension()))) {
+                        IndexConfig.defaults())) {
             PointFeed feed = new PointFeed(collection, FloatRows.map(set.baseFile(), set.dimension()), set.dimension());
             return new SearchUnderIngestBenchmark(set, settings, collection, feed, out).measure(preloadedRows, round);
         } finally {

@@ -70,8 +70,6 @@ class AllocationGateTest {
         try {
             assertAllocatesAtMost(graph::graphSearch, ALLOWED_BYTES);
             assertAllocatesAtMost(graph::graphSearchWithRowFilter, ALLOWED_BYTES);
-            assertAllocatesAtMost(graph::graphSearchWithDeniedIds, ALLOWED_BYTES);
-            assertAllocatesAtMost(graph::searchWithAllowedIds, ALLOWED_BYTES);
             assertAllocatesAtMost(graph::add, ALLOWED_BYTES);
         } finally {
             graph.tearDown();

@@ -7,8 +7,8 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.Searcher;
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.query.SearchParameters;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ final class RecallFixture implements AutoCloseable {
     RecallFixture(Path directory, int dimension, Metric metric) {
         this.metric = metric;
         this.dimension = dimension;
-        this.config = PointStoreConfig.of(directory, new VectorParams(dimension, metric), 1L << 32);
+        this.config = PointStoreConfig.of(directory, List.of(Column.dense(0, dimension, metric)), 1L << 32);
         open();
     }
 
@@ -60,7 +60,7 @@ final class RecallFixture implements AutoCloseable {
     }
 
     void delete(long id) {
-        store.delete(0, id, 2);
+        store.remove(0, id);
         points.remove(id);
     }
 

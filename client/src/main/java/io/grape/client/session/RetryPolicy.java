@@ -83,7 +83,6 @@ final class RetryPolicy {
                     INVALID_COLLECTION,
                     DIMENSION_MISMATCH,
                     NOT_FINITE,
-                    ZERO_VECTOR,
                     INVALID_K,
                     INVALID_EF,
                     MALFORMED_REQUEST,

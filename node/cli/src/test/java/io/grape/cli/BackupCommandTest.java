@@ -85,7 +85,7 @@ class BackupCommandTest {
         assertThat(restoredPoints).as(out.toString()).isBetween(1, 50);
         assertThat(out.toString()).contains("Restored 1 collection, " + restoredPoints + " points");
 
-        Path segment = backup.resolve("collections").resolve("1").resolve("1").resolve("segment-0");
+        Path segment = backup.resolve("collections").resolve("1").resolve("1").resolve("segment-0-0");
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.wrap(new byte[] {77}), 70);
         }
@@ -95,7 +95,7 @@ class BackupCommandTest {
                         "--data",
                         directory.resolve("other").toString()))
                 .isEqualTo(ExitCode.FAULT);
-        assertThat(err.toString()).contains("segment-0", "offset 0", "expected CRC32C", "found 0x");
+        assertThat(err.toString()).contains("segment-0-0", "offset 0", "expected CRC32C", "found 0x");
         assertThat(directory.resolve("other").resolve("checkpoints").resolve("1"))
                 .isEmptyDirectory();
     }

@@ -36,7 +36,7 @@ import java.util.zip.CRC32C;
  */
 public final class DataDirectory implements AutoCloseable {
     /** The directory format version that this release reads and writes. */
-    public static final int FORMAT = 3;
+    public static final int FORMAT = 4;
 
     private static final String IDENTITY_FILE = "node.identity";
     private static final String CRC_PREFIX = "crc=";
@@ -129,7 +129,7 @@ public final class DataDirectory implements AutoCloseable {
             if (format < FORMAT) {
                 throw new GrapeException(
                         ErrorCode.DATA_FORMAT_UNSUPPORTED,
-                        path + " has the obsolete single-group format " + format + ", but this release requires format "
+                        path + " has the obsolete format " + format + ", but this release requires format "
                                 + FORMAT
                                 + ": ingest the points again into an empty directory, or keep using the older release."
                                 + " No data was modified");

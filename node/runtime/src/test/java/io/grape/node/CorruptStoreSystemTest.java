@@ -52,7 +52,7 @@ class CorruptStoreSystemTest {
             CheckpointCounters before = nodes.node(victim).checkpointCounters(1);
             Wait.until("a checkpoint", TIMEOUT, () -> before.completed() > 0);
             write(client, points, 0, 500);
-            for (String kind : List.of("segment-0", "checkpoints/1", "checkpoints/0")) {
+            for (String kind : List.of("segment-0-0", "checkpoints/1", "checkpoints/0")) {
                 nodes.stop(victim);
                 write(client, points, 0, 20);
                 corrupt(victim, kind);

@@ -90,7 +90,7 @@ class GraphSearchSystemTest {
     }
 
     private Path storeDirectory() throws Exception {
-        try (var found = Files.find(directory, 6, (path, attributes) -> path.endsWith("segment-0"))) {
+        try (var found = Files.find(directory, 6, (path, attributes) -> path.endsWith("segment-0-0"))) {
             return found.findFirst().orElseThrow().getParent();
         }
     }

@@ -115,12 +115,6 @@ class RejectionMessagesTest {
                         "exact",
                         "omit"),
                 rejection(
-                        ErrorCode.ZERO_VECTOR,
-                        () -> client.search(films, new float[2], 1, LOCAL),
-                        "the query",
-                        "'films'",
-                        "cosine"),
-                rejection(
                         ErrorCode.NOT_FINITE,
                         () -> client.on(films).searchBatch(new float[][] {QUERY, {1, Float.NaN}}, 1, LOCAL),
                         "query 1 has NaN at index 1"),
@@ -143,7 +137,6 @@ class RejectionMessagesTest {
                         () -> upsert(1, Float.NEGATIVE_INFINITY),
                         "point 17 has -Infinity at index 1"),
                 rejection(ErrorCode.NOT_FINITE, () -> upsert(1e30f, 0), "point 17 has norm 1.0E30", "maximum", "scale"),
-                rejection(ErrorCode.ZERO_VECTOR, () -> upsert(0, 0), "point 17", "'films'", "cosine"),
                 rejection(
                         ErrorCode.DIMENSION_MISMATCH,
                         () -> upsert(1, 2, 3),

@@ -110,7 +110,8 @@ class SingleNodeTest {
             PointBatch batch = new PointBatch(2).add(1, new float[] {1, 1}).add(2, new float[] {1, bad});
             assertRejected(() -> client.upsert(dot, batch), ErrorCode.NOT_FINITE);
         }
-        assertRejected(() -> client.upsert(cosine, new PointBatch(2).add(1, new float[2])), ErrorCode.ZERO_VECTOR);
+        assertRejected(
+                () -> client.upsert(cosine, new PointBatch(2).add(1, new float[] {3e38f, 0})), ErrorCode.NOT_FINITE);
         assertRejected(() -> client.upsert(dot, new PointBatch(2)), ErrorCode.EMPTY_BATCH);
         assertThat(client.collection("bad-dot").points()).isZero();
         assertThat(client.upsert(dot, new PointBatch(2).add(1, new float[2])).changed())
@@ -151,7 +152,7 @@ class SingleNodeTest {
         assertRejected(() -> client.search(cosine, new float[3], 1, Consistency.LOCAL), ErrorCode.DIMENSION_MISMATCH);
         assertRejected(
                 () -> client.search(cosine, new float[] {Float.NaN, 0}, 1, Consistency.LOCAL), ErrorCode.NOT_FINITE);
-        assertRejected(() -> client.search(cosine, new float[2], 1, Consistency.LOCAL), ErrorCode.ZERO_VECTOR);
+        assertRejected(() -> client.search(cosine, new float[] {3e38f, 0}, 1, Consistency.LOCAL), ErrorCode.NOT_FINITE);
         assertThat(client.search(cosine, query, 1, Consistency.LOCAL).hits()).isEmpty();
     }
 

@@ -20,7 +20,7 @@ import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.VectorsWarmup;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.VectorCollection;
-import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
@@ -222,14 +222,14 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         return (collectionId, dimension, metric) -> {
             awaitWarmUp();
             Path path = groupDirectory.resolve(Integer.toString(collectionId));
-            VectorParams params = new VectorParams(dimension, WireConversions.metric(metric));
+            List<Column> params = List.of(Column.dense(0, dimension, WireConversions.metric(metric)));
             return register(
                     path,
                     VectorCollection.open(
                             PointStoreConfig.of(path, params, budgetBytes)
                                     .withDiskSpace(nodeBudget.disk())
                                     .withPreallocator(pageExecutor),
-                            indexSettings.forDimension(dimension)));
+                            indexSettings.toConfig()));
         };
     }
 
@@ -267,10 +267,10 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     @Override
     public CollectionStore open(Path path, StoreSection section) {
         StoreManifest.Sizes sizes = section.manifest().sizes();
-        PointStoreConfig defaults = PointStoreConfig.of(path, section.params(), budgetBytes);
+        PointStoreConfig defaults = PointStoreConfig.of(path, List.of(), budgetBytes);
         PointStoreConfig config = new PointStoreConfig(
                 path,
-                section.params(),
+                List.of(),
                 sizes.segmentRows(),
                 sizes.extentBytes(),
                 budgetBytes,
@@ -285,7 +285,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
                 path,
                 VectorCollection.open(
                         config,
-                        indexSettings.forDimension(section.params().dimension()),
+                        indexSettings.toConfig(),
                         section.manifest(),
                         running ? idMapExecutor : startupExecutor));
     }

@@ -6,13 +6,14 @@ import io.grape.store.state.CollectionStore;
 import io.grape.store.state.NodeBudget;
 import io.grape.store.state.WorkloadMonitor;
 import io.grape.store.testing.Wait;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,8 +26,9 @@ class CollectionStoresTest {
 
     @Test
     void storeOpenedLaterLoadsIdMapWithoutWaitingForStartupTasks() throws IOException {
-        StoreManifest empty = StoreManifest.empty(new StoreManifest.Sizes(0, 1024, 1 << 20), 0);
-        StoreSection section = new StoreSection(1, 7, new VectorParams(4, Metric.DOT), empty, new int[0][]);
+        StoreManifest empty =
+                StoreManifest.empty(new StoreManifest.Sizes(1024, 1 << 20), List.of(Column.dense(0, 4, Metric.DOT)), 0);
+        StoreSection section = new StoreSection(1, 7, empty, new int[0][]);
         Path path = Files.createDirectory(directory.resolve(section.directoryName()));
         CompletableFuture<Void> startupTask = new CompletableFuture<>();
         try (CollectionStores stores = new CollectionStores(

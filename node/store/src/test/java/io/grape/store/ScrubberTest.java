@@ -41,7 +41,7 @@ class ScrubberTest {
 
         isCorrupt = true;
         run(scrubber, 10);
-        assertThat(state.quarantine().reason()).contains("segment-3");
+        assertThat(state.quarantine().reason()).contains("segment-0-3");
     }
 
     private void run(Scrubber scrubber, int seconds) {

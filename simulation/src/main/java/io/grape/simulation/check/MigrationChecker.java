@@ -13,7 +13,6 @@ import io.grape.store.group.HostedGroups;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.state.Collection;
 import io.grape.store.state.StateMachine;
-import io.grape.store.state.StoreReader;
 import io.grape.vectors.PointReader;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -188,7 +187,7 @@ final class MigrationChecker {
         long rows = 0;
         long hash = 0;
         for (Collection collection : state.catalog().all()) {
-            try (StoreReader reader = collection.store().newReader()) {
+            try (PointReader reader = collection.store().newReader()) {
                 for (PointReader.IterationResult visit = reader.next(1);
                         visit != PointReader.IterationResult.END;
                         visit = reader.next(1)) {
@@ -207,15 +206,8 @@ final class MigrationChecker {
         return ShardHash.shardOf(ShardHash.hash(collectionId, idHigh, idLow), shardBits);
     }
 
-    private static long hash(Collection collection, StoreReader reader) {
-        long hash = (collection.id() * PRIME + reader.idHigh()) * PRIME + reader.idLow();
-        hash = hash * PRIME + reader.version();
-        for (int i = 0; i < collection.dimension() * Float.BYTES; i++) {
-            hash = (hash ^ reader.vector().getByte(i)) * PRIME;
-        }
-        for (int i = 0; i < reader.payloadLength(); i++) {
-            hash = (hash ^ reader.payload().getByte(i)) * PRIME;
-        }
+    private static long hash(Collection collection, PointReader reader) {
+        long hash = (collection.id() + reader.row().digest()) * PRIME;
         return hash ^ hash >>> 29;
     }
 
@@ -269,7 +261,7 @@ final class MigrationChecker {
     }
 
     private void checkRows(int nodeId, int groupId, ShardTable table, Collection collection) {
-        try (StoreReader reader = collection.store().newReader()) {
+        try (PointReader reader = collection.store().newReader()) {
             for (PointReader.IterationResult visit = reader.next(1);
                     visit != PointReader.IterationResult.END;
                     visit = reader.next(1)) {

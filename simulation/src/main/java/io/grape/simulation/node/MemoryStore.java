@@ -1,191 +1,385 @@
 package io.grape.simulation.node;
 
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
 import io.grape.store.state.CollectionStore;
-import io.grape.store.state.StoreReader;
-import io.grape.store.state.StoreSearcher;
-import io.grape.vectors.PointReader;
+import io.grape.vectors.MaxSimScorer;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.Hits;
+import io.grape.vectors.query.RowCursor;
+import io.grape.vectors.query.RowFilter;
+import io.grape.vectors.query.RowScorer;
 import io.grape.vectors.query.SearchParameters;
+import io.grape.vectors.query.SearchStrategy;
+import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.segment.StoreManifest;
+import java.lang.foreign.Arena;
 import java.nio.ByteOrder;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.PrimitiveIterator;
+import java.util.TreeMap;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.jspecify.annotations.Nullable;
 
-/**
- * An in-memory collection store with brute-force search, which simulated replicas use instead of memory-mapped files.
- */
+/** An in-memory collection store with brute-force search, which simulated replicas use instead of mapped files. */
 final class MemoryStore implements CollectionStore {
-    private static final long GOLDEN_RATIO = 0x9E37_79B9_7F4A_7C15L;
-
-    private record Key(long high, long low) {}
-
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Point(long version, byte[] vector, byte[] payload, long hash) {}
-
-    private record Hit(Key key, Point point, float score) {}
-
-    private final Map<Key, Point> points = new HashMap<>();
-    private final int dimension;
-    private final Metric metric;
-    private long stateHash;
-
-    MemoryStore(int dimension, Metric metric) {
-        this.dimension = dimension;
-        this.metric = metric;
-    }
-
-    @Override
-    public void upsert(
-            long idHigh,
-            long idLow,
-            long version,
-            DirectBuffer vectors,
-            int offset,
-            DirectBuffer payload,
-            int payloadOffset,
-            int payloadLength) {
-        byte[] vector = new byte[dimension * Float.BYTES];
-        vectors.getBytes(offset, vector);
-        byte[] bytes = new byte[payloadLength];
-        payload.getBytes(payloadOffset, bytes);
-        Key key = new Key(idHigh, idLow);
-        Point point = new Point(version, vector, bytes, hash(key, version, vector));
-        Point replaced = points.put(key, point);
-        stateHash += point.hash - (replaced == null ? 0 : replaced.hash);
-    }
-
-    @Override
-    public boolean delete(long idHigh, long idLow, long version) {
-        Point removed = points.remove(new Key(idHigh, idLow));
-        if (removed != null) {
-            stateHash -= removed.hash;
+    private record Key(long high, long low) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key other) {
+            return high == other.high ? Long.compareUnsigned(low, other.low) : Long.compareUnsigned(high, other.high);
         }
-        return removed != null;
     }
 
-    /** Serializes the dimension, metric and points, and returns the end offset. */
+    /** A row with its contents by the sequence number at which they were written. */
+    private static final class Slot {
+        final TreeMap<Long, Row> revisions = new TreeMap<>();
+        long deletedAt = Long.MAX_VALUE;
+        int previous = StoreView.NO_ROW;
+    }
+
+    /** A write, with the row count and the number of live rows after it. */
+    private record Write(int row, int replacedRow, int rowCount, long size) {}
+
+    private final List<Slot> slots = new ArrayList<>();
+    private final TreeMap<Key, Integer> latestRows = new TreeMap<>();
+
+    /** Indexed by sequence number. */
+    private final List<Write> writes = new ArrayList<>(List.of(new Write(StoreView.NO_ROW, StoreView.NO_ROW, 0, 0)));
+
+    private final View writerView = new View();
+    private List<Column> columns;
+    private int published;
+    private long hash;
+    private long publishedHash;
+
+    MemoryStore(List<Column> columns) {
+        this.columns = columns;
+    }
+
+    @Override
+    public void put(Row row) {
+        int replaced = markDeleted(row.idHigh(), row.idLow());
+        Key key = new Key(row.idHigh(), row.idLow());
+        Slot slot = new Slot();
+        slot.previous = latestRows.getOrDefault(key, StoreView.NO_ROW);
+        latestRows.put(key, slots.size());
+        slots.add(slot);
+        addRevision(slot, copy(row, new Row()));
+        log(slots.size() - 1, replaced, replaced == StoreView.NO_ROW ? 1 : 0);
+    }
+
+    @Override
+    public boolean setPayload(Row row) {
+        View view = new View().moveTo(writes.size() - 1);
+        int number = view.find(row.idHigh(), row.idLow());
+        if (number == StoreView.NO_ROW) {
+            return false;
+        }
+        Row revised = view.read(number, new Row());
+        hash -= revised.digest();
+        addRevision(slots.get(number), revised.version(row.version()).copyValue(row, Row.PAYLOAD));
+        log(number, StoreView.NO_ROW, 0);
+        return true;
+    }
+
+    @Override
+    public boolean delete(long idHigh, long idLow) {
+        int row = markDeleted(idHigh, idLow);
+        if (row != StoreView.NO_ROW) {
+            log(row, StoreView.NO_ROW, -1);
+        }
+        return row != StoreView.NO_ROW;
+    }
+
+    private int markDeleted(long idHigh, long idLow) {
+        View view = new View().moveTo(writes.size() - 1);
+        int row = view.find(idHigh, idLow);
+        if (row != StoreView.NO_ROW) {
+            hash -= view.read(row, new Row()).digest();
+            slots.get(row).deletedAt = writes.size();
+        }
+        return row;
+    }
+
+    private void addRevision(Slot slot, Row row) {
+        slot.revisions.put((long) writes.size(), row);
+        hash += row.digest();
+    }
+
+    private void log(int row, int replacedRow, int sizeChange) {
+        writes.add(new Write(row, replacedRow, slots.size(), writes.getLast().size() + sizeChange));
+    }
+
+    private Row copy(Row source, Row target) {
+        target.reset(source.idHigh(), source.idLow(), source.version()).copyValue(source, Row.PAYLOAD);
+        columns.forEach(column -> target.copyValue(source, column.id()));
+        return target;
+    }
+
+    @Override
+    public void publish() {
+        published = writes.size() - 1;
+        publishedHash = hash;
+    }
+
+    @Override
+    public void setColumns(List<Column> next) {
+        columns = next;
+        hash = liveRows().stream().mapToLong(Row::digest).sum();
+        publish();
+    }
+
+    private List<Row> liveRows() {
+        View view = new View().moveTo(writes.size() - 1);
+        return IntStream.range(0, slots.size())
+                .filter(view::isLive)
+                .mapToObj(row -> view.read(row, new Row()))
+                .toList();
+    }
+
+    /** Serializes the columns and points, and returns the end offset. */
     int save(MutableDirectBuffer out, int offset) {
-        out.putInt(offset, dimension);
-        out.putInt(offset + 4, metric.value());
-        out.putInt(offset + 8, points.size());
-        int position = offset + 12;
-        for (Map.Entry<Key, Point> entry : points.entrySet()) {
-            Point point = entry.getValue();
-            out.putLong(position, entry.getKey().high);
-            out.putLong(position + 8, entry.getKey().low);
-            out.putLong(position + 16, point.version);
-            out.putInt(position + 24, point.payload.length);
-            out.putBytes(position + 28, point.vector);
-            out.putBytes(position + 28 + point.vector.length, point.payload);
-            position += 28 + point.vector.length + point.payload.length;
+        byte[] manifest = StoreManifest.empty(new StoreManifest.Sizes(1 << 10, 1 << 10), columns, 0)
+                .encode();
+        List<Row> rows = liveRows();
+        out.putInt(offset, manifest.length);
+        out.putInt(offset + 4, rows.size());
+        out.putBytes(offset + 8, manifest);
+        int position = offset + 8 + manifest.length;
+        for (Row row : rows) {
+            position += row.encode(out, position);
         }
         return position;
     }
 
-    /** Returns an empty store with the dimension and metric serialized at {@code offset}. */
-    static MemoryStore empty(DirectBuffer in, int offset) {
-        return new MemoryStore(in.getInt(offset), Metric.get((short) in.getInt(offset + 4)));
-    }
-
-    /** Loads the points serialized at {@code offset} and returns the end offset. */
+    /** Loads the output of {@link #save} into this empty store, and returns the end offset. */
     int load(DirectBuffer in, int offset) {
-        int position = offset + 12;
-        int vectorBytes = dimension * Float.BYTES;
-        for (int count = in.getInt(offset + 8); count > 0; count--) {
-            int payloadLength = in.getInt(position + 24);
-            upsert(
-                    in.getLong(position),
-                    in.getLong(position + 8),
-                    in.getLong(position + 16),
-                    in,
-                    position + 28,
-                    in,
-                    position + 28 + vectorBytes,
-                    payloadLength);
-            position += 28 + vectorBytes + payloadLength;
+        byte[] manifest = new byte[in.getInt(offset)];
+        in.getBytes(offset + 8, manifest);
+        columns = StoreManifest.decode(manifest, Path.of("snapshot")).columns().stream()
+                .map(StoreManifest.ColumnState::column)
+                .toList();
+        int position = offset + 8 + manifest.length;
+        Row row = new Row();
+        for (int count = in.getInt(offset + 4); count > 0; count--) {
+            if (!row.decode(in, position, in.capacity() - position)) {
+                throw new IllegalStateException("the snapshot has a corrupt row at offset " + position);
+            }
+            put(row);
+            position += row.encodedLength();
         }
+        publish();
         return position;
-    }
-
-    private static long hash(Key key, long version, byte[] vector) {
-        long hash = mix(mix(mix(key.high + GOLDEN_RATIO) ^ key.low) ^ version);
-        return mix(hash ^ java.util.Arrays.hashCode(vector));
-    }
-
-    private static long mix(long value) {
-        long z = (value ^ (value >>> 30)) * 0xBF58_476D_1CE4_E5B9L;
-        z = (z ^ (z >>> 27)) * 0x94D0_49BB_1331_11EBL;
-        return z ^ (z >>> 31);
     }
 
     @Override
-    public ErrorCode checkCapacity(long newPoints, long payloadBytes) {
+    public ErrorCode checkCapacity(long points, long payloadBytes) {
         return ErrorCode.OK;
     }
 
     @Override
     public long size() {
-        return points.size();
+        return writes.get(published).size();
     }
 
     @Override
     public long stateHash() {
-        return stateHash;
+        return publishedHash;
     }
 
     @Override
-    public StoreSearcher newSearcher() {
-        return new Searcher();
+    public StoreView writerView() {
+        return writerView.moveTo(writes.size() - 1);
     }
 
     @Override
-    public StoreReader newReader() {
-        return new Reader();
+    public StoreView newView() {
+        return new View();
     }
 
     @Override
-    public void close() {
-        points.clear();
-    }
+    public void close() {}
 
-    private final class Searcher implements StoreSearcher {
-        private List<Hit> hits = List.of();
-        private long scanned;
+    private final class View implements StoreView {
+        private int sequence;
+
+        View moveTo(int target) {
+            sequence = target;
+            return this;
+        }
+
+        private Row stored(int row) {
+            return Objects.requireNonNull(slots.get(row).revisions.floorEntry((long) sequence))
+                    .getValue();
+        }
 
         @Override
-        public int search(DirectBuffer vector, int offset, int k, SearchParameters parameters) {
-            List<Hit> candidates = new ArrayList<>();
-            points.forEach((key, point) -> {
-                Hit hit = new Hit(key, point, score(point, vector, offset));
-                if (parameters.accepts(0, key.high, key.low) && !isWorse(hit.score, parameters.scoreLimit())) {
-                    candidates.add(hit);
-                }
-            });
-            Comparator<Hit> nearestFirst = metric == Metric.EUCLIDEAN
-                    ? Comparator.comparingDouble(Hit::score)
-                    : Comparator.comparingDouble(hit -> -hit.score);
-            candidates.sort(nearestFirst
-                    .thenComparing(hit -> hit.key.high, Long::compareUnsigned)
-                    .thenComparing(hit -> hit.key.low, Long::compareUnsigned));
-            scanned = candidates.size();
-            hits = candidates.subList(0, Math.min(k, candidates.size()));
+        public StoreView begin() {
+            return moveTo(published);
+        }
+
+        @Override
+        public boolean rewindTo(long target) {
+            boolean isAvailable = target >= 0 && target <= sequence;
+            sequence = isAvailable ? (int) target : sequence;
+            return isAvailable;
+        }
+
+        @Override
+        public void end() {}
+
+        @Override
+        public long sequence() {
+            return sequence;
+        }
+
+        @Override
+        public int rowCount() {
+            return writes.get(sequence).rowCount();
+        }
+
+        @Override
+        public long size() {
+            return writes.get(sequence).size();
+        }
+
+        @Override
+        public List<Column> columns() {
+            return columns;
+        }
+
+        @Override
+        public boolean isLive(int row) {
+            return row >= 0 && row < rowCount() && slots.get(row).deletedAt > sequence;
+        }
+
+        @Override
+        public int find(long idHigh, long idLow) {
+            int row = latestRows.getOrDefault(new Key(idHigh, idLow), NO_ROW);
+            while (row >= rowCount()) {
+                row = slots.get(row).previous;
+            }
+            return isLive(row) ? row : NO_ROW;
+        }
+
+        @Override
+        public long idHigh(int row) {
+            return stored(row).idHigh();
+        }
+
+        @Override
+        public long idLow(int row) {
+            return stored(row).idLow();
+        }
+
+        @Override
+        public long version(int row) {
+            return stored(row).version();
+        }
+
+        @Override
+        public boolean hasVector(int row, int columnId) {
+            return stored(row).has(columnId) && columns.stream().anyMatch(column -> column.id() == columnId);
+        }
+
+        @Override
+        public Row read(int row, Row target) {
+            return copy(stored(row), target);
+        }
+
+        @Override
+        public Row read(int row, int columnId, Row target) {
+            target.reset(idHigh(row), idLow(row), version(row));
+            return columnId == Row.PAYLOAD || hasVector(row, columnId)
+                    ? target.copyValue(stored(row), columnId)
+                    : target;
+        }
+
+        @Override
+        public void forEachChangedRow(long afterSequence, IntConsumer action) {
+            IntStream.rangeClosed((int) afterSequence + 1, sequence)
+                    .mapToObj(writes::get)
+                    .flatMapToInt(write -> IntStream.of(write.row(), write.replacedRow()))
+                    .filter(row -> row != NO_ROW)
+                    .forEach(action);
+        }
+
+        private IntStream rowsFrom(long fromHigh, long fromLow) {
+            return List.copyOf(latestRows.tailMap(new Key(fromHigh, fromLow)).keySet()).stream()
+                    .mapToInt(key -> find(key.high(), key.low()))
+                    .filter(row -> row != NO_ROW);
+        }
+
+        @Override
+        public RowCursor ascendingIds(long fromHigh, long fromLow, WorkMeter meter) {
+            PrimitiveIterator.OfInt rows = rowsFrom(fromHigh, fromLow).iterator();
+            return () -> rows.hasNext() ? rows.nextInt() : NO_ROW;
+        }
+
+        @Override
+        public RowScorer scorer(Column column, float[]... query) {
+            return new MaxSimScorer(this, column, query, Arena.ofAuto());
+        }
+
+        @Override
+        public Hits search(Column column, DirectBuffer query, int offset, int k, SearchParameters parameters) {
+            float[] values = new float[column.dimension()];
+            for (int i = 0; i < values.length; i++) {
+                values[i] = query.getFloat(offset + i * Float.BYTES, ByteOrder.LITTLE_ENDIAN);
+            }
+            RowScorer scorer = scorer(column, values);
+            RowFilter filter = parameters.filter();
+            float sign = column.metric().largerIsNearer() ? -1 : 1;
+            // The sort is stable, so ties stay in order of id.
+            List<Hit> hits = rowsFrom(0, 0)
+                    .filter(row -> hasVector(row, column.id()) && (filter == null || filter.test(row)))
+                    .mapToObj(row -> new Hit(row, score(column, scorer.similarity(row))))
+                    .filter(hit -> !(sign * hit.score() > sign * parameters.scoreLimit()))
+                    .sorted(Comparator.comparingDouble(hit -> sign * hit.score()))
+                    .limit(k)
+                    .toList();
+            return new ExactHits(hits, rowCount());
+        }
+
+        private static float score(Column column, float similarity) {
+            return switch (column.metric()) {
+                case DOT, COSINE -> similarity;
+                case EUCLIDEAN -> (float) Math.sqrt(0 - similarity);
+                case MANHATTAN -> 0 - similarity;
+            };
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private record Hit(int row, float score) {}
+
+    private record ExactHits(List<Hit> hits, long scannedRows) implements Hits {
+        @Override
+        public int count() {
             return hits.size();
         }
 
-        private boolean isWorse(float score, float limit) {
-            return metric == Metric.EUCLIDEAN ? score > limit : score < limit;
+        @Override
+        public int row(int i) {
+            return hits.get(i).row();
         }
 
         @Override
-        public boolean exact() {
+        public float score(int i) {
+            return hits.get(i).score();
+        }
+
+        @Override
+        public boolean isExact() {
             return true;
         }
 
@@ -194,123 +388,14 @@ final class MemoryStore implements CollectionStore {
             return 0;
         }
 
-        private float score(Point point, DirectBuffer query, int offset) {
-            UnsafeBuffer row = new UnsafeBuffer(point.vector);
-            double dot = 0;
-            double squaredDistance = 0;
-            double squaredNorm = 0;
-            for (int i = 0; i < dimension; i++) {
-                float a = row.getFloat(i * Float.BYTES, ByteOrder.LITTLE_ENDIAN);
-                float b = query.getFloat(offset + i * Float.BYTES, ByteOrder.LITTLE_ENDIAN);
-                dot += a * b;
-                squaredDistance += (a - b) * (a - b);
-                squaredNorm += a * a;
-            }
-            return switch (metric) {
-                case EUCLIDEAN -> (float) Math.sqrt(squaredDistance);
-                case COSINE -> (float) (dot / Math.sqrt(squaredNorm));
-                default -> (float) dot;
-            };
+        @Override
+        public SearchStrategy strategy() {
+            return SearchStrategy.EXACT_SCAN;
         }
 
         @Override
-        public int count() {
-            return hits.size();
+        public long visitedRows() {
+            return 0;
         }
-
-        @Override
-        public long idHigh(int i) {
-            return hits.get(i).key.high;
-        }
-
-        @Override
-        public long idLow(int i) {
-            return hits.get(i).key.low;
-        }
-
-        @Override
-        public long version(int i) {
-            return hits.get(i).point.version;
-        }
-
-        @Override
-        public float score(int i) {
-            return hits.get(i).score;
-        }
-
-        @Override
-        public long scanned() {
-            return scanned;
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    private final class Reader implements StoreReader {
-        private Point currentPoint = new Point(0, new byte[0], new byte[0], 0);
-        private @Nullable Iterator<Map.Entry<Key, Point>> iterator;
-        private Key currentKey = new Key(0, 0);
-
-        @Override
-        public void rewind() {
-            iterator = null;
-        }
-
-        @Override
-        public PointReader.IterationResult next(int maxRows) {
-            if (iterator == null) {
-                iterator = List.copyOf(points.entrySet()).iterator();
-            }
-            if (!iterator.hasNext()) {
-                return PointReader.IterationResult.END;
-            }
-            currentKey = iterator.next().getKey();
-            return get(currentKey.high, currentKey.low)
-                    ? PointReader.IterationResult.POINT
-                    : PointReader.IterationResult.PAUSE;
-        }
-
-        @Override
-        public long idHigh() {
-            return currentKey.high;
-        }
-
-        @Override
-        public long idLow() {
-            return currentKey.low;
-        }
-
-        @Override
-        public boolean get(long idHigh, long idLow) {
-            Point point = points.get(new Key(idHigh, idLow));
-            if (point != null) {
-                currentPoint = point;
-            }
-            return point != null;
-        }
-
-        @Override
-        public long version() {
-            return currentPoint.version;
-        }
-
-        @Override
-        public DirectBuffer vector() {
-            return new UnsafeBuffer(currentPoint.vector);
-        }
-
-        @Override
-        public DirectBuffer payload() {
-            return new UnsafeBuffer(currentPoint.payload);
-        }
-
-        @Override
-        public int payloadLength() {
-            return currentPoint.payload.length;
-        }
-
-        @Override
-        public void close() {}
     }
 }

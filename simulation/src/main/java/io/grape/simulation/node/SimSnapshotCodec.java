@@ -48,7 +48,7 @@ final class SimSnapshotCodec {
         Map<Integer, CollectionStore> stores = new HashMap<>();
         for (int i = 0; i < collections; i++) {
             int id = in.getInt(offset);
-            MemoryStore store = MemoryStore.empty(in, offset + Integer.BYTES);
+            MemoryStore store = new MemoryStore(List.of());
             offset = store.load(in, offset + Integer.BYTES);
             stores.put(id, store);
         }

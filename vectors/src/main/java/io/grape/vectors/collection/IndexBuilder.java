@@ -28,7 +28,7 @@ public final class IndexBuilder implements Agent {
      * the loop.
      */
     @SuppressWarnings("VolatileArrayField")
-    private volatile VectorCollection[] collections = {};
+    private volatile ColumnIndex[] indexes = {};
 
     private volatile boolean paused;
     private volatile boolean hasWorkers;
@@ -73,16 +73,18 @@ public final class IndexBuilder implements Agent {
     }
 
     /** Registers a collection, which is then indexed until it is closed. */
-    public synchronized void add(VectorCollection collection) {
-        VectorCollection[] updated = Arrays.copyOf(collections, collections.length + 1);
-        updated[updated.length - 1] = collection;
-        collections = updated;
+    public void add(VectorCollection collection) {
+        collection.subscribe(this::addIndex);
     }
 
-    private synchronized void remove(VectorCollection collection) {
-        collections = Arrays.stream(collections)
-                .filter(other -> !other.equals(collection))
-                .toArray(VectorCollection[]::new);
+    private synchronized void addIndex(ColumnIndex index) {
+        ColumnIndex[] updated = Arrays.copyOf(indexes, indexes.length + 1);
+        updated[updated.length - 1] = index;
+        indexes = updated;
+    }
+
+    private synchronized void remove(ColumnIndex index) {
+        indexes = Arrays.stream(indexes).filter(other -> !other.equals(index)).toArray(ColumnIndex[]::new);
     }
 
     /**
@@ -92,7 +94,7 @@ public final class IndexBuilder implements Agent {
      */
     public IndexWorker newWorker(int workerId) {
         hasWorkers = true;
-        return new IndexWorker(() -> collections, policy, workerId);
+        return new IndexWorker(() -> indexes, policy, workerId);
     }
 
     @Override
@@ -102,12 +104,12 @@ public final class IndexBuilder implements Agent {
         }
         int workCount = 0;
         boolean allReady = true;
-        for (VectorCollection collection : collections) {
+        for (ColumnIndex index : indexes) {
             try {
-                workCount += processCollection(collection);
-                allReady = allReady && collection.isReadyForSearches();
+                workCount += processIndex(index);
+                allReady = allReady && index.isReadyForSearches();
             } catch (VectorsException e) {
-                removeIfUnusable(collection, e);
+                removeIfUnusable(index, e);
             }
         }
         if (allReady != isReady) {
@@ -116,39 +118,39 @@ public final class IndexBuilder implements Agent {
         return workCount;
     }
 
-    private int processCollection(VectorCollection collection) {
-        if (!collection.mayIndex(policy)) {
-            return collection.checkpointIfRequested();
+    private int processIndex(ColumnIndex index) {
+        if (!index.mayIndex(policy)) {
+            return index.checkpointIfRequested();
         }
-        if (collection.backlogRows() == 0) {
-            return collection.buildWork(MAINTENANCE_NODES_PER_CYCLE);
+        if (index.backlogRows() == 0) {
+            return index.buildWork(MAINTENANCE_NODES_PER_CYCLE);
         }
         if (expectsSearches) {
-            collection.expectSearches();
+            index.expectSearches();
         }
         // Additional workers imply spare cores, so there is no need to throttle.
-        return hasWorkers ? collection.buildWork(1) : collection.indexWithThrottling(SystemNanoClock.INSTANCE);
+        return hasWorkers ? index.buildWork(1) : index.indexWithThrottling(SystemNanoClock.INSTANCE);
     }
 
-    private void removeIfUnusable(VectorCollection collection, VectorsException e) {
+    private void removeIfUnusable(ColumnIndex index, VectorsException e) {
         if (e.reason() == Reason.CORRUPT_FILE) {
-            collection.onCorruption(e);
+            index.onCorruption(e);
         } else if (e.reason() != Reason.STORE_CLOSED) {
             throw e;
         }
-        remove(collection);
-        collection.closeIndexer();
+        remove(index);
+        index.closeIndexer();
     }
 
     /** Checkpoints every graph and releases the indexers. */
     @Override
     public void onClose() {
-        for (VectorCollection collection : collections) {
+        for (ColumnIndex index : indexes) {
             try {
-                collection.checkpointIndex();
-                collection.closeIndexer();
+                index.checkpointIndex();
+                index.closeIndexer();
             } catch (VectorsException e) {
-                removeIfUnusable(collection, e);
+                removeIfUnusable(index, e);
             }
         }
     }

@@ -3,6 +3,7 @@ package io.grape.vectors.collection;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
+import java.util.function.IntFunction;
 
 /**
  * Indexing settings of a collection.
@@ -11,9 +12,9 @@ import io.grape.vectors.model.VectorsException;
  * @param minRows minimum number of rows for building a graph; smaller collections are faster to scan
  * @param maxUnindexedBytes maximum size of the unindexed vectors, which every search scans; above it,
  *     {@link VectorCollection#isBacklogFull} signals backpressure to the writer
- * @param graph graph construction parameters
+ * @param graph gives the graph construction parameters for a dimension
  */
-public record IndexConfig(boolean enabled, int minRows, long maxUnindexedBytes, GraphConfig graph) {
+public record IndexConfig(boolean enabled, int minRows, long maxUnindexedBytes, IntFunction<GraphConfig> graph) {
     /** Default minimum number of rows for building a graph. */
     public static final int DEFAULT_MIN_ROWS = 2_000;
 
@@ -29,13 +30,13 @@ public record IndexConfig(boolean enabled, int minRows, long maxUnindexedBytes, 
         }
     }
 
-    /** Returns the default settings for the given dimension. */
-    public static IndexConfig of(int dimension) {
-        return new IndexConfig(true, DEFAULT_MIN_ROWS, DEFAULT_MAX_UNINDEXED_BYTES, GraphConfig.of(dimension));
+    /** Returns the default settings. */
+    public static IndexConfig defaults() {
+        return new IndexConfig(true, DEFAULT_MIN_ROWS, DEFAULT_MAX_UNINDEXED_BYTES, GraphConfig::of);
     }
 
     /** Returns settings that disable the graph index. */
-    public static IndexConfig disabled(int dimension) {
-        return new IndexConfig(false, 1, 1, GraphConfig.of(dimension));
+    public static IndexConfig disabled() {
+        return new IndexConfig(false, 1, 1, GraphConfig::of);
     }
 }

@@ -21,20 +21,20 @@ public final class IndexWorker implements Agent {
 
     private static final int ROWS_PER_CYCLE = 1;
 
-    private final Supplier<VectorCollection[]> collections;
+    private final Supplier<ColumnIndex[]> indexes;
     private final IndexingPolicy policy;
     private final int workerId;
-    private final IdentityHashMap<VectorCollection, GraphIndexer> indexers = new IdentityHashMap<>();
-    private VectorCollection[] lastCollections = {};
+    private final IdentityHashMap<ColumnIndex, GraphIndexer> indexers = new IdentityHashMap<>();
+    private ColumnIndex[] lastIndexes = {};
 
     /**
      * Creates a worker.
      *
-     * @param collections supplies the builder's copy-on-write array of collections
+     * @param indexes supplies the builder's copy-on-write array of indexes
      * @param policy the builder's indexing policy
      */
-    IndexWorker(Supplier<VectorCollection[]> collections, IndexingPolicy policy, int workerId) {
-        this.collections = collections;
+    IndexWorker(Supplier<ColumnIndex[]> indexes, IndexingPolicy policy, int workerId) {
+        this.indexes = indexes;
         this.policy = policy;
         this.workerId = workerId;
     }
@@ -42,31 +42,31 @@ public final class IndexWorker implements Agent {
     @Override
     @SuppressWarnings({"ReferenceEquality", "ArrayEquals"}) // the array is copy-on-write
     public int doWork() {
-        VectorCollection[] current = collections.get();
-        if (current != lastCollections) {
-            lastCollections = current;
-            removeClosedCollections();
+        ColumnIndex[] current = indexes.get();
+        if (current != lastIndexes) {
+            lastIndexes = current;
+            removeClosedIndexes();
         }
         int workCount = 0;
-        for (VectorCollection collection : current) {
-            if (collection.backlogRows() >= MIN_BACKLOG_ROWS && collection.mayIndex(policy)) {
-                workCount += indexRows(collection);
+        for (ColumnIndex index : current) {
+            if (index.backlogRows() >= MIN_BACKLOG_ROWS && index.mayIndex(policy)) {
+                workCount += indexRows(index);
             }
         }
         return workCount;
     }
 
-    private int indexRows(VectorCollection collection) {
+    private int indexRows(ColumnIndex index) {
         try {
-            GraphIndexer indexer = indexers.get(collection);
+            GraphIndexer indexer = indexers.get(index);
             if (indexer == null) {
-                indexer = collection.newWorker();
-                indexers.put(collection, indexer);
+                indexer = index.newWorker();
+                indexers.put(index, indexer);
             }
             return indexer.buildWork(ROWS_PER_CYCLE);
         } catch (VectorsException e) {
             if (e.reason() == Reason.CORRUPT_FILE) {
-                collection.onCorruption(e);
+                index.onCorruption(e);
                 return 0;
             }
             // The builder hits the same error, and either logs it or removes the collection.
@@ -79,11 +79,11 @@ public final class IndexWorker implements Agent {
         }
     }
 
-    private void removeClosedCollections() {
-        for (Iterator<VectorCollection> iterator = indexers.keySet().iterator(); iterator.hasNext(); ) {
-            VectorCollection collection = iterator.next();
-            if (!Arrays.asList(lastCollections).contains(collection)) {
-                GraphIndexer indexer = indexers.get(collection);
+    private void removeClosedIndexes() {
+        for (Iterator<ColumnIndex> iterator = indexers.keySet().iterator(); iterator.hasNext(); ) {
+            ColumnIndex index = iterator.next();
+            if (!Arrays.asList(lastIndexes).contains(index)) {
+                GraphIndexer indexer = indexers.get(index);
                 if (indexer != null) {
                     indexer.close();
                 }

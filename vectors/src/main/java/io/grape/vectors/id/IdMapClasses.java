@@ -1,12 +1,10 @@
 package io.grape.vectors.id;
 
-import io.grape.vectors.segment.DiskBudget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.CodeSource;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,7 +23,6 @@ import net.openhft.compiler.CompilerUtils;
 public final class IdMapClasses {
     private static final String STAMP = "META-INF/grape-id-map-classes";
     private static final long ENTRIES = 1024;
-    private static final long BUDGET_BYTES = 64L << 20;
 
     private IdMapClasses() {}
 
@@ -62,17 +59,8 @@ public final class IdMapClasses {
         return String.valueOf(Path.of(source.getLocation().getPath()).getFileName());
     }
 
-    private static Map<String, byte[]> compile() throws IOException {
-        Path directory = Files.createTempDirectory("grape-id-map-classes");
-        Path map = directory.resolve("ids-0");
-        try {
-            DiskBudget budget = new DiskBudget(BUDGET_BYTES, path -> Long.MAX_VALUE);
-            IdMapFile.create(map, ENTRIES, budget).close();
-        } finally {
-            for (Path file : List.of(map, directory)) {
-                Files.deleteIfExists(file);
-            }
-        }
+    private static Map<String, byte[]> compile() {
+        IdTable.create(ENTRIES).map().close();
         Map<String, byte[]> compiled = new HashMap<>();
         CompilerUtils.CACHED_COMPILER.updateFileManagerForClassLoader(
                 ChronicleMap.class.getClassLoader(), files -> compiled.putAll(files.getAllBuffers()));

@@ -2,8 +2,6 @@ package io.grape.vectors.id;
 
 import io.grape.platform.CpuAffinity;
 import io.grape.platform.JoinableTask;
-import io.grape.vectors.segment.DiskBudget;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -11,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
  * Creates and fills a larger id map on a background thread while the writer continues to use the current one.
  *
  * <p>Rows are copied in order, so the latest row of each point wins. The task ends when it has nearly caught up. The
- * writer then copies the remaining rows and applies the removals made in the meantime.
+ * writer then copies the remaining rows.
  *
  * <p>{@link #stop}, {@link #isDone} and {@link #join} are called by the writer thread.
  */
@@ -33,7 +31,7 @@ final class IdMapResizeTask {
      */
     private static final double DEADLINE_FRACTION = 0.05;
 
-    private final LiveRows rows;
+    private final RowIds rows;
     private final long initialRowCount;
     private final JoinableTask<Result> result;
     private volatile boolean stopped;
@@ -41,52 +39,44 @@ final class IdMapResizeTask {
     /**
      * Result of the task.
      *
-     * @param file the larger map
+     * @param table the larger map
      * @param copiedRows number of leading rows processed
      */
-    record Result(IdMapFile file, long copiedRows) {}
+    record Result(IdTable table, long copiedRows) {}
 
-    private IdMapResizeTask(Path path, long capacity, DiskBudget budget, LiveRows rows) {
-        this.result = new JoinableTask<>(() -> createAndFill(path, capacity, budget));
+    private IdMapResizeTask(long capacity, RowIds rows) {
+        this.result = new JoinableTask<>(() -> createAndFill(capacity));
         this.rows = rows;
         this.initialRowCount = rows.rowCount();
     }
 
-    /**
-     * Reserves disk budget for the new map and starts the background thread.
-     *
-     * @throws io.grape.vectors.model.VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}
-     */
-    static IdMapResizeTask start(Path path, long capacity, DiskBudget budget, LiveRows rows) {
-        IdMapFile.reserve(path, capacity, budget);
-        IdMapResizeTask growth = new IdMapResizeTask(path, capacity, budget, rows);
+    /** Starts the background thread. */
+    static IdMapResizeTask start(long capacity, RowIds rows) {
+        IdMapResizeTask task = new IdMapResizeTask(capacity, rows);
         CpuAffinity.unboundThreads("grape-id-map-resizer")
-                .newThread(growth.result)
+                .newThread(task.result)
                 .start();
-        return growth;
+        return task;
     }
 
-    private Result createAndFill(Path path, long capacity, DiskBudget budget) {
-        IdMapFile file = IdMapFile.createReserved(path, capacity, budget);
+    private Result createAndFill(long capacity) {
+        IdTable table = IdTable.create(capacity);
         try {
-            return new Result(file, copy(file));
+            return new Result(table, copy(table));
         } catch (RuntimeException | Error e) {
-            file.delete(budget);
+            table.map().close();
             throw e;
         }
     }
 
-    private long copy(IdMapFile file) {
+    private long copy(IdTable table) {
         PointKey key = new PointKey();
         RowEntry entry = new RowEntry();
         long copiedRows = 0;
         while (!stopped && rows.rowCount() - copiedRows > MAX_ROWS_FOR_WRITER) {
-            for (long end = copiedRows + ROWS_PER_BATCH; copiedRows < end; copiedRows++) {
-                if (rows.read(copiedRows, key, entry)) {
-                    file.map().put(key, entry);
-                }
-            }
-            double targetProgress = (rows.rowCount() - initialRowCount) / (DEADLINE_FRACTION * file.capacity());
+            table.putRows(rows, copiedRows, copiedRows + ROWS_PER_BATCH, key, entry);
+            copiedRows += ROWS_PER_BATCH;
+            double targetProgress = (rows.rowCount() - initialRowCount) / (DEADLINE_FRACTION * table.capacity());
             LockSupport.parkNanos(copiedRows < targetProgress * rows.rowCount() ? PAUSE_NS : LONG_PAUSE_NS);
         }
         return copiedRows;

@@ -1,31 +1,24 @@
 package io.grape.vectors.id;
 
-/** A mutable, reusable id map value that holds a point's row and version. Not thread-safe. */
+/** A mutable, reusable id map value: the latest two rows of a point, live or not. Not thread-safe. */
 public final class RowEntry {
-    private int segment;
-    private int ordinal;
-    private long version;
+    private int row;
+    private int previousRow;
 
-    /** Sets all fields and returns this. */
-    public RowEntry set(int newSegment, int newOrdinal, long newVersion) {
-        segment = newSegment;
-        ordinal = newOrdinal;
-        version = newVersion;
+    /** Sets both rows and returns this. */
+    public RowEntry set(int newRow, int newPreviousRow) {
+        row = newRow;
+        previousRow = newPreviousRow;
         return this;
     }
 
-    /** Returns the index of the segment. */
-    public int segment() {
-        return segment;
+    /** Returns the latest row. */
+    public int row() {
+        return row;
     }
 
-    /** Returns the row number within the segment. */
-    public int ordinal() {
-        return ordinal;
-    }
-
-    /** Returns the caller-assigned version of the point. */
-    public long version() {
-        return version;
+    /** Returns the row before the latest one, or -1. */
+    public int previousRow() {
+        return previousRow;
     }
 }

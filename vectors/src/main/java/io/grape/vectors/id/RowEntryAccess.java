@@ -4,17 +4,17 @@ import net.openhft.chronicle.hash.Data;
 import net.openhft.chronicle.hash.serialization.DataAccess;
 import org.jspecify.annotations.Nullable;
 
-/** Serializes a {@link RowEntry} as a 32-bit segment, a 32-bit ordinal and a 64-bit version. */
+/** Serializes a {@link RowEntry} as two longs. */
 final class RowEntryAccess extends LongPairAccess<RowEntry> {
     @Override
     public Data<RowEntry> getData(RowEntry entry) {
-        return set(entry, (long) entry.ordinal() << Integer.SIZE | entry.segment(), entry.version());
+        return set(entry, entry.row(), entry.previousRow());
     }
 
     @Override
     public RowEntry getUsing(@Nullable RowEntry using) {
         RowEntry source = get();
-        return (using == null ? new RowEntry() : using).set(source.segment(), source.ordinal(), source.version());
+        return (using == null ? new RowEntry() : using).set(source.row(), source.previousRow());
     }
 
     @Override

@@ -15,8 +15,7 @@ final class RowEntryCodec implements SizedReader<RowEntry>, ReadResolvable<RowEn
     @Override
     public RowEntry read(Bytes in, long size, @Nullable RowEntry using) {
         RowEntry entry = using == null ? new RowEntry() : using;
-        long location = in.readLong();
-        return entry.set((int) location, (int) (location >>> Integer.SIZE), in.readLong());
+        return entry.set((int) in.readLong(), (int) in.readLong());
     }
 
     @Override

@@ -29,6 +29,9 @@ public interface DistanceKernel {
     /** Returns the squared Euclidean distance to one row. The result is bit-identical to that of the bulk method. */
     float squaredDistance(MemorySegment query, MemorySegment rows, long rowOffset, int strideBytes);
 
+    /** Returns the Manhattan distance to one row. */
+    float manhattanDistance(MemorySegment query, MemorySegment rows, long rowOffset, int strideBytes);
+
     /** Returns the padded row size for the given dimension. */
     static int strideBytes(int dimension) {
         int bytes = dimension * Float.BYTES;

@@ -118,4 +118,18 @@ final class PanamaKernel implements DistanceKernel {
         }
         return LaneSum.of(sum);
     }
+
+    @HotPath
+    @Override
+    public float manhattanDistance(MemorySegment query, MemorySegment rows, long rowOffset, int strideBytes) {
+        FloatVector sum = FloatVector.zero(SPECIES);
+        for (int i = 0; i < strideBytes; i += SIMD_BYTES) {
+            FloatVector q = FloatVector.fromMemorySegment(SPECIES, query, i, ORDER);
+            sum = FloatVector.fromMemorySegment(SPECIES, rows, rowOffset + i, ORDER)
+                    .sub(q)
+                    .abs()
+                    .add(sum);
+        }
+        return LaneSum.of(sum);
+    }
 }

@@ -49,4 +49,14 @@ public final class ScalarKernel implements DistanceKernel {
         }
         return sum;
     }
+
+    @HotPath
+    @Override
+    public float manhattanDistance(MemorySegment query, MemorySegment rows, long rowOffset, int strideBytes) {
+        float sum = 0;
+        for (int i = 0; i < strideBytes; i += Float.BYTES) {
+            sum += Math.abs(query.get(FLOAT, i) - rows.get(FLOAT, rowOffset + i));
+        }
+        return sum;
+    }
 }

@@ -8,7 +8,7 @@ package io.grape.vectors.model;
 public enum Metric {
     /** Inner product; a larger score is nearer. */
     DOT(1, true),
-    /** Cosine similarity, in [-1, 1] up to rounding; a larger score is nearer. Zero vectors are rejected. */
+    /** Cosine similarity, in [-1, 1] up to rounding; a larger score is nearer. A zero vector scores 0. */
     COSINE(2, true),
     /** Euclidean distance, not squared; a smaller score is nearer. */
     EUCLIDEAN(3, false),
@@ -31,5 +31,15 @@ public enum Metric {
     /** Returns whether a larger score means a nearer point. */
     public boolean largerIsNearer() {
         return largerIsNearer;
+    }
+
+    /** Returns the metric with a code, or throws a {@link VectorsException} with INVALID_SHAPE. */
+    public static Metric ofCode(int code) {
+        for (Metric metric : values()) {
+            if (metric.code == code) {
+                return metric;
+            }
+        }
+        throw new VectorsException(Reason.INVALID_SHAPE, "unknown metric code " + code);
     }
 }

@@ -6,7 +6,7 @@ public enum Reason {
     INVALID_SHAPE,
     /** A configuration value is out of range. */
     INVALID_CONFIG,
-    /** A vector contains NaN or infinity, has a norm large enough to overflow a score, or is zero under cosine. */
+    /** A vector contains NaN or infinity, has the wrong dimension, or is large enough to overflow a score. */
     INVALID_VECTOR,
     /** {@code k} is not between 1 and {@code Searcher.MAX_K}. */
     INVALID_K,
@@ -22,7 +22,7 @@ public enum Reason {
     CORRUPT_FILE,
     /** A file has an unsupported format version. */
     UNSUPPORTED_VERSION,
-    /** The dimension, metric or segment size on disk differs from the configuration. */
+    /** The definition of a column on disk differs from the configuration. */
     SHAPE_MISMATCH,
     /** Another process or store has the directory open. */
     STORE_LOCKED,

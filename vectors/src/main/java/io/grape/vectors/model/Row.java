@@ -325,13 +325,18 @@ public final class Row {
         return digest;
     }
 
-    /** Returns the number of bytes that {@link #encode} writes. */
-    public int encodedLength() {
-        int length = HEADER_BYTES;
+    /** Returns the total size of the payload and the vectors. */
+    public int valueBytes() {
+        int length = 0;
         for (int slot = 0; slot < count; slot++) {
-            length += VALUE_HEADER_BYTES + lengths[slot];
+            length += lengths[slot];
         }
         return length;
+    }
+
+    /** Returns the number of bytes that {@link #encode} writes. */
+    public int encodedLength() {
+        return HEADER_BYTES + count * VALUE_HEADER_BYTES + valueBytes();
     }
 
     /** Writes the row with its checksums and returns its encoded length. */

@@ -33,25 +33,10 @@ public final class VectorValidator {
     /** Scratch space. A bulk copy is faster than a bounds-checked buffer read for each value. */
     private byte[] scratch = {};
 
-    /** The outcome of validation. */
-    public enum Result {
-        /** The vector is valid. */
-        OK,
-        /** A value is NaN or infinite, or the squared norm exceeds {@link #MAX_SQUARED_NORM}. */
-        NOT_FINITE,
-        /** The metric is cosine and the vector is zero or too small to normalize. */
-        ZERO_VECTOR
-    }
-
-    /**
-     * Validates a vector of {@code dimension} little-endian float32 values.
-     *
-     * @param buffer buffer that contains the vector
-     * @param offset byte offset of the vector
-     */
+    /** Returns whether {@code dimension} little-endian float32 values are finite and cannot overflow a score. */
     @HotPath
-    public Result validate(DirectBuffer buffer, int offset, int dimension, Metric metric) {
-        return classify(squaredNorm(buffer, offset, dimension), metric);
+    public boolean isValid(DirectBuffer buffer, int offset, int dimension) {
+        return squaredNorm(buffer, offset, dimension) <= MAX_SQUARED_NORM;
     }
 
     /** Returns the squared norm in float64, which is finite only if all values are. */
@@ -124,31 +109,5 @@ public final class VectorValidator {
     private static double square(byte[] bytes, int position) {
         double value = (float) FLOATS.get(bytes, position);
         return value * value;
-    }
-
-    /**
-     * Validates a vector and returns the reciprocal of its norm for cosine, or 0 for other metrics.
-     *
-     * @throws VectorsException with INVALID_VECTOR if validation fails
-     */
-    public float inverseNorm(DirectBuffer buffer, int offset, VectorParams params) {
-        double squaredNorm = squaredNorm(buffer, offset, params.dimension());
-        Result result = classify(squaredNorm, params.metric());
-        if (result != Result.OK) {
-            throw new VectorsException(Reason.INVALID_VECTOR, "invalid vector: " + result);
-        }
-        return params.metric() == Metric.COSINE ? (float) (1.0 / Math.sqrt(squaredNorm)) : 0;
-    }
-
-    /** Returns the validation result for a vector with the given squared norm. */
-    @HotPath
-    public static Result classify(double squaredNorm, Metric metric) {
-        if (!(squaredNorm <= MAX_SQUARED_NORM)) {
-            return Result.NOT_FINITE;
-        }
-        if (metric == Metric.COSINE && squaredNorm < MIN_SQUARED_NORM) {
-            return Result.ZERO_VECTOR;
-        }
-        return Result.OK;
     }
 }

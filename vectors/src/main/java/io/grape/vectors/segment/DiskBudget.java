@@ -31,13 +31,18 @@ public final class DiskBudget {
      * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}
      */
     public void reserve(Path file, long bytes) {
-        long used = reservedBytes.get();
-        requireWithinLimit(file, bytes, used);
+        requireWithinLimit("file " + file, bytes, reservedBytes.get());
         requireSpace(file, bytes);
-        while (!reservedBytes.compareAndSet(used, used + bytes)) {
+        reserveMemory("file " + file, bytes);
+    }
+
+    /** Like {@link #reserve}, but for native memory that has no file. The purpose appears in error messages. */
+    public void reserveMemory(String purpose, long bytes) {
+        long used;
+        do {
             used = reservedBytes.get();
-            requireWithinLimit(file, bytes, used);
-        }
+            requireWithinLimit(purpose, bytes, used);
+        } while (!reservedBytes.compareAndSet(used, used + bytes));
     }
 
     /** Like {@link #reserve}, but for a nonessential file, which must leave {@link DiskSpace#reservedBytes} free. */
@@ -46,11 +51,11 @@ public final class DiskBudget {
         reserve(file, bytes);
     }
 
-    private void requireWithinLimit(Path file, long bytes, long used) {
+    private void requireWithinLimit(String purpose, long bytes, long used) {
         if (used + bytes > limitBytes) {
             throw new VectorsException(
                     Reason.BUDGET_EXCEEDED,
-                    "file " + file + " needs " + bytes + " bytes, but " + used + " of the disk budget of " + limitBytes
+                    purpose + " needs " + bytes + " bytes, but " + used + " of the disk budget of " + limitBytes
                             + " bytes are in use; delete points or raise the budget");
         }
     }

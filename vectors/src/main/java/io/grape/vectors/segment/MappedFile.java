@@ -74,7 +74,7 @@ public final class MappedFile implements AutoCloseable {
         try {
             FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
             try {
-                requireLength(path, channel, bytes);
+                requireLength(path, channel.size(), bytes);
                 DiskReads.requireReadable(
                         channel, path, 0, Math.min(bytes, PAGE_BYTES), ByteBuffer.allocate(PAGE_BYTES));
             } catch (IOException | RuntimeException e) {
@@ -87,8 +87,7 @@ public final class MappedFile implements AutoCloseable {
         }
     }
 
-    private static void requireLength(Path path, FileChannel channel, long bytes) throws IOException {
-        long actual = channel.size();
+    static void requireLength(Path path, long actual, long bytes) {
         if (actual != bytes) {
             throw new VectorsException(
                     Reason.CORRUPT_FILE,

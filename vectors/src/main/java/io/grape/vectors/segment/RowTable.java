@@ -1,97 +1,127 @@
 package io.grape.vectors.segment;
 
+import static io.grape.vectors.segment.RecordTable.field;
+import static io.grape.vectors.segment.StoreFiles.BLOB_END;
+import static io.grape.vectors.segment.StoreFiles.BLOB_START;
+import static io.grape.vectors.segment.StoreFiles.ID_HIGH;
+import static io.grape.vectors.segment.StoreFiles.ID_LOW;
+import static io.grape.vectors.segment.StoreFiles.PREVIOUS_REVISION;
+import static io.grape.vectors.segment.StoreFiles.PREVIOUS_ROW;
+import static io.grape.vectors.segment.StoreFiles.ROW;
+import static io.grape.vectors.segment.StoreFiles.SEQUENCE;
+import static io.grape.vectors.segment.StoreFiles.VERSION;
+
+import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
-import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.model.RowHash;
 import io.grape.vectors.model.VectorsException;
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
+import java.lang.foreign.Arena;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.VarHandle;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.Executor;
-import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Holds a store's segments and payload files, and the sequence number visible to readers.
+ * Multi-version rows on top of {@link StoreFiles}.
  *
- * <h2>Visibility</h2>
+ * <p>Every write has a sequence number. A reader takes the published number S as its snapshot, and sees the rows,
+ * revisions and deletions up to S. Nothing moves or is overwritten, so a snapshot stays valid without locks.
  *
- * <p>Reads use lock-free multi-version concurrency control. The writer records each operation's sequence number as
- * {@code createdAt} of the appended row and as {@code deletedAt} of the row that it replaces or removes, and then
- * publishes the number. A reader takes the published sequence number S as its snapshot, and sees a row if
- * {@code createdAt <= S} and the row was not deleted at or before S. Exactly one of a row and its replacement is
- * therefore visible. Rows never move and deleted rows remain until compaction, so a snapshot stays valid for slow
- * readers.
+ * <p>Each row's deletion and latest revision are indexed in native memory. Opening rebuilds these indexes from the
+ * verified records up to the checkpoint, which is all that is needed to roll back later writes.
  *
- * <p>Single writer. Readers hold a pin and use the acquire accessors.
+ * <p>Single writer. Readers must hold a pin.
  */
 public final class RowTable implements AutoCloseable {
-    private final Path directory;
-    private final SegmentLayout layout;
-    private final long extentBytes;
-    private final DiskBudget budget;
-    private final BatchVectorWriter batchWriter;
-    private final Executor preallocationExecutor;
+    /** Stands for the latest state, including unpublished writes, and for the deletion time of a live row. */
+    public static final long LATEST = Long.MAX_VALUE;
 
-    private volatile Segment[] segments = {};
-    private volatile PayloadExtent[] extents = {};
+    private static final VarHandle LONGS = ValueLayout.JAVA_LONG.varHandle();
+    private static final VarHandle INTS = ValueLayout.JAVA_INT.varHandle();
+
+    private final StoreFiles files;
+    private final RecordTable rows;
+    private final RecordTable revisions;
+    private final BlobLog blobs;
+    private final StoreManifest.Sizes sizes;
+    private final long oldestSequence;
+    private final Arena arena = Arena.ofShared();
+
+    /** Per row, the sequence number of its deletion, or 0. */
+    private final NativeArray deletedAt = new NativeArray(arena, Long.BYTES);
+
+    /** Per row, the number of its latest revision plus one, or 0. */
+    private final NativeArray latestRevisions = new NativeArray(arena, Integer.BYTES);
+
+    private long pointHash;
+    private long livePayloadWords;
+    private int idCount;
+    private volatile int publishedIds;
+    private volatile int publishedRows;
+    private volatile long publishedSize;
+    private volatile long publishedHash;
     private volatile long publishedSequence;
-    private long oldestSequence;
+
+    private RowTable(StoreFiles files, StoreManifest manifest) {
+        this.files = files;
+        this.rows = files.rows();
+        this.revisions = files.revisions();
+        this.blobs = files.blobs();
+        this.sizes = manifest.sizes();
+        this.oldestSequence = manifest.oldestSequence();
+        this.pointHash = manifest.pointHash();
+        this.livePayloadWords = manifest.counts().livePayloadWords();
+        this.idCount = manifest.counts().ids();
+    }
 
     /**
-     * Creates a table with no open files.
+     * Opens the files listed in a checkpoint and deletes the others.
      *
-     * @param preallocationExecutor preallocates pages in the background; it may delay or drop tasks
+     * @param preallocator preallocates pages in the background; it may delay or drop tasks
      */
-    public RowTable(
-            Path directory, SegmentLayout layout, long extentBytes, DiskBudget budget, Executor preallocationExecutor) {
-        this.preallocationExecutor = preallocationExecutor;
-        this.directory = directory;
-        this.layout = layout;
-        this.extentBytes = extentBytes;
-        this.budget = budget;
-        this.batchWriter = new BatchVectorWriter(layout);
+    public static RowTable open(Path directory, StoreManifest manifest, DiskBudget budget, Executor preallocator) {
+        RowTable table = new RowTable(new StoreFiles(directory, manifest, budget, preallocator), manifest);
+        try {
+            table.rebuildIndexes();
+            new StoreImage(directory, manifest).deleteOtherFiles();
+            table.publish(manifest.sequence());
+            return table;
+        } catch (RuntimeException e) {
+            table.close();
+            throw e;
+        }
     }
 
-    /**
-     * Opens the files listed in a checkpoint and deletes those created after it. Must be called before any reader
-     * exists.
-     */
-    public void open(StoreManifest manifest) {
-        StoreManifest.Sizes sizes = manifest.sizes();
-        if (sizes.segmentRows() != layout.rowCapacity() || sizes.extentBytes() != extentBytes) {
-            throw new VectorsException(
-                    Reason.SHAPE_MISMATCH,
-                    "store " + directory + " has " + sizes.segmentRows() + " rows per segment and payload files of "
-                            + sizes.extentBytes() + " bytes, but the configuration specifies " + layout.rowCapacity()
-                            + " and " + extentBytes);
+    private void rebuildIndexes() {
+        deletedAt.ensureCapacity(rows.count());
+        latestRevisions.ensureCapacity(rows.count());
+        files.deletions().array().requireReadable();
+        revisions.array().requireReadable();
+        for (int i = 0; i < files.deletions().count(); i++) {
+            long record = files.deletions().verify(i);
+            LONGS.setRelease(AddressSpace.ALL, deletedAt.address((int) field(record, ROW)), field(record, SEQUENCE));
         }
-        deleteFilesAfterCheckpoint(sizes.segments(), manifest.extentUsed().length);
-        long remainingRows = manifest.rows();
-        for (int i = 0; i < sizes.segments(); i++) {
-            int rows = (int) Math.min(remainingRows, layout.rowCapacity());
-            remainingRows -= rows;
-            Segment segment = Segment.open(segmentPath(i), layout, i, rows, manifest.sequence(), preallocationExecutor);
-            addSegment(segment);
-            budget.reserveUnchecked(segment.bytes());
+        for (int i = 0; i < revisions.count(); i++) {
+            INTS.setRelease(AddressSpace.ALL, latestRevisions.address((int) revisions.get(i, ROW)), i + 1);
         }
-        for (int i = 0; i < manifest.extentUsed().length; i++) {
-            PayloadExtent extent = PayloadExtent.open(extentPath(i), extentBytes, i, manifest.extentUsed()[i]);
-            addExtent(extent);
-            budget.reserveUnchecked(extent.bytes());
-        }
-        oldestSequence = manifest.oldestSequence();
-        publishedSequence = manifest.sequence();
     }
 
-    /** Returns the segments in creation order. The array is copy-on-write. */
+    /** Returns the underlying files. */
     @HotPath
-    public Segment[] segmentsAcquire() {
-        return segments;
+    public StoreFiles files() {
+        return files;
     }
 
-    /** Returns the oldest readable snapshot sequence number, which is 0 unless the store was created by compaction. */
+    /** Returns a new array that is freed when this table is closed. */
+    public NativeArray newArray(int width) {
+        return new NativeArray(arena, width);
+    }
+
+    /** Returns the oldest readable snapshot, which is 0 unless the store was created by compaction. */
     @HotPath
     public long oldestSequence() {
         return oldestSequence;
@@ -103,228 +133,359 @@ public final class RowTable implements AutoCloseable {
         return publishedSequence;
     }
 
-    /** Makes all operations up to {@code sequence} visible to readers. Writer thread only. */
+    /** Returns the number of published rows, including deleted rows. */
+    @HotPath
+    public int rowCount() {
+        return publishedRows;
+    }
+
+    /** Returns the number of live rows as of the last publication. */
+    @HotPath
+    public long size() {
+        return publishedSize;
+    }
+
+    /** Returns the sum of the digests of the live rows as of the last publication. */
+    public long stateHash() {
+        return publishedHash;
+    }
+
+    /** Returns the number of distinct ids among all rows, including unpublished ones. Writer thread only. */
+    @HotPath
+    public int idCount() {
+        return idCount;
+    }
+
+    /** Returns the number of distinct ids among the published rows. */
+    @HotPath
+    public int publishedIdCount() {
+        return publishedIds;
+    }
+
+    /** Returns the sequence number at which a row was deleted or replaced, or {@link #LATEST}. */
+    @HotPath
+    public long deletedAt(int row) {
+        long sequence = (long) LONGS.getAcquire(AddressSpace.ALL, deletedAt.address(row));
+        return sequence == 0 ? LATEST : sequence;
+    }
+
+    @HotPath
+    private int latestRevision(int row) {
+        return revisions.count() == 0 ? -1 : (int) INTS.getAcquire(AddressSpace.ALL, latestRevisions.address(row)) - 1;
+    }
+
+    /** Returns the verified revision or row record that has a row's version and payload in a snapshot. */
+    @HotPath
+    private long recordAt(int row, long sequence) {
+        for (int revision = latestRevision(row); revision >= 0; ) {
+            long record = revisions.verify(revision);
+            if (field(record, SEQUENCE) <= sequence) {
+                return record;
+            }
+            revision = (int) field(record, PREVIOUS_REVISION);
+        }
+        return rows.verify(row);
+    }
+
+    /** Returns the version of a row in a snapshot. */
+    @HotPath
+    public long version(int row, long sequence) {
+        return field(recordAt(row, sequence), VERSION);
+    }
+
+    /** Resets {@code target} to the id and version of a row in a snapshot. */
+    @HotPath
+    public Row readId(int row, long sequence, Row target) {
+        files.readId(row, target);
+        return latestRevision(row) < 0 ? target : target.version(version(row, sequence));
+    }
+
+    /** Resets {@code target} to the id, version and payload of a row in a snapshot. */
+    @HotPath
+    public Row readPayload(int row, long sequence, Row target) {
+        return readRecord(recordAt(row, sequence), row, target);
+    }
+
+    /** Resets {@code target} to the id, version and payload of a revision. */
+    public Row readRevision(int revision, Row target) {
+        long record = revisions.verify(revision);
+        return readRecord(record, (int) field(record, ROW), target);
+    }
+
+    @HotPath
+    private Row readRecord(long record, int row, Row target) {
+        readBlob(record, Row.PAYLOAD, files.readId(row, target));
+        return target.version(field(record, VERSION));
+    }
+
+    /** Adds a row's value in a column, if it has one, to a target that has the row's id. */
+    @HotPath
+    public void readVector(int row, StoredColumn column, Row target) {
+        DenseVectors dense = column.dense();
+        if (dense != null) {
+            dense.read(row, target);
+        } else {
+            readBlob(rows.verify(row), column.id(), target);
+        }
+    }
+
+    /** Resets {@code target} to a whole row in a snapshot. */
+    @HotPath
+    public Row read(int row, long sequence, StoredColumn[] columns, Row target) {
+        readPayload(row, sequence, target);
+        for (StoredColumn column : columns) {
+            readVector(row, column, target);
+        }
+        return target;
+    }
+
+    /** Returns whether a row has a value in a column. */
+    public boolean hasVector(int row, StoredColumn column) {
+        DenseVectors dense = column.dense();
+        if (dense == null) {
+            return findBlob(rows.verify(row), column.id()) != BlobLog.NONE;
+        }
+        if (!dense.has(row)) {
+            return false;
+        }
+        dense.checksum(row); // Fails if the slot is a damaged marker.
+        return true;
+    }
+
+    @HotPath
+    private long findBlob(long record, int columnId) {
+        return blobs.find(field(record, BLOB_START), field(record, BLOB_END), columnId);
+    }
+
+    @HotPath
+    private void readBlob(long record, int columnId, Row target) {
+        long position = findBlob(record, columnId);
+        if (position != BlobLog.NONE) {
+            blobs.read(position, target);
+        }
+    }
+
+    /**
+     * Allocates the space for a row and for its eventual deletion, and returns its number.
+     *
+     * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, with no visible change
+     */
+    @HotPath
+    public int allocate(Row row) {
+        int count = Math.incrementExact(rows.count());
+        rows.array().allocate(count, false);
+        files.deletions().array().allocate(count, false);
+        deletedAt.ensureCapacity(count);
+        latestRevisions.ensureCapacity(count);
+        long blobWords = BlobLog.wordsFor(row, Row.PAYLOAD);
+        for (StoredColumn column : files.columns()) {
+            DenseVectors dense = column.dense();
+            if (dense != null) {
+                dense.allocate();
+            } else {
+                blobWords += BlobLog.wordsFor(row, column.id());
+            }
+        }
+        blobs.allocate(blobWords);
+        return count - 1;
+    }
+
+    /**
+     * Appends a row after {@link #allocate}.
+     *
+     * @param previousRow the latest row with the same id, which is deleted if it is live, or -1
+     */
+    @HotPath
+    public void append(Row row, int previousRow, long sequence) {
+        long blobStart = blobs.end();
+        appendPayload(row);
+        for (StoredColumn column : files.columns()) {
+            DenseVectors dense = column.dense();
+            if (dense != null) {
+                dense.append(row);
+            } else {
+                blobs.append(row, column.id());
+            }
+            if (row.has(column.id())) {
+                column.count(1, row.checksum(column.id()), dense == null ? BlobLog.wordsFor(row, column.id()) : 0);
+            }
+        }
+        rows.set(SEQUENCE, sequence)
+                .set(PREVIOUS_ROW, previousRow)
+                .set(VERSION, row.version())
+                .set(BLOB_START, blobStart)
+                .set(BLOB_END, blobs.end())
+                .set(ID_HIGH, row.idHigh())
+                .set(ID_LOW, row.idLow())
+                .append();
+        if (previousRow < 0) {
+            idCount++;
+        } else if (deletedAt(previousRow) == LATEST) {
+            delete(previousRow, sequence);
+        }
+    }
+
+    /** Gives a live row the version and payload of {@code source}. Fails like {@link #allocate}. */
+    @HotPath
+    public void revise(int row, Row source, long sequence) {
+        revisions.array().allocate(Math.incrementExact(revisions.count()), false);
+        blobs.allocate(BlobLog.wordsFor(source, Row.PAYLOAD));
+        subtractPayload(row);
+        long blobStart = blobs.end();
+        appendPayload(source);
+        revisions
+                .set(SEQUENCE, sequence)
+                .set(ROW, row)
+                .set(VERSION, source.version())
+                .set(BLOB_START, blobStart)
+                .set(BLOB_END, blobs.end())
+                .set(PREVIOUS_REVISION, latestRevision(row))
+                .append();
+        INTS.setRelease(AddressSpace.ALL, latestRevisions.address(row), revisions.count());
+    }
+
+    /** Deletes a live row. The space for this was allocated with the row. */
+    @HotPath
+    public void delete(int row, long sequence) {
+        RecordTable deletions = files.deletions();
+        deletions.array().allocate(deletions.count() + 1L, false);
+        subtractPayload(row);
+        for (StoredColumn column : files.columns()) {
+            DenseVectors dense = column.dense();
+            long blob = dense == null ? findBlob(rows.verify(row), column.id()) : BlobLog.NONE;
+            if (blob != BlobLog.NONE) {
+                column.count(-1, blobs.checksum(blob), blobs.next(blob) - blob);
+            } else if (dense != null && dense.has(row)) {
+                column.count(-1, dense.checksum(row), 0);
+            }
+        }
+        deletions.set(SEQUENCE, sequence).set(ROW, row).append();
+        LONGS.setRelease(AddressSpace.ALL, deletedAt.address(row), sequence);
+    }
+
+    @HotPath
+    private void appendPayload(Row row) {
+        blobs.append(row, Row.PAYLOAD);
+        livePayloadWords += BlobLog.wordsFor(row, Row.PAYLOAD);
+        pointHash += RowHash.ofPoint(row.idHigh(), row.idLow(), row.version(), row.checksum(Row.PAYLOAD));
+    }
+
+    @HotPath
+    private void subtractPayload(int row) {
+        long original = rows.verify(row);
+        long latest = recordAt(row, LATEST);
+        long blob = findBlob(latest, Row.PAYLOAD);
+        int checksum = blob == BlobLog.NONE ? 0 : blobs.checksum(blob);
+        livePayloadWords -= blob == BlobLog.NONE ? 0 : blobs.next(blob) - blob;
+        pointHash -=
+                RowHash.ofPoint(field(original, ID_HIGH), field(original, ID_LOW), field(latest, VERSION), checksum);
+    }
+
+    /** Adds and drops columns to match the list. */
+    public void setColumns(List<Column> columns) {
+        flush();
+        files.setColumns(columns);
+    }
+
+    /** Makes the appended rows readable by the writer. */
+    @HotPath
+    public void flush() {
+        for (StoredColumn column : files.columns()) {
+            DenseVectors dense = column.dense();
+            if (dense != null) {
+                dense.flush();
+            }
+        }
+    }
+
+    /** Makes all writes, of which the last has the given sequence number, visible to readers. */
     @HotPath
     public void publish(long sequence) {
+        flush();
+        long hash = pointHash;
+        for (StoredColumn column : files.columns()) {
+            hash += column.hash();
+        }
+        publishedHash = hash;
+        publishedIds = idCount;
+        publishedSize = (long) rows.count() - files.deletions().count();
+        publishedRows = rows.count();
         publishedSequence = sequence;
     }
 
-    /**
-     * Returns the segment for the next row, with space for that row allocated. Writer thread only.
-     *
-     * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, with no visible change
-     */
+    /** Chooses the page size for later vectors from the size of the batch that is about to be published. */
     @HotPath
-    public Segment segmentForAppend() {
-        Segment last = lastSegment();
-        last.allocateRow(last.rowsAcquire());
-        return last;
-    }
-
-    @HotPath
-    private Segment lastSegment() {
-        Segment[] current = segments;
-        Segment last = current.length == 0 ? null : current[current.length - 1];
-        return last == null || last.rowsAcquire() == layout.rowCapacity() ? newSegment(current.length) : last;
-    }
-
-    /**
-     * Writes the vectors of a large batch in bulk before its rows are appended. For a small batch, only allocates
-     * space, in small pages. Writer thread only.
-     *
-     * @param vectors contiguous vectors starting at {@code offset}
-     * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, with no visible change
-     */
-    @HotPath
-    public void prewriteVectors(int count, DirectBuffer vectors, int offset) {
-        if (batchWriter.shouldBatch(count)) {
-            batchWriter.write(lastSegment(), count, vectors, offset);
-        } else if (count > 0) {
-            lastSegment().allocateSmallBatch(count);
-        }
-    }
-
-    /**
-     * Returns the row that holds the prewritten vector of the next upsert, or -1. The writer calls this once per
-     * upsert.
-     */
-    @HotPath
-    public int nextPrewrittenRow() {
-        return batchWriter.next();
-    }
-
-    /**
-     * Appends a payload and returns its reference, or 0 if it is empty. Writer thread only.
-     *
-     * @throws VectorsException with {@code BUDGET_EXCEEDED} or {@code DISK_FULL}, with no visible change
-     */
-    @HotPath
-    public long appendPayload(DirectBuffer payload, int offset, int length) {
-        if (length == 0) {
-            return 0;
-        }
-        PayloadExtent[] current = extents;
-        PayloadExtent last = current.length == 0 ? null : current[current.length - 1];
-        if (last == null || !last.fits(length)) {
-            last = newExtent(current.length);
-        }
-        last.allocate(length);
-        int extentOffset = last.append(payload, offset, length);
-        return (long) (extents.length - 1) << Integer.SIZE | extentOffset;
-    }
-
-    /** Copies a payload to {@code target}. Readers must hold a pin. */
-    @HotPath
-    public void readPayload(long payloadRef, int length, ExpandableArrayBuffer target) {
-        extents[(int) (payloadRef >>> Integer.SIZE)].read((int) payloadRef, length, target);
-    }
-
-    /** Returns the number of rows, including deleted rows. */
-    public long rowCount() {
-        Segment[] current = segments;
-        return current.length == 0
-                ? 0
-                : (long) (current.length - 1) * layout.rowCapacity() + current[current.length - 1].rowsAcquire();
-    }
-
-    /** Returns the length of a segment file. */
-    public long segmentBytes() {
-        return layout.fileBytes();
-    }
-
-    /** Returns the number of payload files. */
-    public int extentCount() {
-        return extents.length;
-    }
-
-    /** Syncs all files. Writer thread only. */
-    public void sync() {
-        for (Segment segment : segments) {
-            segment.sync();
-        }
-        for (PayloadExtent extent : extents) {
-            extent.sync();
-        }
-    }
-
-    /** Returns the bytes in use in each payload file. Writer thread only. */
-    public long[] extentUsed() {
-        PayloadExtent[] current = extents;
-        long[] used = new long[current.length];
-        for (int i = 0; i < current.length; i++) {
-            used[i] = current[i].usedBytes();
-        }
-        return used;
-    }
-
-    /**
-     * Returns the size of the new files needed for {@code points} more points whose payloads total
-     * {@code payloadBytes}. Thread-safe.
-     */
-    public long newFileBytes(long points, long payloadBytes) {
-        Segment[] current = segments;
-        long freeRows = current.length == 0 ? 0 : layout.rowCapacity() - current[current.length - 1].rowsAcquire();
-        long newSegments = ceilDiv(Math.max(0, points - freeRows), layout.rowCapacity());
-        PayloadExtent[] files = extents;
-        long freePayload = files.length == 0 ? 0 : extentBytes - files[files.length - 1].usedBytes();
-        // Allow for up to 7 bytes of padding per payload, and for unused space at the end of each file.
-        long needed = payloadBytes == 0 ? 0 : payloadBytes + Long.BYTES * points;
-        long newExtents = ceilDiv(Math.max(0, needed - freePayload), extentBytes / 2);
-        return newSegments * layout.fileBytes() + newExtents * extentBytes;
-    }
-
-    private static long ceilDiv(long amount, long unit) {
-        return (amount + unit - 1) / unit;
-    }
-
-    private Segment newSegment(int index) {
-        Path path = segmentPath(index);
-        budget.reserve(path, layout.fileBytes());
-        try {
-            Segment segment = Segment.create(path, layout, index, preallocationExecutor);
-            addSegment(segment);
-            return segment;
-        } catch (RuntimeException e) {
-            budget.release(layout.fileBytes());
-            deleteQuietly(path, e);
-            throw e;
-        }
-    }
-
-    private PayloadExtent newExtent(int index) {
-        Path path = extentPath(index);
-        budget.reserve(path, extentBytes);
-        try {
-            PayloadExtent extent = PayloadExtent.create(path, extentBytes, index);
-            addExtent(extent);
-            return extent;
-        } catch (RuntimeException e) {
-            budget.release(extentBytes);
-            deleteQuietly(path, e);
-            throw e;
-        }
-    }
-
-    private void addSegment(Segment segment) {
-        Segment[] grown = Arrays.copyOf(segments, segments.length + 1);
-        grown[grown.length - 1] = segment;
-        segments = grown;
-    }
-
-    private void addExtent(PayloadExtent extent) {
-        PayloadExtent[] grown = Arrays.copyOf(extents, extents.length + 1);
-        grown[grown.length - 1] = extent;
-        extents = grown;
-    }
-
-    private void deleteFilesAfterCheckpoint(int segmentCount, int extentCount) {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "{segment,payload}-*")) {
-            for (Path file : files) {
-                String name = file.getFileName().toString();
-                int index = Integer.parseInt(name.substring(name.indexOf('-') + 1));
-                int retainedCount = name.startsWith("segment") ? segmentCount : extentCount;
-                if (index >= retainedCount) {
-                    Files.delete(file);
-                }
+    public void adaptPageSize() {
+        for (StoredColumn column : files.columns()) {
+            DenseVectors dense = column.dense();
+            if (dense != null && rows.count() > publishedRows) {
+                dense.onBatch(rows.count() - publishedRows);
             }
-        } catch (IOException | NumberFormatException e) {
-            throw new VectorsException(
-                    Reason.IO_FAILED, "cannot delete files created after the checkpoint in " + directory, e);
         }
     }
 
-    private static void deleteQuietly(Path path, RuntimeException failure) {
-        try {
-            Files.deleteIfExists(path);
-        } catch (IOException e) {
-            failure.addSuppressed(e);
+    /**
+     * Returns the size of the new files that writes to {@code points} points may need, if their payloads, sparse
+     * vectors and multi-vectors total {@code blobBytes}. Thread-safe.
+     */
+    @HotPath
+    public long newFileBytes(long points, long blobBytes) {
+        long bytes = rows.array().newFileBytes(points);
+        long blobCount = points;
+        for (StoredColumn column : files.columns()) {
+            DenseVectors dense = column.dense();
+            bytes += dense == null ? 0 : dense.newFileBytes(points);
+            blobCount += dense == null ? points : 0;
         }
+        return blobBytes == 0
+                ? bytes
+                : bytes
+                        + revisions.array().newFileBytes(points)
+                        + blobs.newFileBytes(blobBytes + blobCount * BlobLog.MAX_OVERHEAD_BYTES);
     }
 
-    private Path segmentPath(int index) {
-        return directory.resolve(segmentName(index));
+    /** Returns the space that derived data must leave for the next file of each kind. Thread-safe. */
+    public long nextFileBytes() {
+        long bytes = rows.array().fileBytes() + revisions.array().fileBytes() + sizes.extentBytes();
+        for (StoredColumn column : files.columns()) {
+            DenseVectors dense = column.dense();
+            bytes += dense == null ? 0 : dense.fileBytes();
+        }
+        return bytes;
     }
 
-    private Path extentPath(int index) {
-        return directory.resolve(extentName(index));
+    /** Returns the number of bytes that compaction would keep. Writer thread only. */
+    public long liveBytes() {
+        long bytes = publishedSize * StoreFiles.ROW_BYTES + livePayloadWords * Long.BYTES;
+        for (StoredColumn column : files.columns()) {
+            bytes += column.liveBytes(publishedSize);
+        }
+        return bytes;
     }
 
-    static String segmentName(int index) {
-        return "segment-" + index;
+    /** Returns the number of bytes that compaction would free. Writer thread only. */
+    public long garbageBytes() {
+        return Math.max(0, files.usedBytes() - liveBytes());
     }
 
-    static String extentName(int index) {
-        return "payload-" + index;
+    /** Describes the current state, which must be published. Writer thread only. */
+    public StoreManifest manifest(long position) {
+        StoreManifest.Counts counts = new StoreManifest.Counts(
+                rows.count(), files.deletions().count(), revisions.count(), idCount, blobs.end(), livePayloadWords);
+        return new StoreManifest(
+                position,
+                publishedSequence,
+                oldestSequence,
+                pointHash,
+                sizes,
+                counts,
+                Arrays.stream(files.columns()).map(StoredColumn::state).toList());
     }
 
     /** Unmaps all files. No reader may hold a pin. */
     @Override
     public void close() {
-        for (Segment segment : segments) {
-            segment.close();
-        }
-        for (PayloadExtent extent : extents) {
-            extent.close();
-        }
+        files.close();
+        arena.close();
     }
 }

@@ -1,83 +1,58 @@
 package io.grape.vectors.segment;
 
+import io.grape.vectors.model.Column;
+
 /**
- * Columnar layout of a segment file: a {@link FileHeader} followed by one array of {@code n} values per field.
+ * The layout of a series of equally sized files named {@code name-0}, {@code name-1} and so on. Each has a {@link
+ * FileHeader} followed by two arrays of {@code capacity} fixed-width entries. Both arrays continue in the next file.
  *
- * <pre>
- * Segment v1, little-endian; n = rowCapacity, a multiple of 16
- * offset           size      field          meaning                                             order
- *       0            64      header         see FileHeader                                      once
- *      64          16 n      id             most, then least significant half                   plain, before publish
- *      +            8 n      version        the caller's version of the point                   plain, before publish
- *      +            8 n      createdAt      sequence of the operation that appended the row     plain, before publish
- *      +            8 n      deletedAt      sequence that replaced or removed it; 0 = live      release / acquire
- *      +            8 n      payloadRef     extent in the high, offset in the low 32 bits       plain, before publish
- *      +            4 n      payloadBytes   0 = no payload                                      plain, before publish
- *      +            4 n      inverseNorm    1 / |vector|, float32; 0 for a zero vector          plain, before publish
- *      +       stride n      vector         float32, padded with zeros to 64 B                  plain, before publish
- * </pre>
- *
- * <p>n is a multiple of 16 so that every column starts on a cache line, including the 4-byte columns, and so that a
- * kernel that reads four rows at a time stays within the file.
- *
- * @param metricCode code of the metric
- * @param dimension number of vector dimensions
- * @param strideBytes bytes from one vector to the next, a multiple of 64
- * @param rowCapacity number of rows per segment, a multiple of {@value #ROW_MULTIPLE}
+ * @param name prefix of the file names
+ * @param capacity entries per array and file; a power of two of at least 16, which aligns the arrays to cache lines
+ * @param firstWidth entry size of the first array, in bytes
+ * @param secondWidth entry size of the second array, or 0 if there is none
  */
-public record SegmentLayout(int metricCode, int dimension, int strideBytes, int rowCapacity) {
-    /** Row capacities are multiples of this. */
-    public static final int ROW_MULTIPLE = 16;
+record SegmentLayout(String name, int capacity, int firstWidth, int secondWidth) {
+    /** Maximum size of the vectors in a file, as a multiple of the size of a payload file. */
+    private static final int EXTENTS_PER_SEGMENT = 4;
 
-    /** Placeholder layout for the header of a payload file. */
-    static final SegmentLayout NO_ROWS = new SegmentLayout(0, 0, 0, 0);
-
-    /** Size of a row excluding its vector. */
-    public static final int COLUMN_BYTES = 56;
-
-    static final int ID_BYTES = 2 * Long.BYTES;
-
-    public SegmentLayout {
-        if (rowCapacity % ROW_MULTIPLE != 0 || strideBytes % 64 != 0 || strideBytes < dimension * Float.BYTES) {
-            throw new IllegalArgumentException("invalid segment layout: rowCapacity=" + rowCapacity + " strideBytes="
-                    + strideBytes + " dimension=" + dimension);
-        }
+    /** Rows and deletions. A row is deleted at most once, so a deletion never needs a new file. */
+    static SegmentLayout ofRows(StoreManifest.Sizes sizes) {
+        return new SegmentLayout("rows", sizes.segmentRows(), StoreFiles.ROW_BYTES, StoreFiles.DELETION_BYTES);
     }
 
-    long idOffset() {
-        return FileHeader.BYTES;
+    static SegmentLayout ofRevisions(StoreManifest.Sizes sizes) {
+        return new SegmentLayout("revisions", sizes.segmentRows(), StoreFiles.REVISION_BYTES, 0);
     }
 
-    long versionOffset() {
-        return idOffset() + (long) ID_BYTES * rowCapacity;
+    static SegmentLayout ofBlobs(StoreManifest.Sizes sizes) {
+        return new SegmentLayout("payload", (int) (sizes.extentBytes() / Long.BYTES), Long.BYTES, 0);
     }
 
-    long createdAtOffset() {
-        return versionOffset() + (long) Long.BYTES * rowCapacity;
+    /** Checksums and vectors of a dense column. */
+    static SegmentLayout ofVectors(StoreManifest.Sizes sizes, Column column) {
+        int stride = DenseVectors.strideBytes(column);
+        long fitting = Long.highestOneBit(EXTENTS_PER_SEGMENT * sizes.extentBytes() / stride);
+        int capacity = Math.clamp(fitting, StoreManifest.Sizes.MIN_SEGMENT_ROWS, sizes.segmentRows());
+        return new SegmentLayout("segment-" + column.id(), capacity, Long.BYTES, stride);
     }
 
-    long deletedAtOffset() {
-        return createdAtOffset() + (long) Long.BYTES * rowCapacity;
+    String fileName(int index) {
+        return name + "-" + index;
     }
 
-    long payloadRefOffset() {
-        return deletedAtOffset() + (long) Long.BYTES * rowCapacity;
+    int fileCount(long entries) {
+        return (int) Math.min(Integer.MAX_VALUE, Math.ceilDiv(entries, capacity));
     }
 
-    long payloadBytesOffset() {
-        return payloadRefOffset() + (long) Long.BYTES * rowCapacity;
+    int width(int array) {
+        return array == 0 ? firstWidth : secondWidth;
     }
 
-    long inverseNormOffset() {
-        return payloadBytesOffset() + (long) Integer.BYTES * rowCapacity;
+    long offset(int array) {
+        return FileHeader.BYTES + (array == 0 ? 0 : (long) capacity * firstWidth);
     }
 
-    long vectorOffset() {
-        return inverseNormOffset() + (long) Float.BYTES * rowCapacity;
-    }
-
-    /** Length of a segment file. */
-    public long fileBytes() {
-        return vectorOffset() + (long) strideBytes * rowCapacity;
+    long fileBytes() {
+        return offset(1) + (long) capacity * secondWidth;
     }
 }

@@ -1,71 +1,114 @@
 package io.grape.vectors.segment;
 
 import io.grape.platform.file.DurableFile;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Datatype;
+import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
  * Checkpoint metadata of a store, sufficient to roll every file back to the checkpoint.
  *
  * <pre>
- * Manifest v2, little-endian
- * offset  size  field           meaning
- *      0     8  magic           "GRAPEMAN"
- *      8     4  formatVersion   2
- *     12     4  segments        number of segment files
- *     16     4  extents         number of payload files, e
- *     20     4  segmentRows     row capacity of a segment
- *     24     8  position        the caller's log position
- *     32     8  sequence        sequence number of the last applied operation
- *     40     8  liveCount       number of live points
- *     48     8  stateHash       order-independent hash of the live points
- *     56     8  rows            total number of rows; all segments but the last are full
- *     64     8  extentBytes     length of a payload file
- *     72     8  oldestSequence  oldest readable snapshot sequence number
- *     80   8 e  extentUsed      bytes in use in each payload file
- *      +     4  crc             CRC32C of all preceding bytes
+ * Manifest v3, little-endian
+ * offset  size  field
+ *      0     8  magic "GRAPEMAN"
+ *      8     4  format version, 3
+ *     12    32  position, sequence, oldestSequence, pointHash
+ *     44    12  segmentRows (4), extentBytes (8)
+ *     56    32  rows, deletions, revisions, ids (4 each), blobWords, livePayloadWords (8 each)
+ *     88  31 c  per column: id (4), kind (1), dimension (4), metric code (1), datatype (1), firstRow (4),
+ *               hash (8), liveBlobWords (8)
+ *      +     4  CRC32C of all preceding bytes
  * </pre>
  *
- * <p>The file is replaced atomically: a temporary file is written, synced and renamed, and the directory is synced.
- *
  * @param position the caller's log position
- * @param sequence sequence number of the last applied operation
- * @param liveCount number of live points
- * @param stateHash order-independent hash of the live points
- * @param rows total number of rows
- * @param sizes segment count and configured file sizes
- * @param oldestSequence oldest readable snapshot sequence number; rows deleted by then have been compacted away
- * @param extentUsed bytes in use in each payload file
+ * @param sequence sequence number of the last write
+ * @param oldestSequence oldest readable snapshot; data replaced by then has been compacted away
+ * @param pointHash the part of the state hash that covers ids, versions and payloads
+ * @param sizes the sizes that the files were created with
+ * @param counts the amount of data in the files
+ * @param columns the vector columns
  */
-@SuppressWarnings("ArrayRecordComponent") // read once, never shared
 public record StoreManifest(
         long position,
         long sequence,
-        long liveCount,
-        long stateHash,
-        long rows,
-        Sizes sizes,
         long oldestSequence,
-        long[] extentUsed) {
+        long pointHash,
+        Sizes sizes,
+        Counts counts,
+        List<ColumnState> columns) {
     /**
-     * The segment count and the sizes that the files were created with.
+     * File sizes, which are powers of two.
      *
-     * @param segments number of segment files
-     * @param segmentRows row capacity of a segment
-     * @param extentBytes length of a payload file
+     * @param segmentRows maximum number of rows per file, from 16 to 2^24
+     * @param extentBytes capacity of a payload file, from 1 KiB to 1 GiB; vector files are up to four times as large
      */
-    public record Sizes(int segments, int segmentRows, long extentBytes) {}
+    public record Sizes(int segmentRows, long extentBytes) {
+        static final int MIN_SEGMENT_ROWS = 16;
 
-    static final int FORMAT_VERSION = 2;
-    static final int FIXED_BYTES = 80;
+        public Sizes {
+            requirePowerOfTwo("segmentRows", segmentRows, MIN_SEGMENT_ROWS, 1 << 24);
+            requirePowerOfTwo("extentBytes", extentBytes, 1 << 10, 1 << 30);
+        }
+
+        private static void requirePowerOfTwo(String name, long value, long min, long max) {
+            if (value < min || value > max || Long.bitCount(value) != 1) {
+                throw new VectorsException(
+                        Reason.INVALID_CONFIG,
+                        name + " is " + value + ", but must be a power of two between " + min + " and " + max);
+            }
+        }
+    }
+
+    /**
+     * The amount of data in a store.
+     *
+     * @param rows number of rows
+     * @param deletions number of rows that are deleted or replaced
+     * @param revisions number of payload revisions
+     * @param ids number of distinct ids among all rows
+     * @param blobWords length of the blob log, in 8-byte words
+     * @param livePayloadWords the part of it that holds current payloads
+     */
+    public record Counts(int rows, int deletions, int revisions, int ids, long blobWords, long livePayloadWords) {}
+
+    /**
+     * The state of a column.
+     *
+     * @param column its definition
+     * @param firstRow number of rows that existed when it was added
+     * @param hash its part of the state hash
+     * @param liveBlobWords the part of the blob log that holds its live values
+     */
+    public record ColumnState(Column column, int firstRow, long hash, long liveBlobWords) {}
+
+    static final int FORMAT_VERSION = 3;
+    private static final int PREFIX_BYTES = 12;
+    private static final int FIXED_BYTES = 88;
+    private static final int COLUMN_BYTES = 31;
     private static final long MAGIC = 0x4E414D4550415247L; // "GRAPEMAN"
     private static final String FILE_NAME = "manifest";
+
+    /** Returns the number of live points. */
+    public long liveCount() {
+        return (long) counts.rows() - counts.deletions();
+    }
+
+    /** Returns the sum of the digests of the live points. */
+    public long stateHash() {
+        return pointHash + columns.stream().mapToLong(ColumnState::hash).sum();
+    }
 
     /** Returns whether the directory contains a manifest. */
     public static boolean exists(Path directory) {
@@ -79,36 +122,41 @@ public record StoreManifest(
      * @throws VectorsException with {@code CORRUPT_FILE} (also if there are segments but no manifest),
      *     {@code UNSUPPORTED_VERSION} or {@code IO_FAILED}
      */
-    public static StoreManifest readOrCreate(Path directory, Sizes sizes) {
+    public static StoreManifest readOrCreate(Path directory, Sizes sizes, List<Column> columns) {
         if (exists(directory)) {
             return read(directory);
         }
-        if (Files.exists(directory.resolve("segment-0"))) {
+        if (Files.exists(directory.resolve("rows-0"))) {
             throw new VectorsException(Reason.CORRUPT_FILE, "directory " + directory + " has segments but no manifest");
         }
-        StoreManifest empty = empty(sizes, 0);
+        StoreManifest empty = empty(sizes, columns, 0);
         empty.write(directory);
         return empty;
     }
 
     /** Returns the manifest of an empty store with the given oldest readable sequence number. */
-    public static StoreManifest empty(Sizes sizes, long oldestSequence) {
-        return new StoreManifest(0, 0, 0, 0, 0, sizes, oldestSequence, new long[0]);
+    public static StoreManifest empty(Sizes sizes, List<Column> columns, long oldestSequence) {
+        List<ColumnState> states =
+                columns.stream().map(column -> new ColumnState(column, 0, 0, 0)).toList();
+        return new StoreManifest(0, 0, oldestSequence, 0, sizes, new Counts(0, 0, 0, 0, 0, 0), states);
     }
 
     /** Returns the manifest's bytes, checksum included. */
+    @SuppressWarnings("EnumOrdinal") // documented as part of the format
     public byte[] encode() {
-        ByteBuffer bytes = ByteBuffer.allocate(FIXED_BYTES + Long.BYTES * extentUsed.length + Integer.BYTES)
+        ByteBuffer bytes = ByteBuffer.allocate(FIXED_BYTES + COLUMN_BYTES * columns.size() + Integer.BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN);
-        bytes.putLong(MAGIC).putInt(FORMAT_VERSION).putInt(sizes.segments()).putInt(extentUsed.length);
-        bytes.putInt(sizes.segmentRows())
-                .putLong(position)
-                .putLong(sequence)
-                .putLong(liveCount)
-                .putLong(stateHash);
-        bytes.putLong(rows).putLong(sizes.extentBytes()).putLong(oldestSequence);
-        for (long used : extentUsed) {
-            bytes.putLong(used);
+        bytes.putLong(MAGIC).putInt(FORMAT_VERSION);
+        bytes.putLong(position).putLong(sequence).putLong(oldestSequence).putLong(pointHash);
+        bytes.putInt(sizes.segmentRows()).putLong(sizes.extentBytes());
+        bytes.putInt(counts.rows()).putInt(counts.deletions()).putInt(counts.revisions());
+        bytes.putInt(counts.ids()).putLong(counts.blobWords()).putLong(counts.livePayloadWords());
+        for (ColumnState state : columns) {
+            Column column = state.column();
+            bytes.putInt(column.id()).put((byte) column.kind().ordinal()).putInt(column.dimension());
+            bytes.put((byte) column.metric().code())
+                    .put((byte) column.datatype().ordinal());
+            bytes.putInt(state.firstRow()).putLong(state.hash()).putLong(state.liveBlobWords());
         }
         bytes.putInt(crc(bytes.array(), bytes.position()));
         return bytes.array();
@@ -146,7 +194,7 @@ public record StoreManifest(
      */
     public static StoreManifest decode(byte[] content, Path path) {
         ByteBuffer bytes = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
-        if (content.length < FIXED_BYTES + Integer.BYTES || bytes.getLong(0) != MAGIC) {
+        if (content.length < PREFIX_BYTES + Integer.BYTES || bytes.getLong(0) != MAGIC) {
             throw new VectorsException(Reason.CORRUPT_FILE, "file " + path + " is truncated or is not a manifest");
         }
         int crcOffset = content.length - Integer.BYTES;
@@ -157,50 +205,53 @@ public record StoreManifest(
         if (version != FORMAT_VERSION) {
             throw new VectorsException(
                     Reason.UNSUPPORTED_VERSION,
-                    "file " + path + " has format version " + version + ", expected " + FORMAT_VERSION);
+                    "file " + path + " has format version " + version + ", expected " + FORMAT_VERSION
+                            + "; export the data with the Grape version that wrote it, and import it into a new directory");
         }
-        int extents = bytes.getInt(16);
-        if (extents < 0 || FIXED_BYTES + (long) Long.BYTES * extents != crcOffset) {
+        try {
+            return readFields(bytes.position(PREFIX_BYTES).limit(crcOffset)).validated();
+        } catch (BufferUnderflowException | IndexOutOfBoundsException | VectorsException e) {
             throw new VectorsException(
-                    Reason.CORRUPT_FILE,
-                    "file " + path + " is corrupt: payload file count " + extents + " does not match its length");
+                    Reason.CORRUPT_FILE, "file " + path + " has a valid checksum but inconsistent values: " + e, e);
         }
-        long[] used = new long[extents];
-        for (int i = 0; i < extents; i++) {
-            used[i] = bytes.getLong(FIXED_BYTES + Long.BYTES * i);
-        }
-        StoreManifest manifest = new StoreManifest(
-                bytes.getLong(24),
-                bytes.getLong(32),
-                bytes.getLong(40),
-                bytes.getLong(48),
-                bytes.getLong(56),
-                new Sizes(bytes.getInt(12), bytes.getInt(20), bytes.getLong(64)),
-                bytes.getLong(72),
-                used);
-        if (!manifest.isValid()) {
-            throw new VectorsException(
-                    Reason.CORRUPT_FILE,
-                    "file " + path + " has a valid checksum but inconsistent values: " + manifest.sizes);
-        }
-        return manifest;
     }
 
-    private boolean isValid() {
-        boolean valid = sizes.segments() >= 0
-                && sizes.segmentRows() > 0
-                && sizes.segmentRows() % SegmentLayout.ROW_MULTIPLE == 0
-                && sizes.extentBytes() > 0
-                && oldestSequence >= 0
-                && sequence >= oldestSequence
-                && rows >= 0
-                && rows <= (long) sizes.segments() * sizes.segmentRows()
-                && liveCount >= 0
-                && liveCount <= rows;
-        for (long used : extentUsed) {
-            valid &= used >= 0 && used <= sizes.extentBytes();
+    @SuppressWarnings("EnumOrdinal") // documented as part of the format
+    private static StoreManifest readFields(ByteBuffer bytes) {
+        long position = bytes.getLong();
+        long sequence = bytes.getLong();
+        long oldestSequence = bytes.getLong();
+        long pointHash = bytes.getLong();
+        Sizes sizes = new Sizes(bytes.getInt(), bytes.getLong());
+        Counts counts = new Counts(
+                bytes.getInt(), bytes.getInt(), bytes.getInt(), bytes.getInt(), bytes.getLong(), bytes.getLong());
+        List<ColumnState> columns = new ArrayList<>();
+        while (bytes.hasRemaining()) {
+            Column column = new Column(
+                    bytes.getInt(),
+                    Column.Kind.values()[bytes.get()],
+                    bytes.getInt(),
+                    Metric.ofCode(bytes.get()),
+                    Datatype.values()[bytes.get()]);
+            columns.add(new ColumnState(column, bytes.getInt(), bytes.getLong(), bytes.getLong()));
         }
-        return valid;
+        return new StoreManifest(position, sequence, oldestSequence, pointHash, sizes, counts, List.copyOf(columns));
+    }
+
+    private StoreManifest validated() {
+        requireWithin("oldestSequence", oldestSequence, sequence);
+        requireWithin("deletions", counts.deletions(), counts.rows());
+        requireWithin("revisions", counts.revisions(), sequence);
+        requireWithin("ids", counts.ids(), counts.rows());
+        requireWithin("livePayloadWords", counts.livePayloadWords(), counts.blobWords());
+        columns.forEach(column -> requireWithin("firstRow", column.firstRow(), counts.rows()));
+        return this;
+    }
+
+    private static void requireWithin(String name, long value, long max) {
+        if (value < 0 || value > max) {
+            throw new VectorsException(Reason.CORRUPT_FILE, name + " " + value + " is not between 0 and " + max);
+        }
     }
 
     private static int crc(byte[] bytes, int length) {

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,8 +22,8 @@ class IndexBuilderTest {
     void idleCyclesDoNotAllocateBeforeJitCompilation(@TempDir Path directory) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (VectorCollection points = VectorCollection.open(
-                PointStoreConfig.of(directory, new VectorParams(DIMENSION, Metric.EUCLIDEAN), 1L << 30),
-                IndexConfig.of(DIMENSION))) {
+                PointStoreConfig.of(directory, List.of(Column.dense(0, DIMENSION, Metric.EUCLIDEAN)), 1L << 30),
+                IndexConfig.defaults())) {
             IndexBuilder builder = new IndexBuilder();
             IndexWorker worker = builder.newWorker(2);
             builder.add(points);

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.Searcher;
 import io.grape.vectors.graph.GraphConfig;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -32,8 +33,9 @@ class IndexingThrottleTest {
     @BeforeEach
     void createLargeQuantizedBacklog(@TempDir Path directory) {
         collection = VectorCollection.open(
-                PointStoreConfig.of(directory, new VectorParams(DIMENSION, Metric.EUCLIDEAN), 1 << 28),
-                new IndexConfig(true, 300, (long) MAX_BACKLOG_ROWS * vector.capacity(), GraphConfig.of(DIMENSION)));
+                PointStoreConfig.of(directory, List.of(Column.dense(0, DIMENSION, Metric.EUCLIDEAN)), 1 << 28),
+                new IndexConfig(
+                        true, 300, (long) MAX_BACKLOG_ROWS * vector.capacity(), _ -> GraphConfig.of(DIMENSION)));
         searcher = collection.newSearcher();
         add(3_000);
         collection.buildWork(300);
@@ -93,7 +95,7 @@ class IndexingThrottleTest {
     }
 
     private void runCycle() {
-        collection.indexWithThrottling(() -> nowNs += TICK_NS);
+        collection.subscribe(index -> index.indexWithThrottling(() -> nowNs += TICK_NS));
     }
 
     private void add(int rows) {

@@ -9,11 +9,11 @@ import java.nio.ByteBuffer;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Tests the chunked norm computation, reusing one validator for vectors of different dimensions. */
+/** Tests the norm computation, reusing one validator for vectors of different dimensions. */
 class VectorValidatorProperty {
     private final VectorValidator validator = new VectorValidator();
 
-    /** Replicas persist the inverse norm, so the summation order is part of the file format. */
+    /** Replicas persist normalized vectors, so the summation order is part of the file format. */
     @SeededTest(cases = 300)
     void squaredNormIsBitIdenticalToFourAccumulatorSum(
             @Range(min = 1, max = 1_100) int dimension, @Range(max = 9) int offset, boolean isDirect, long seed) {
@@ -38,7 +38,7 @@ class VectorValidatorProperty {
         int nanIndex = new Random(seed).nextInt(1, dimension);
         vector.putFloat(nanIndex * Float.BYTES, Float.NaN, LITTLE_ENDIAN);
 
-        assertThat(validator.validate(vector, 0, dimension, Metric.DOT)).isEqualTo(VectorValidator.Result.NOT_FINITE);
-        assertThat(validator.validate(vector, 0, nanIndex, Metric.DOT)).isEqualTo(VectorValidator.Result.OK);
+        assertThat(validator.isValid(vector, 0, dimension)).isFalse();
+        assertThat(validator.isValid(vector, 0, nanIndex)).isTrue();
     }
 }

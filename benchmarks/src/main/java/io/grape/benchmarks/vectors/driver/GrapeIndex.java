@@ -6,7 +6,7 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.Searcher;
 import io.grape.vectors.graph.GraphConfig;
-import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.model.Column;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ final class GrapeIndex implements Index {
     private static final long BUDGET_BYTES = 32L << 30;
 
     private final Job job;
-    private final VectorParams params;
+    private final Column column;
     private final UnsafeBuffer vector;
     private final PointStore store;
     private @Nullable GraphIndexer indexer;
@@ -28,9 +28,9 @@ final class GrapeIndex implements Index {
 
     GrapeIndex(Job job) {
         this.job = job;
-        this.params = new VectorParams(job.dimension(), job.metric());
-        this.vector = new UnsafeBuffer(new byte[params.vectorBytes()]);
-        this.store = PointStore.open(PointStoreConfig.of(job.directory(), params, BUDGET_BYTES));
+        this.column = Column.dense(0, job.dimension(), job.metric());
+        this.vector = new UnsafeBuffer(new byte[column.vectorBytes()]);
+        this.store = PointStore.open(PointStoreConfig.of(job.directory(), List.of(column), BUDGET_BYTES));
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.grape.client.SequencedWrites;
 import io.grape.client.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.vectors.model.Metric;
 import io.grape.vectors.model.VectorValidator;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +60,6 @@ final class FileIngest {
     private final int maxInFlight;
     private final Semaphore permits;
     private final RateLimiter rateLimiter;
-    private final Metric metric;
     private final LaneBatches batch;
     private final long startNs = System.nanoTime();
     private @Nullable SearchProbe probe;
@@ -97,7 +95,7 @@ final class FileIngest {
         this.maxInFlight = maxInFlight(settings, lanes);
         this.permits = new Semaphore(maxInFlight);
         this.rateLimiter = new RateLimiter(System::nanoTime, settings.maxRate());
-        this.metric = Metric.valueOf(collection.metric().name());
+
         this.batch = new LaneBatches(collection, plan, lanes);
         this.batchFirstRow = initialCheckpoint.rows();
         this.sentPoints = initialCheckpoint.points();
@@ -202,12 +200,8 @@ final class FileIngest {
             for (float component : row.vector()) {
                 squaredNorm += (double) component * component;
             }
-            switch (VectorValidator.classify(squaredNorm, metric)) {
-                case OK -> {}
-                case NOT_FINITE ->
-                    row.reject(ErrorCode.NOT_FINITE, "vector contains NaN or infinity, or its norm overflows float32");
-                case ZERO_VECTOR ->
-                    row.reject(ErrorCode.ZERO_VECTOR, "zero vectors are not allowed with the cosine metric");
+            if (!(squaredNorm <= VectorValidator.MAX_SQUARED_NORM)) {
+                row.reject(ErrorCode.NOT_FINITE, "vector contains NaN or infinity, or its norm overflows float32");
             }
         }
         byte[] payload = row.payload();

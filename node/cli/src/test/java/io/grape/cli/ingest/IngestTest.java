@@ -1,6 +1,5 @@
 package io.grape.cli.ingest;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.ExitCode;
@@ -113,7 +112,7 @@ class IngestTest {
     void reportsInvalidRowsAndImportsTheRest() throws IOException {
         Path file = Files.writeString(
                 directory.resolve("some.jsonl"),
-                "{\"id\":1,\"vector\":[1,2],\"payload\":\"one\"}\n{\"id\":2,\"vector\":[0,0]}\n{\"id\":3,\"vector\":[1]}\n"
+                "{\"id\":1,\"vector\":[1,2],\"payload\":\"one\"}\n{\"id\":2,\"vector\":[3e38,0]}\n{\"id\":3,\"vector\":[1]}\n"
                         + "{\"id\":4,\"vector\":[1,1e60]}\nnothing\n{\"id\":6,\"vector\":[6,6],\"payload\":\""
                         + "x".repeat(NodeLimits.defaults().maxPayloadLength() + 1)
                         + "\"}\n{\"id\":7,\"vector\":[7,7]}\n");
@@ -121,7 +120,7 @@ class IngestTest {
         assertThat(out.toString()).contains("Imported 2 of 7 rows into 'some'", "Rejected 5 rows");
         assertThat(Files.readAllLines(directory.resolve("some.jsonl.some.rejects.jsonl")))
                 .satisfiesExactly(
-                        line -> assertThat(line).contains("\"row\":1,\"line\":2,\"id\":\"2\",\"code\":\"ZERO_VECTOR\""),
+                        line -> assertThat(line).contains("\"row\":1,\"line\":2,\"id\":\"2\",\"code\":\"NOT_FINITE\""),
                         line -> assertThat(line).contains("DIMENSION_MISMATCH"),
                         line -> assertThat(line).contains("NOT_FINITE"),
                         line -> assertThat(line).contains("\"line\":5", "MALFORMED_MESSAGE", "invalid JSON"),

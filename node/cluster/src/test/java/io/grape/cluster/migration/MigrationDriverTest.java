@@ -27,8 +27,8 @@ import io.grape.store.state.StateMachine;
 import io.grape.store.state.StoreFactory;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -284,7 +284,9 @@ class MigrationDriverTest {
     private void fill(Path directory, List<Integer> shards, int points, long budgetBytes) {
         long[] budgets = {0, 64L << 20, budgetBytes};
         stores = groupId -> (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                directory.resolve(groupId + "-" + id), new VectorParams(dimension, Metric.DOT), budgets[groupId])));
+                directory.resolve(groupId + "-" + id),
+                List.of(Column.dense(0, dimension, Metric.DOT)),
+                budgets[groupId])));
         CatalogEntry catalog = new CatalogEntry(
                 7, 2, List.of(new CollectionSchema(1, "points", DIMENSION, io.grape.codecs.sbe.Metric.DOT)));
         for (int groupId = 1; groupId <= 2; groupId++) {
@@ -296,7 +298,7 @@ class MigrationDriverTest {
         UnsafeBuffer vector = new UnsafeBuffer(new byte[DIMENSION * Float.BYTES]);
         for (long id = 0; sourceStore.size() < points; id++) {
             if (shards.contains(router.table().shardOf(1, 0, id))) {
-                sourceStore.upsert(0, id, 1, vector, 0, vector, 0, 0);
+                ((MappedStore) sourceStore).points().upsert(0, id, 1, vector, 0, vector, 0, 0);
             }
         }
     }

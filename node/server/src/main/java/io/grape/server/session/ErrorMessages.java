@@ -60,7 +60,6 @@ public final class ErrorMessages {
                 "the vector's dimension does not match the collection's; "
                         + "check that the same embedding model is used for the whole collection";
             case NOT_FINITE -> "a vector contains NaN or an infinite value; the whole request was rejected";
-            case ZERO_VECTOR -> "a zero vector cannot be used with the cosine metric";
             case INVALID_K -> "k must be between 1 and the node's configured maximum";
             case INVALID_EF -> "ef must be between 1 and 4096, or 0 for the default";
             case BATCH_TOO_LARGE -> "the batch exceeds the node's maximum batch size; send smaller batches";

@@ -1,6 +1,8 @@
 package io.grape.store.checkpoint;
 
 import io.grape.codecs.FaultException;
+import io.grape.vectors.segment.ImageReader;
+import io.grape.vectors.segment.ImageVerifier;
 import io.grape.vectors.segment.StoreImage;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -30,26 +32,29 @@ final class BlockChecksums {
 
     /**
      * Returns the checksums by file and block. Blocks unchanged since the previous checkpoint are not read again.
+     * The others are verified against the checksums of their rows, so that damage never gets a valid block checksum.
      *
      * @param previous the same store in the previous checkpoint, or null
      * @param throttle called with the size of each block read; may sleep
      */
     int[][] compute(StoreImage image, @Nullable StoreSection previous, IntConsumer throttle) {
+        StoreImage before = previous == null ? null : new StoreImage(image.directory(), previous.manifest());
         int[][] checksums = new int[image.fileCount()][];
-        for (int file = 0; file < checksums.length; file++) {
-            long bytes = image.fileBytes(file);
-            checksums[file] = new int[StoreSection.blockCount(bytes)];
-            int previousFile =
-                    previous == null ? StoreImage.NEW_FILE : image.previousFileIndex(previous.manifest(), file);
-            try (StoreImage.OpenFile openFile = image.open(file)) {
-                for (int i = 0; i < checksums[file].length; i++) {
-                    if (previous != null
-                            && previousFile != StoreImage.NEW_FILE
-                            && image.isUnchangedSince(previous.manifest(), file, offset(i), length(bytes, i))) {
-                        checksums[file][i] = previous.checksums()[previousFile][i];
-                    } else {
-                        checksums[file][i] = read(openFile, bytes, i);
-                        throttle.accept(image.isUnused(file, offset(i), length(bytes, i)) ? 0 : length(bytes, i));
+        try (ImageVerifier verifier = new ImageVerifier(image)) {
+            for (int file = 0; file < checksums.length; file++) {
+                long bytes = image.fileBytes(file);
+                checksums[file] = new int[StoreSection.blockCount(bytes)];
+                try (ImageReader openFile = image.open(file)) {
+                    for (int i = 0; i < checksums[file].length; i++) {
+                        if (previous != null
+                                && before != null
+                                && image.isUnchangedSince(before, file, offset(i), length(bytes, i))) {
+                            checksums[file][i] = previous.checksums()[image.indexIn(before, file)][i];
+                        } else {
+                            checksums[file][i] = read(openFile, bytes, i);
+                            verifier.verify(file, offset(i), length(bytes, i));
+                            throttle.accept(image.isUnused(file, offset(i), length(bytes, i)) ? 0 : length(bytes, i));
+                        }
                     }
                 }
             }
@@ -76,7 +81,7 @@ final class BlockChecksums {
         StoreImage image = section.image(collections);
         for (int file = 0; file < section.checksums().length; file++) {
             int[] expected = section.checksums()[file];
-            try (StoreImage.OpenFile openFile = image.open(file)) {
+            try (ImageReader openFile = image.open(file)) {
                 for (int i = 0; i < expected.length; i++) {
                     int actual = read(openFile, image.fileBytes(file), i);
                     if (actual != expected[i]) {
@@ -96,7 +101,7 @@ final class BlockChecksums {
     }
 
     /** Reads a block into {@link #bytes} and returns its checksum. */
-    int read(StoreImage.OpenFile openFile, long fileBytes, int index) {
+    int read(ImageReader openFile, long fileBytes, int index) {
         int length = length(fileBytes, index);
         openFile.read(offset(index), length, memory);
         crc.reset();

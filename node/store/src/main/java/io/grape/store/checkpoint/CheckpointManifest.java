@@ -2,8 +2,6 @@ package io.grape.store.checkpoint;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
@@ -19,10 +17,10 @@ import java.util.zip.CRC32C;
  * The metadata that, together with the store files, restores a group to a log index.
  *
  * <pre>
- * Checkpoint v1, little-endian
+ * Checkpoint v2, little-endian
  * offset  size  field            meaning
  *      0     8  magic            "GRAPECPT"
- *      8     4  formatVersion    1
+ *      8     4  formatVersion    2
  *     12     4  groupId          group id
  *     16     8  index            last included log index
  *     24     8  term             term of that entry
@@ -37,12 +35,10 @@ import java.util.zip.CRC32C;
  *
  * Store section
  *      0     4  collectionId     id in the catalog
- *      4     4  dimension        vector dimension
- *      8     4  metric           metric code of the vectors module
- *     12     4  manifestBytes    t
- *     16     8  installedAt      origin of the store directory; see StoreSection
- *     24     t  manifest         StoreManifest, which has its own checksum
- *      +   4*b  crc              CRC32C per block (up to 1 MiB) of each file, segments first
+ *      4     4  manifestBytes    t
+ *      8     8  installedAt      origin of the store directory; see StoreSection
+ *     16     t  manifest         StoreManifest, which has its own checksum
+ *      +   4*b  crc              CRC32C per block (up to 1 MiB) of each file, ordered as in StoreImage
  * </pre>
  *
  * @param groupId group id
@@ -56,10 +52,10 @@ import java.util.zip.CRC32C;
 public record CheckpointManifest(
         int groupId, long index, long term, byte[] membership, byte[] state, List<StoreSection> stores) {
     /** The only supported format version. */
-    public static final int FORMAT_VERSION = 1;
+    public static final int FORMAT_VERSION = 2;
 
     static final int HEADER_BYTES = 48;
-    static final int SECTION_BYTES = 24;
+    static final int SECTION_BYTES = 16;
     static final int LENGTH_OFFSET = 32;
     static final long MAGIC = 0x5450434550415247L; // "GRAPECPT"
     private static final int MAX_BYTES = 1 << 30;
@@ -87,8 +83,7 @@ public record CheckpointManifest(
         for (int i = 0; i < stores.size(); i++) {
             StoreSection store = stores.get(i);
             byte[] manifest = manifests.get(i);
-            bytes.putInt(store.collectionId()).putInt(store.params().dimension());
-            bytes.putInt(store.params().metric().code()).putInt(manifest.length).putLong(store.installedAt());
+            bytes.putInt(store.collectionId()).putInt(manifest.length).putLong(store.installedAt());
             bytes.put(manifest);
             for (int[] file : store.checksums()) {
                 for (int crc : file) {
@@ -159,12 +154,11 @@ public record CheckpointManifest(
 
     private static StoreSection readSection(ByteBuffer bytes, Path path) {
         int collectionId = bytes.getInt();
-        int dimension = bytes.getInt();
-        VectorParams params = new VectorParams(dimension, metric(bytes.getInt()));
+
         int manifestBytes = bytes.getInt();
         long installedAt = bytes.getLong();
         StoreManifest manifest = StoreManifest.decode(readBytes(bytes, manifestBytes), path);
-        StoreImage image = StoreImage.of(path, params, manifest);
+        StoreImage image = new StoreImage(path, manifest);
         // Every file has at least one checksum, which bounds the allocation below.
         if ((long) image.fileCount() * Integer.BYTES > bytes.remaining()) {
             throw new BufferUnderflowException();
@@ -180,7 +174,7 @@ public record CheckpointManifest(
                 checksums[file][block] = bytes.getInt();
             }
         }
-        return new StoreSection(collectionId, installedAt, params, manifest, checksums);
+        return new StoreSection(collectionId, installedAt, manifest, checksums);
     }
 
     private static byte[] readBytes(ByteBuffer bytes, int length) {
@@ -190,15 +184,6 @@ public record CheckpointManifest(
         byte[] result = new byte[length];
         bytes.get(result);
         return result;
-    }
-
-    private static Metric metric(int code) {
-        for (Metric metric : Metric.values()) {
-            if (metric.code() == code) {
-                return metric;
-            }
-        }
-        throw new IllegalArgumentException("unknown metric code " + code);
     }
 
     /** Returns the length declared in a manifest header, or 0 if the magic number or length is invalid. */

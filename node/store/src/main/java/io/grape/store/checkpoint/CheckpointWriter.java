@@ -71,7 +71,7 @@ final class CheckpointWriter {
         for (StoreSection store : capture.stores()) {
             StoreImage image = store.image(directory.collections());
             StoreSection previous = previousSection(newest, store);
-            image.syncIncrementally(previous == null ? null : previous.manifest(), throttle);
+            image.syncIncrementally(previous == null ? null : previous.image(directory.collections()), throttle);
             directory.files().syncStore(image);
             images.add(image);
         }
@@ -85,7 +85,6 @@ final class CheckpointWriter {
                 sections.add(new StoreSection(
                         store.collectionId(),
                         store.installedAt(),
-                        store.params(),
                         store.manifest(),
                         checksums.compute(
                                 images.get(i),

@@ -7,7 +7,6 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreStats;
 import io.grape.vectors.StoreCompaction;
 import io.grape.vectors.model.VectorsException;
-import io.grape.vectors.segment.StoreManifest;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reclaims space from overwritten and deleted points, one store per group at a time.
  *
- * <p>When two thirds of a store's rows are deleted, {@link StoreCompaction} copies the live rows to a new store
+ * <p>When two thirds of a store's rows or bytes are garbage, {@link StoreCompaction} copies the live rows to a new store
  * between batches of entries, limited by {@link CompactionThrottle}. The new store replaces the old one once its
  * graph has caught up. {@link RetiredStores} closes the old store, and the next checkpoint deletes its files.
  *
@@ -49,7 +48,7 @@ final class CompactionScheduler {
     private static final long MAX_UNINDEXED_ROWS = 1_024;
 
     private static final long RETRY_DELAY_NS = TimeUnit.MINUTES.toNanos(10);
-    /** Maximum wait for indexing and active scrolls, after which the store is replaced regardless. */
+    /** Maximum wait for indexing, after which the store is replaced regardless. */
     private static final long CUTOVER_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(5);
 
     private final StateMachine machine;
@@ -150,23 +149,22 @@ final class CompactionScheduler {
     private void start(int collectionId, MappedStore source, long nowNs) {
         PointStore points = source.points();
         long startSequence = StoreCompaction.startSequence(points);
-        StoreManifest.Sizes sizes = points.captureManifest(0).sizes();
-        StoreSection section = new StoreSection(
-                collectionId,
-                -startSequence,
-                points.params(),
-                StoreManifest.empty(
-                        new StoreManifest.Sizes(0, sizes.segmentRows(), sizes.extentBytes()), startSequence),
-                new int[0][]);
+
+        StoreSection section =
+                new StoreSection(collectionId, -startSequence, StoreCompaction.targetManifest(points), new int[0][]);
         targetDirectory = section.directoryName();
         if (!(opener.open(directory.prepareStorePath(section.directoryName()), section)
                 instanceof MappedStore target)) {
             throw new IllegalStateException("collection " + collectionId + " does not have a file-backed store");
         }
         StoreCompaction compaction = new StoreCompaction(points, target.points());
-        source.setCompaction(compaction);
         activeJob = new Job(
-                collectionId, source, target, compaction, new CompactionThrottle(nowNs, points.rowCount()), nowNs);
+                collectionId,
+                source,
+                target,
+                compaction,
+                new CompactionThrottle(nowNs, compaction.sourceWrites()),
+                nowNs);
         LOG.info(
                 "Compaction started: collection={} rows={} liveRows={}",
                 collectionId,
@@ -183,21 +181,23 @@ final class CompactionScheduler {
         if (!job.compaction().isReady() && nowNs - job.startNs() < ID_MAP_TIMEOUT_NS) {
             return 0;
         }
-        int budget = job.throttle().acquire(nowNs, job.source().points().rowCount());
+        int budget = job.throttle().acquire(nowNs, job.compaction().sourceWrites());
         if (budget == 0) {
             return 0;
+        }
+        if (!job.target().points().columns().equals(job.source().points().columns())) {
+            job.target().setColumns(job.source().points().columns());
         }
         if (!job.compaction().copy(budget)) {
             return 1;
         }
         // Compare the backlogs, because the old store also has unindexed rows when writes outpace indexing.
         long extraUnindexed = job.target().unindexedRows() - job.source().unindexedRows();
-        boolean isReady = extraUnindexed <= MAX_UNINDEXED_ROWS && !job.source().hasActiveScroll(nowNs);
+        boolean isReady = extraUnindexed <= MAX_UNINDEXED_ROWS;
         if (!isReady && nowNs - job.startNs() < CUTOVER_TIMEOUT_NS) {
             return 0;
         }
         job.compaction().finish();
-        job.source().setCompaction(null);
         machine.replaceStore(collection, job.target());
         activeJob = null;
         targetDirectory = null;
@@ -215,7 +215,6 @@ final class CompactionScheduler {
         Job job = activeJob;
         activeJob = null;
         if (job != null) {
-            job.source().setCompaction(null);
             retiredStores.beforeDiscard(job.target());
             retiredStores.discard(job.target());
         }

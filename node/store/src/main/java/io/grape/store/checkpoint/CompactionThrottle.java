@@ -18,7 +18,7 @@ final class CompactionThrottle {
     private long lastGrantNs;
     private long rowsAtLastGrant;
 
-    /** @param rows row count of the source store, including deleted rows */
+    /** @param rows the current {@link StoreCompaction#sourceWrites} */
     CompactionThrottle(long nowNs, long rows) {
         this.lastGrantNs = nowNs;
         this.rowsAtLastGrant = rows;

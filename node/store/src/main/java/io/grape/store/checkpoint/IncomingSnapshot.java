@@ -2,8 +2,8 @@ package io.grape.store.checkpoint;
 
 import io.grape.platform.file.LockFile;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.segment.ImageReader;
 import io.grape.vectors.segment.StoreImage;
-import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -206,11 +206,12 @@ final class IncomingSnapshot {
             return false;
         }
         for (StoreSection localStore : local.stores()) {
-            if (localStore.collectionId() != section(blockIndex).collectionId()
-                    || !hasSameLayout(localStore, section(blockIndex))) {
+            if (localStore.collectionId() != section(blockIndex).collectionId()) {
                 continue;
             }
-            int file = localFile(localStore.manifest(), section(blockIndex).manifest(), layout.file(blockIndex));
+            int file = section(blockIndex)
+                    .image(directory.collections())
+                    .indexIn(localStore.image(directory.collections()), layout.file(blockIndex));
             if (file >= 0
                     && localStore.checksums()[file][layout.indexInFile(blockIndex)] == layout.checksum(blockIndex)
                     && readLocal(localStore, file, blockIndex)) {
@@ -224,29 +225,13 @@ final class IncomingSnapshot {
     /** Reads a block of the local checkpoint. Missing or corrupt files are skipped; the verifier reports them. */
     private boolean readLocal(StoreSection localStore, int file, int blockIndex) {
         StoreImage image = localStore.image(directory.collections());
-        try (StoreImage.OpenFile source = image.open(file)) {
+        try (ImageReader source = image.open(file)) {
             return reader.read(source, image.fileBytes(file), layout.indexInFile(blockIndex))
                     == layout.checksum(blockIndex);
         } catch (VectorsException ex) {
             LOG.warn("Cannot reuse a local block for the snapshot: {}", ex.getMessage());
             return false;
         }
-    }
-
-    private static boolean hasSameLayout(StoreSection a, StoreSection b) {
-        return a.params().equals(b.params())
-                && a.manifest().sizes().segmentRows() == b.manifest().sizes().segmentRows()
-                && a.manifest().sizes().extentBytes() == b.manifest().sizes().extentBytes();
-    }
-
-    /** Maps a remote file number to the local one, or -1. Segments are numbered first, and their count may differ. */
-    private static int localFile(StoreManifest localStore, StoreManifest remoteStore, int file) {
-        int segments = remoteStore.sizes().segments();
-        if (file < segments) {
-            return file < localStore.sizes().segments() ? file : -1;
-        }
-        int extent = file - segments;
-        return extent < localStore.extentUsed().length ? localStore.sizes().segments() + extent : -1;
     }
 
     private boolean writeZeros(int blockIndex) throws IOException {
@@ -376,7 +361,7 @@ final class IncomingSnapshot {
         writer.writeAt(path, bytes, fileOffset(blockIndex));
     }
 
-    /** Deletes id maps and graphs built for an earlier snapshot with the same index, whose row order may differ. */
+    /** Deletes indexes built for an earlier snapshot with the same index, whose row order may differ. */
     private void removeDerivedFiles(StoreImage image) throws IOException {
         Set<String> retained = new HashSet<>(Set.of(LOCK_FILE, LockFile.guardFileName(LOCK_FILE)));
         for (int file = 0; file < image.fileCount(); file++) {

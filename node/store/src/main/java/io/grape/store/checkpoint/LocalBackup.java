@@ -8,6 +8,7 @@ import io.grape.raft.core.membership.Membership;
 import io.grape.shards.ShardTable;
 import io.grape.store.state.StateCodec;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.segment.ImageReader;
 import io.grape.vectors.segment.StoreImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -391,7 +392,7 @@ public final class LocalBackup {
         Files.createDirectories(target.directory());
         for (int file = 0; file < source.fileCount(); file++) {
             Path path = target.directory().resolve(target.fileName(file));
-            try (StoreImage.OpenFile openFile = source.open(file)) {
+            try (ImageReader openFile = source.open(file)) {
                 for (int block = 0; block < store.checksums()[file].length; block++) {
                     long offset = (long) block * StoreSection.BLOCK_BYTES;
                     int actual = reader.read(openFile, source.fileBytes(file), block);

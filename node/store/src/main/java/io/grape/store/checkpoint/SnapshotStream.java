@@ -4,6 +4,7 @@ import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.segment.ImageReader;
 import io.grape.vectors.segment.StoreImage;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -28,7 +29,7 @@ final class SnapshotStream {
             ByteBuffer.allocate(SnapshotLayout.TRAILER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private final byte[] manifest;
     private volatile boolean closed;
-    private StoreImage.@Nullable OpenFile currentFile;
+    private @Nullable ImageReader currentFile;
     private int currentSection = NONE;
     private int currentFileIndex = NONE;
 
@@ -128,7 +129,7 @@ final class SnapshotStream {
         StoreSection section = checkpoint.manifest().stores().get(layout.section(block));
         StoreImage image = section.image(directory.collections());
         int file = layout.file(block);
-        StoreImage.OpenFile source = currentFile;
+        ImageReader source = currentFile;
         if (source == null || currentSection != layout.section(block) || currentFileIndex != file) {
             closeFile();
             source = image.open(file);

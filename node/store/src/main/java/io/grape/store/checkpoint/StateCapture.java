@@ -35,11 +35,7 @@ public record StateCapture(
             PointStore store = mapped.points();
             StoreManifest manifest = store.captureManifest(index);
             sections.add(new StoreSection(
-                    collection.id(),
-                    StoreSection.installedAt(store.directory()),
-                    store.params(),
-                    manifest,
-                    new int[0][]));
+                    collection.id(), StoreSection.installedAt(store.directory()), manifest, new int[0][]));
         }
         // Checkpoint the graphs too, to limit reindexing after a crash. They need not match this index exactly.
         requestIndexCheckpoints(machine);

@@ -1,6 +1,5 @@
 package io.grape.store.checkpoint;
 
-import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.segment.StoreImage;
 import io.grape.vectors.segment.StoreManifest;
 import java.nio.file.Path;
@@ -11,13 +10,11 @@ import java.nio.file.Path;
  * @param collectionId collection id
  * @param installedAt origin of the store's directory: 0 if created locally, the snapshot index if installed from a
  *     snapshot, or the negated sequence number of the source store if created by compaction
- * @param params dimension and metric
  * @param manifest row counts, sequence number and files at the checkpoint
  * @param checksums CRC32C of each block of each file, as read through {@link StoreImage}
  */
 @SuppressWarnings("ArrayRecordComponent") // read once, never shared
-public record StoreSection(
-        int collectionId, long installedAt, VectorParams params, StoreManifest manifest, int[][] checksums) {
+public record StoreSection(int collectionId, long installedAt, StoreManifest manifest, int[][] checksums) {
     /** Size of a checksummed block. */
     public static final int BLOCK_BYTES = 1 << 20;
 
@@ -43,12 +40,12 @@ public record StoreSection(
 
     /** Returns a view of the store's files as of the checkpoint. */
     public StoreImage image(Path collections) {
-        return StoreImage.of(collections.resolve(directoryName()), params, manifest);
+        return new StoreImage(collections.resolve(directoryName()), manifest);
     }
 
     /** Returns a copy that refers to the directory with the given origin. */
     StoreSection withInstalledAt(long newInstalledAt) {
-        return new StoreSection(collectionId, newInstalledAt, params, manifest, checksums);
+        return new StoreSection(collectionId, newInstalledAt, manifest, checksums);
     }
 
     static int blockCount(long fileBytes) {

@@ -65,8 +65,8 @@ public record IndexSettings(
                 BacklogLimits.DEFAULT);
     }
 
-    /** Returns the index configuration for a collection with the given dimension. */
-    public IndexConfig forDimension(int dimension) {
-        return new IndexConfig(enabled, minRows, (long) maxUnindexedMib << 20, GraphConfig.of(dimension));
+    /** Returns the index configuration of a store. */
+    public IndexConfig toConfig() {
+        return new IndexConfig(enabled, minRows, (long) maxUnindexedMib << 20, GraphConfig::of);
     }
 }

@@ -5,12 +5,14 @@ import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.RowDigest;
 import io.grape.store.state.Catalog;
 import io.grape.store.state.Collection;
-import io.grape.store.state.StoreReader;
+import io.grape.vectors.PointReader;
 import io.grape.vectors.PointReader.IterationResult;
+import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Incrementally computes a digest per shard over a group's rows as of one log index.
@@ -20,11 +22,12 @@ import java.util.function.IntPredicate;
 final class ShardDigestScan implements AutoCloseable {
     private final long index;
     private final int shardBits;
+    private final UnsafeBuffer rowDigest = new UnsafeBuffer(new byte[Long.BYTES]);
     private final ArrayDeque<Cursor> remaining = new ArrayDeque<>();
     private final Map<Integer, RowDigest> digests = new HashMap<>();
     private final Map<Integer, Long> bytes = new HashMap<>();
 
-    private record Cursor(int collectionId, int vectorBytes, StoreReader reader) {}
+    private record Cursor(int collectionId, PointReader reader) {}
 
     ShardDigestScan(long index, int shardBits, Catalog catalog, IntPredicate owns) {
         this.index = index;
@@ -35,9 +38,9 @@ final class ShardDigestScan implements AutoCloseable {
             }
         }
         for (Collection collection : catalog.all()) {
-            StoreReader reader = collection.store().newReader();
+            PointReader reader = collection.store().newReader();
             reader.rewindToSnapshot();
-            remaining.add(new Cursor(collection.id(), collection.dimension() * Float.BYTES, reader));
+            remaining.add(new Cursor(collection.id(), reader));
         }
     }
 
@@ -69,15 +72,15 @@ final class ShardDigestScan implements AutoCloseable {
     }
 
     private void digestRow(Cursor cursor) {
-        StoreReader row = cursor.reader();
+        PointReader row = cursor.reader();
         long hash = ShardHash.hash(cursor.collectionId(), row.idHigh(), row.idLow());
         int shard = ShardHash.shardOf(hash, shardBits);
+        rowDigest.putLong(0, row.row().digest(), ByteOrder.LITTLE_ENDIAN);
         digests.computeIfAbsent(shard, key -> new RowDigest())
                 .beginRow(cursor.collectionId(), row.idHigh(), row.idLow(), row.version())
-                .update(row.vector(), 0, cursor.vectorBytes())
-                .update(row.payload(), 0, row.payloadLength())
+                .update(rowDigest, 0, Long.BYTES)
                 .add();
-        bytes.merge(shard, (long) cursor.vectorBytes() + row.payloadLength(), Long::sum);
+        bytes.merge(shard, (long) row.row().valueBytes(), Long::sum);
     }
 
     ShardContents contents() {

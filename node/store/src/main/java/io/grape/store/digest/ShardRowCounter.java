@@ -5,7 +5,7 @@ import io.grape.store.state.Catalog;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.Quarantine;
-import io.grape.store.state.StoreReader;
+import io.grape.vectors.PointReader;
 import io.grape.vectors.PointReader.IdFilter;
 import io.grape.vectors.PointReader.IterationResult;
 import io.grape.vectors.ShardRowIndex;
@@ -39,7 +39,7 @@ public final class ShardRowCounter implements AutoCloseable {
     private long lastFingerprint;
     private long lastPollNs;
 
-    private record CollectionScan(CollectionStore store, StoreReader reader, Counter counter) {}
+    private record CollectionScan(CollectionStore store, PointReader reader, Counter counter) {}
 
     /** A filter that counts every row and accepts none, so only ids are read. */
     private final class Counter implements IdFilter, ShardRowIndex.Partitioner {
@@ -149,7 +149,7 @@ public final class ShardRowCounter implements AutoCloseable {
         lastFingerprint = fingerprint(current);
         nextCounts.reset(counts.scanNumber() + 1);
         for (Collection collection : current.all()) {
-            StoreReader reader = collection.store().newReader();
+            PointReader reader = collection.store().newReader();
             remaining.add(new CollectionScan(collection.store(), reader, new Counter(collection.id())));
             reader.rewindToSnapshot();
         }

@@ -3,7 +3,7 @@ package io.grape.store.migration;
 import io.grape.shards.migration.group.ChunkCursor;
 import io.grape.shards.migration.group.ChunkHeader;
 import io.grape.store.state.Collection;
-import io.grape.store.state.StoreReader;
+import io.grape.vectors.PointReader;
 import io.grape.vectors.model.VectorsException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public final class CopyRoundSender implements AutoCloseable {
     private final BitSet shard = new BitSet();
     private final int chunkBytes;
     private final ChunkRows chunk = new ChunkRows();
-    private final Map<Integer, StoreReader> readers = new HashMap<>();
+    private final Map<Integer, PointReader> readers = new HashMap<>();
     private final ArrayDeque<Collection> pendingCollections = new ArrayDeque<>();
     private final ArrayDeque<ChangedPoint> changedPoints = new ArrayDeque<>();
     private @Nullable Iterator<Map.Entry<Long, byte[]>> clients;
@@ -172,7 +172,7 @@ public final class CopyRoundSender implements AutoCloseable {
 
     /** Scans for the shard's next row in a collection, and returns the cost to charge to the step. */
     private int visit(Collection collection) {
-        StoreReader reader = readers.get(collection.id());
+        PointReader reader = readers.get(collection.id());
         if (reader == null) {
             reader = collection.store().newReader();
             reader.rewindTo(shard);
@@ -194,7 +194,7 @@ public final class CopyRoundSender implements AutoCloseable {
         if (collection == null) {
             return;
         }
-        StoreReader reader = readers.computeIfAbsent(
+        PointReader reader = readers.computeIfAbsent(
                 collection.id(), id -> collection.store().newReader());
         if (reader.get(point.idHigh(), point.idLow())) {
             putRow(collection, reader, point.idHigh(), point.idLow());
@@ -207,7 +207,7 @@ public final class CopyRoundSender implements AutoCloseable {
         }
     }
 
-    private void putRow(Collection collection, StoreReader reader, long idHigh, long idLow) {
+    private void putRow(Collection collection, PointReader reader, long idHigh, long idLow) {
         chunk.put(
                 new ChunkRows.Entry(
                         ChunkRows.ROW,
@@ -216,15 +216,18 @@ public final class CopyRoundSender implements AutoCloseable {
                         idLow,
                         reader.version(),
                         collection.dimension() * Float.BYTES,
-                        reader.payloadLength()),
-                reader.vector(),
-                reader.payload());
+                        reader.row().length(-1)),
+                new UnsafeBuffer(
+                        reader.row().buffer(),
+                        reader.row().offset(0),
+                        reader.row().length(0)),
+                new UnsafeBuffer(reader.row().payload()));
     }
 
     @Override
     public void close() {
-        List<StoreReader> openReaders = new ArrayList<>(readers.values());
+        List<PointReader> openReaders = new ArrayList<>(readers.values());
         readers.clear();
-        openReaders.forEach(StoreReader::close);
+        openReaders.forEach(PointReader::close);
     }
 }

@@ -4,7 +4,7 @@ import io.grape.shards.ShardHash;
 import io.grape.shards.migration.RowDigest;
 import io.grape.store.state.Catalog;
 import io.grape.store.state.Collection;
-import io.grape.store.state.StoreReader;
+import io.grape.vectors.PointReader;
 import io.grape.vectors.PointReader.IdFilter;
 import io.grape.vectors.PointReader.IterationResult;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public final class ShardRows {
         BitSet shards = new BitSet();
         digests.keySet().forEach(shards::set);
         for (Collection collection : catalog.all()) {
-            try (StoreReader reader = collection.store().newReader()) {
+            try (PointReader reader = collection.store().newReader()) {
                 int vectorBytes = collection.dimension() * Float.BYTES;
                 IdFilter shardFilter = filter(shards, collection.id());
                 reader.rewindTo(shards);
@@ -41,8 +41,11 @@ public final class ShardRows {
                     int shard = shardOf(collection.id(), reader.idHigh(), reader.idLow());
                     Objects.requireNonNull(digests.get(shard))
                             .beginRow(collection.id(), reader.idHigh(), reader.idLow(), reader.version())
-                            .update(reader.vector(), 0, vectorBytes)
-                            .update(reader.payload(), 0, reader.payloadLength())
+                            .update(reader.row().buffer(), reader.row().offset(0), vectorBytes)
+                            .update(
+                                    reader.row().buffer(),
+                                    reader.row().offset(-1),
+                                    reader.row().length(-1))
                             .add();
                 }
             }
@@ -53,18 +56,19 @@ public final class ShardRows {
     public void delete(Catalog catalog, BitSet shards, long index) {
         for (Collection collection : catalog.all()) {
             List<long[]> ids = new ArrayList<>();
-            try (StoreReader reader = collection.store().newReader()) {
+            try (PointReader reader = collection.store().newReader()) {
                 IdFilter shardFilter = filter(shards, collection.id());
                 reader.rewindTo(shards);
                 while (next(reader, shardFilter)) {
                     ids.add(new long[] {reader.idHigh(), reader.idLow()});
                 }
             }
-            ids.forEach(id -> collection.store().delete(id[0], id[1], index));
+            ids.forEach(id -> collection.store().delete(id[0], id[1]));
+            collection.store().publish();
         }
     }
 
-    private static boolean next(StoreReader reader, IdFilter shardFilter) {
+    private static boolean next(PointReader reader, IdFilter shardFilter) {
         IterationResult visit = reader.next(Integer.MAX_VALUE, shardFilter);
         while (visit == IterationResult.PAUSE) {
             visit = reader.next(Integer.MAX_VALUE, shardFilter);

@@ -177,18 +177,13 @@ public final class StagedShards implements StagingArea {
                 // source.
                 add(key, row, digest);
             } else if (row.vector().length == collection.dimension() * Float.BYTES) {
-                UnsafeBuffer payload = new UnsafeBuffer(row.payload());
                 collection
                         .store()
-                        .upsert(
-                                key.idHigh(),
-                                key.idLow(),
-                                row.version(),
-                                new UnsafeBuffer(row.vector()),
-                                0,
-                                payload,
-                                0,
-                                payload.capacity());
+                        .put(new io.grape.vectors.model.Row()
+                                .reset(key.idHigh(), key.idLow(), row.version())
+                                .putDense(collection.defaultColumn(), new UnsafeBuffer(row.vector()), 0)
+                                .putPayload(row.payload()));
+                collection.store().publish();
             }
         });
         copy.clients.forEach((clientId, window) ->

@@ -7,6 +7,7 @@ import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.GetReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.PointIdDecoder;
+import io.grape.model.PointId;
 import io.grape.platform.HotPath;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.OwnedShards;
@@ -14,12 +15,14 @@ import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.Rejections;
 import io.grape.store.state.ResponseSender;
-import io.grape.store.state.StoreReader;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import org.agrona.ExpandableDirectByteBuffer;
 
 /**
- * Reads points by id. The request is rejected if the reply would exceed the maximum message length.
+ * Reads points by id from one snapshot. The request is rejected if the reply would exceed the maximum message length.
  *
  * <p>Allocates only on the first read of a collection.
  */
@@ -28,7 +31,8 @@ final class GetHandler implements ReadHandler {
 
     private final QueryContext context;
     private final ResponseSender replies;
-    private final StoreReaderCache<StoreReader> readers;
+    private final StoreReaderCache<StoreView> views;
+    private final Row row = new Row();
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer vectors = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer payloads = new ExpandableDirectByteBuffer(4096);
@@ -41,7 +45,7 @@ final class GetHandler implements ReadHandler {
 
     GetHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
-        this.readers = new StoreReaderCache<>(context.groups(), CollectionStore::newReader, StoreReader::close);
+        this.views = new StoreReaderCache<>(context.groups(), CollectionStore::newView, StoreView::close);
         this.replies = replies;
     }
 
@@ -72,23 +76,19 @@ final class GetHandler implements ReadHandler {
                 .pointsCount(count);
         vectorsLength = 0;
         payloadsLength = 0;
-        StoreReader reader = readers.get(group.groupId(), collection);
-        while (points.hasNext()) {
-            PointIdDecoder id = points.next().id();
-            // Check before and after the lookup, because the shard may migrate in between.
-            ErrorCode code = checkOwnership(group, collection, id.high(), id.low());
-            if (code == ErrorCode.OK) {
-                recordRead(group, collection, id.high(), id.low());
-                put(entries.next(), reader, id.high(), id.low(), withVectors, collection.dimension());
-                code = checkOwnership(group, collection, id.high(), id.low());
+        // Check before and after reading, because a shard may migrate in between.
+        ErrorCode code = checkOwnership(request, group, collection);
+        if (code == ErrorCode.OK) {
+            StoreView view = views.get(group.groupId(), collection).begin();
+            try {
+                code = readPoints(request, group, collection, view, entries, meter);
+            } finally {
+                view.end();
             }
-            if (code != ErrorCode.OK) {
-                return code;
-            }
-            if (vectorsLength + payloadsLength > context.maxReplyLength()) {
-                return Rejections.replyTooLarge(
-                        request, count, vectorsLength + payloadsLength, context.maxReplyLength());
-            }
+        }
+        code = code == ErrorCode.OK ? checkOwnership(request, group, collection) : code;
+        if (code != ErrorCode.OK) {
+            return code;
         }
         getReply.putVectors(vectors, 0, vectorsLength).putPayloads(payloads, 0, payloadsLength);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + getReply.encodedLength();
@@ -108,32 +108,60 @@ final class GetHandler implements ReadHandler {
 
     /** A migrating shard stays readable, because no other group accepts writes to it while this group owns it. */
     @HotPath
-    private static ErrorCode checkOwnership(HostedGroup group, Collection collection, long idHigh, long idLow) {
-        ErrorCode code = group.state().commands().checkOwnership(collection.id(), idHigh, idLow);
-        return code == ErrorCode.MIGRATING ? ErrorCode.OK : code;
+    private ErrorCode checkOwnership(RequestView request, HostedGroup group, Collection collection) {
+        GetDecoder.PointsDecoder points = request.decode(get).points();
+        while (points.hasNext()) {
+            PointIdDecoder id = points.next().id();
+            ErrorCode code = group.state().commands().checkOwnership(collection.id(), id.high(), id.low());
+            if (code != ErrorCode.OK && code != ErrorCode.MIGRATING) {
+                return code;
+            }
+        }
+        return ErrorCode.OK;
     }
 
     @HotPath
-    private void put(
-            GetReplyEncoder.PointsEncoder point,
-            StoreReader reader,
-            long idHigh,
-            long idLow,
-            boolean withVectors,
-            int dimension) {
-        point.id().high(idHigh).low(idLow);
-        if (!reader.get(idHigh, idLow)) {
-            point.version(ABSENT).payloadLength(0);
-            return;
+    private ErrorCode readPoints(
+            RequestView request,
+            HostedGroup group,
+            Collection collection,
+            StoreView view,
+            GetReplyEncoder.PointsEncoder entries,
+            WorkMeter meter) {
+        GetDecoder.PointsDecoder points = request.decode(get).points();
+        while (points.hasNext()) {
+            PointIdDecoder id = points.next().id();
+            recordRead(group, collection, id.high(), id.low());
+            int number = view.find(id.high(), id.low());
+            entries.next().id().high(id.high()).low(id.low());
+            entries.version(number == StoreView.NO_ROW ? ABSENT : view.version(number))
+                    .payloadLength(0);
+            if (number == StoreView.NO_ROW || get.withVectors() != BooleanType.TRUE) {
+                continue;
+            }
+            Column column = collection.defaultColumn();
+            view.read(number, row);
+            if (column == null || !row.has(column.id())) {
+                return noDefaultVector(request, collection);
+            }
+            row.getDense(column, vectors, vectorsLength);
+            vectorsLength += column.dimension() * Float.BYTES;
+            payloads.putBytes(payloadsLength, row.buffer(), row.offset(Row.PAYLOAD), row.length(Row.PAYLOAD));
+            payloadsLength += row.length(Row.PAYLOAD);
+            entries.payloadLength(row.length(Row.PAYLOAD));
+            meter.charge(row.valueBytes());
+            if (vectorsLength + payloadsLength > context.maxReplyLength()) {
+                return Rejections.replyTooLarge(
+                        request, points.count(), vectorsLength + payloadsLength, context.maxReplyLength());
+            }
         }
-        int payloadLength = 0;
-        if (withVectors) {
-            vectors.putBytes(vectorsLength, reader.vector(), 0, dimension * Float.BYTES);
-            vectorsLength += dimension * Float.BYTES;
-            payloadLength = reader.payloadLength();
-            payloads.putBytes(payloadsLength, reader.payload(), 0, payloadLength);
-            payloadsLength += payloadLength;
-        }
-        point.version(reader.version()).payloadLength(payloadLength);
+        return ErrorCode.OK;
+    }
+
+    private ErrorCode noDefaultVector(RequestView request, Collection collection) {
+        return request.reject(
+                ErrorCode.DIMENSION_MISMATCH,
+                "point " + new PointId(row.idHigh(), row.idLow()) + " in collection '" + collection.name()
+                        + "' has no unnamed dense vector, which get returns for every point; use retrieve instead");
     }
 }

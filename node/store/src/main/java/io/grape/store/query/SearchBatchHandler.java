@@ -11,9 +11,9 @@ import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.Rejections;
 import io.grape.store.state.ResponseSender;
-import io.grape.store.state.StoreSearcher;
-import io.grape.store.state.WireConversions;
 import io.grape.vectors.model.VectorValidator;
+import io.grape.vectors.query.Hits;
+import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
@@ -23,7 +23,7 @@ final class SearchBatchHandler implements ReadHandler {
 
     private final QueryContext context;
     private final ResponseSender replies;
-    private final StoreReaderCache<StoreSearcher> searchers;
+    private final StoreReaderCache<StoreView> views;
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
     private final ExpandableDirectByteBuffer hitBuffer = new ExpandableDirectByteBuffer(4096);
     private final VectorValidator vectorValidator = new VectorValidator();
@@ -40,7 +40,7 @@ final class SearchBatchHandler implements ReadHandler {
 
     SearchBatchHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
-        this.searchers = new StoreReaderCache<>(context.groups(), CollectionStore::newSearcher, StoreSearcher::close);
+        this.views = new StoreReaderCache<>(context.groups(), CollectionStore::newView, StoreView::close);
         this.ownership = new ShardOwnershipGuard(context.groups().metadata());
         this.replies = replies;
     }
@@ -65,7 +65,14 @@ final class SearchBatchHandler implements ReadHandler {
         long index = group.appliedIndex().getAsLong();
         int queries = length / (collection.dimension() * Float.BYTES);
         ownership.begin(group);
-        int hits = search(group.groupId(), collection, message, vectors, queries);
+        options.parameters().meter(meter);
+        StoreView view = views.get(group.groupId(), collection).begin();
+        int hits;
+        try {
+            hits = search(view, collection, message, vectors, queries);
+        } finally {
+            view.end();
+        }
         code = ownership.end();
         if (code == ErrorCode.OK) {
             ownership.recordSearches(queries);
@@ -104,12 +111,8 @@ final class SearchBatchHandler implements ReadHandler {
                             + " fit in one response; use smaller batches or lower k");
         }
         for (int i = 0; i < queries; i++) {
-            VectorValidator.Result verdict = vectorValidator.validate(
-                    request.buffer(),
-                    vectors + i * rowBytes,
-                    collection.dimension(),
-                    WireConversions.metric(collection.metric()));
-            if (verdict != VectorValidator.Result.OK) {
+            boolean isValid = vectorValidator.isValid(request.buffer(), vectors + i * rowBytes, collection.dimension());
+            if (!isValid) {
                 return Rejections.invalidVector(request, "query " + i, vectors + i * rowBytes, collection);
             }
         }
@@ -120,8 +123,7 @@ final class SearchBatchHandler implements ReadHandler {
      * Runs the queries and stores the id, score and version of each hit in {@link #hitBuffer}. Returns the number of
      * hits.
      */
-    private int search(int groupId, Collection collection, DirectBuffer message, int vectors, int queries) {
-        StoreSearcher searcher = searchers.get(groupId, collection);
+    private int search(StoreView view, Collection collection, DirectBuffer message, int vectors, int queries) {
         if (hitCounts.length < queries) {
             hitCounts = new int[queries];
             scanned = new long[queries];
@@ -130,18 +132,23 @@ final class SearchBatchHandler implements ReadHandler {
         }
         int hits = 0;
         for (int i = 0; i < queries; i++) {
-            int count = searcher.search(
-                    message, vectors + i * collection.dimension() * Float.BYTES, batch.k(), options.parameters());
+            Hits results = view.search(
+                    collection.defaultColumn(),
+                    message,
+                    vectors + i * collection.dimension() * Float.BYTES,
+                    batch.k(),
+                    options.parameters());
+            int count = results.count();
             hitCounts[i] = count;
-            scanned[i] = searcher.scanned();
-            exact[i] = searcher.exact();
-            efs[i] = searcher.ef();
+            scanned[i] = results.scannedRows();
+            exact[i] = results.isExact();
+            efs[i] = results.ef();
             for (int hit = 0; hit < count; hit++) {
                 int position = (hits + hit) * 4 * Long.BYTES;
-                hitBuffer.putLong(position, searcher.idHigh(hit));
-                hitBuffer.putLong(position + Long.BYTES, searcher.idLow(hit));
-                hitBuffer.putLong(position + 2 * Long.BYTES, searcher.version(hit));
-                hitBuffer.putFloat(position + 3 * Long.BYTES, searcher.score(hit));
+                hitBuffer.putLong(position, view.idHigh(results.row(hit)));
+                hitBuffer.putLong(position + Long.BYTES, view.idLow(results.row(hit)));
+                hitBuffer.putLong(position + 2 * Long.BYTES, view.version(results.row(hit)));
+                hitBuffer.putFloat(position + 3 * Long.BYTES, results.score(hit));
             }
             hits += count;
         }

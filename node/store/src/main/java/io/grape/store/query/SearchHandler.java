@@ -13,9 +13,9 @@ import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.Rejections;
 import io.grape.store.state.ResponseSender;
-import io.grape.store.state.StoreSearcher;
-import io.grape.store.state.WireConversions;
 import io.grape.vectors.model.VectorValidator;
+import io.grape.vectors.query.Hits;
+import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
@@ -25,7 +25,7 @@ final class SearchHandler implements ReadHandler {
 
     private final QueryContext context;
     private final ResponseSender replies;
-    private final StoreReaderCache<StoreSearcher> searchers;
+    private final StoreReaderCache<StoreView> views;
     private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
     private final VectorValidator vectorValidator = new VectorValidator();
     private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
@@ -36,7 +36,7 @@ final class SearchHandler implements ReadHandler {
 
     SearchHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
-        this.searchers = new StoreReaderCache<>(context.groups(), CollectionStore::newSearcher, StoreSearcher::close);
+        this.views = new StoreReaderCache<>(context.groups(), CollectionStore::newView, StoreView::close);
         this.replies = replies;
         this.ownership = new ShardOwnershipGuard(context.groups().metadata());
     }
@@ -59,16 +59,24 @@ final class SearchHandler implements ReadHandler {
             return code;
         }
         long index = group.appliedIndex().getAsLong();
-        StoreSearcher searcher = searchers.get(group.groupId(), collection);
         ownership.begin(group);
-        searcher.search(message, vectorOffset, search.k(), options.parameters());
-        ErrorCode ownershipCode = ownership.end();
-        if (ownershipCode != ErrorCode.OK) {
-            return ownershipCode;
+        StoreView view = views.get(group.groupId(), collection).begin();
+        try {
+            Hits results = view.search(
+                    collection.defaultColumn(),
+                    message,
+                    vectorOffset,
+                    search.k(),
+                    options.parameters().meter(meter));
+            code = ownership.end();
+            if (code == ErrorCode.OK) {
+                ownership.recordSearches(1);
+                send(group.groupId(), index, view, results);
+            }
+            return code;
+        } finally {
+            view.end();
         }
-        ownership.recordSearches(1);
-        send(group.groupId(), index, searcher);
-        return ErrorCode.OK;
     }
 
     @Override
@@ -85,16 +93,13 @@ final class SearchHandler implements ReadHandler {
         if (vectorLength != collection.dimension() * Float.BYTES) {
             return Rejections.dimensionMismatch(request, vectorLength / Float.BYTES, collection);
         }
-        VectorValidator.Result verdict = vectorValidator.validate(
-                request.buffer(), vectorOffset, collection.dimension(), WireConversions.metric(collection.metric()));
-        return verdict == VectorValidator.Result.OK
-                ? ErrorCode.OK
-                : Rejections.invalidVector(request, "the query", vectorOffset, collection);
+        boolean isValid = vectorValidator.isValid(request.buffer(), vectorOffset, collection.dimension());
+        return isValid ? ErrorCode.OK : Rejections.invalidVector(request, "the query", vectorOffset, collection);
     }
 
     @HotPath
-    private void send(int groupId, long index, StoreSearcher searcher) {
-        int count = searcher.count();
+    private void send(int groupId, long index, StoreView view, Hits results) {
+        int count = results.count();
         ShardCoverage coverage = ownership.coverage();
         DirectBuffer sealed = ownership.sealedShards();
         SearchReplyEncoder.HitsEncoder entries = hits.wrapAndApplyHeader(reply, 0, replyHeader)
@@ -105,14 +110,14 @@ final class SearchHandler implements ReadHandler {
                 .tableEpoch(context.groups().router().table().epoch())
                 .shardCount(coverage.count())
                 .shardsHash(coverage.hash())
-                .scanned(searcher.scanned())
-                .exact(searcher.exact() ? BooleanType.TRUE : BooleanType.FALSE)
-                .ef(searcher.ef())
+                .scanned(results.scannedRows())
+                .exact(results.isExact() ? BooleanType.TRUE : BooleanType.FALSE)
+                .ef(results.ef())
                 .hitsCount(count);
         for (int i = 0; i < count; i++) {
             SearchReplyEncoder.HitsEncoder hit = entries.next();
-            hit.id().high(searcher.idHigh(i)).low(searcher.idLow(i));
-            hit.score(searcher.score(i)).version(searcher.version(i));
+            hit.id().high(view.idHigh(results.row(i))).low(view.idLow(results.row(i)));
+            hit.score(results.score(i)).version(view.version(results.row(i)));
         }
         hits.putSealedShards(sealed, 0, sealed.capacity());
         replies.send(search.sessionId(), reply, MessageHeaderEncoder.ENCODED_LENGTH + hits.encodedLength());

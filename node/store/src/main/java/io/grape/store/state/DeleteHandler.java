@@ -54,10 +54,11 @@ final class DeleteHandler implements WriteHandler {
             if (trackChanges) {
                 commands.onPointChanged(collection.id(), request.idHigh(i), request.idLow(i), index);
             }
-            if (collection.store().delete(request.idHigh(i), request.idLow(i), index)) {
+            if (collection.store().delete(request.idHigh(i), request.idLow(i))) {
                 deleted++;
             }
         }
+        collection.store().publish();
         outcome.finish(deleted);
     }
 }

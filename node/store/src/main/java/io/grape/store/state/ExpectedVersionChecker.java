@@ -3,18 +3,16 @@ package io.grape.store.state;
 import io.grape.codecs.sbe.DeleteDecoder;
 import io.grape.platform.HotPath;
 import io.grape.store.request.UpsertView;
-import org.agrona.collections.Int2ObjectHashMap;
+import io.grape.vectors.query.StoreView;
 
 /**
  * Checks the expected versions of a conditional write. All conditions are evaluated against the state before the
  * batch, even if it lists a point twice.
  *
- * <p>Confined to the apply thread. Allocates only on a collection's first conditional write.
+ * <p>Confined to the apply thread. Allocation-free.
  */
-final class ExpectedVersionChecker implements AutoCloseable {
-    private record CachedReader(CollectionStore store, StoreReader reader) {}
+final class ExpectedVersionChecker {
 
-    private final Int2ObjectHashMap<CachedReader> readers = new Int2ObjectHashMap<>();
     private int mismatchPosition;
     private long actualVersion;
 
@@ -54,32 +52,11 @@ final class ExpectedVersionChecker implements AutoCloseable {
 
     @HotPath
     private boolean matches(Collection collection, int position, long idHigh, long idLow, long expected) {
-        StoreReader reader = reader(collection);
+        StoreView view = collection.store().writerView();
+        int row = view.find(idHigh, idLow);
         mismatchPosition = position;
-        actualVersion = reader.get(idHigh, idLow) ? reader.version() : UpsertView.ABSENT_VERSION;
+        actualVersion = row != StoreView.NO_ROW ? view.version(row) : UpsertView.ABSENT_VERSION;
         return actualVersion == expected;
-    }
-
-    @HotPath
-    private StoreReader reader(Collection collection) {
-        CachedReader cached = readers.get(collection.id());
-        boolean current = cached != null && cached.store().equals(collection.store());
-        return current ? cached.reader() : open(collection);
-    }
-
-    private StoreReader open(Collection collection) {
-        closeReader(collection.id());
-        StoreReader reader = collection.store().newReader();
-        readers.put(collection.id(), new CachedReader(collection.store(), reader));
-        return reader;
-    }
-
-    /** Releases the cached reader of a collection whose store is about to close. */
-    void closeReader(int collectionId) {
-        CachedReader cached = readers.remove(collectionId);
-        if (cached != null) {
-            cached.reader().close();
-        }
     }
 
     /** Returns the position in the request of the first mismatched point. */
@@ -90,11 +67,5 @@ final class ExpectedVersionChecker implements AutoCloseable {
     /** Returns the version of the mismatched point, or {@link UpsertView#ABSENT_VERSION}. */
     long actualVersion() {
         return actualVersion;
-    }
-
-    @Override
-    public void close() {
-        readers.values().forEach(cached -> cached.reader().close());
-        readers.clear();
     }
 }

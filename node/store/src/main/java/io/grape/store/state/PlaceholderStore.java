@@ -2,8 +2,10 @@ package io.grape.store.state;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.Metric;
-import io.grape.platform.HotPath;
-import org.agrona.DirectBuffer;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
+import java.util.List;
 
 /**
  * A placeholder for the metadata group, which tracks collections but stores no points.
@@ -22,22 +24,33 @@ public final class PlaceholderStore implements CollectionStore {
     }
 
     @Override
-    @HotPath
-    public void upsert(
-            long idHigh,
-            long idLow,
-            long version,
-            DirectBuffer vectors,
-            int offset,
-            DirectBuffer payload,
-            int payloadOffset,
-            int payloadLength) {
+    public void put(Row row) {
         throw unsupported();
     }
 
     @Override
-    @HotPath
-    public boolean delete(long idHigh, long idLow, long version) {
+    public boolean setPayload(Row row) {
+        throw unsupported();
+    }
+
+    @Override
+    public boolean delete(long idHigh, long idLow) {
+        throw unsupported();
+    }
+
+    @Override
+    public void publish() {}
+
+    @Override
+    public void setColumns(List<Column> columns) {}
+
+    @Override
+    public StoreView writerView() {
+        throw unsupported();
+    }
+
+    @Override
+    public StoreView newView() {
         throw unsupported();
     }
 
@@ -54,16 +67,6 @@ public final class PlaceholderStore implements CollectionStore {
     @Override
     public long stateHash() {
         return 0;
-    }
-
-    @Override
-    public StoreSearcher newSearcher() {
-        throw unsupported();
-    }
-
-    @Override
-    public StoreReader newReader() {
-        throw unsupported();
     }
 
     private static IllegalStateException unsupported() {

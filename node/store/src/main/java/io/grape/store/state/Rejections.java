@@ -104,16 +104,10 @@ public final class Rejections {
             }
         }
         double squaredNorm = new VectorValidator().squaredNorm(request.buffer(), offset, collection.dimension());
-        String actual = subject + " has norm " + norm(squaredNorm);
-        if (squaredNorm > VectorValidator.MAX_SQUARED_NORM) {
-            return request.reject(
-                    ErrorCode.NOT_FINITE,
-                    actual + ", but the maximum is " + norm(VectorValidator.MAX_SQUARED_NORM) + "; scale it down");
-        }
         return request.reject(
-                ErrorCode.ZERO_VECTOR,
-                actual + ", but collection '" + collection.name() + "' uses the cosine metric, which needs at least "
-                        + norm(VectorValidator.MIN_SQUARED_NORM) + "; use a non-zero vector or another metric");
+                ErrorCode.NOT_FINITE,
+                subject + " has norm " + norm(squaredNorm) + ", but the maximum is "
+                        + norm(VectorValidator.MAX_SQUARED_NORM) + "; scale it down");
     }
 
     /** Names a point by id. Its position would mislead, because the client splits batches between groups. */

@@ -176,7 +176,6 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         }
         List<Collection> replaced = catalog.all();
         replaced.forEach(collection -> disposal.beforeDiscard(collection.store()));
-        versionChecker.close();
         version = 2 * appliedIndex - 1;
         deduplicator.effects().reset(appliedIndex);
         commands.load(StateCodec.decodeCommands(bytes));
@@ -325,7 +324,6 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     private void discard(Collection collection, Catalog next) {
         disposal.beforeDiscard(collection.store());
         catalog = next;
-        versionChecker.closeReader(collection.id());
         disposal.discard(collection.store());
     }
 
@@ -408,7 +406,6 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     /** Closes the stores. The apply agent must have stopped. */
     @Override
     public void close() {
-        versionChecker.close();
         catalog.all().forEach(collection -> collection.store().close());
     }
 }

@@ -8,12 +8,14 @@ import io.grape.model.Payloads;
 import io.grape.platform.HotPath;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.request.UpsertView;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorValidator;
 import org.agrona.DirectBuffer;
 
 /** Inserts or replaces a batch of points atomically. */
 final class UpsertHandler implements WriteHandler {
     private final UpsertView upsert = new UpsertView();
+    private final Row row = new Row();
     private final VectorValidator vectorValidator = new VectorValidator();
 
     @Override
@@ -101,12 +103,8 @@ final class UpsertHandler implements WriteHandler {
                 return code;
             }
             payloadOffset += upsert.payloadLength(i);
-            VectorValidator.Result verdict = vectorValidator.validate(
-                    upsert.buffer(),
-                    upsert.vectorOffset(i),
-                    collection.dimension(),
-                    WireConversions.metric(collection.metric()));
-            if (verdict != VectorValidator.Result.OK) {
+            boolean isValid = vectorValidator.isValid(upsert.buffer(), upsert.vectorOffset(i), collection.dimension());
+            if (!isValid) {
                 return Rejections.invalidVector(
                         request, Rejections.describePoint(request, i), upsert.vectorOffset(i), collection);
             }
@@ -120,20 +118,16 @@ final class UpsertHandler implements WriteHandler {
         CollectionStore store = collection.store();
         int payloadOffset = upsert.payloadsOffset();
         int count = upsert.count();
-        store.prepareBatch(count, message, upsert.vectorOffset(0));
+
         for (int i = 0; i < count; i++) {
             int payloadLength = upsert.payloadLength(i);
-            store.upsert(
-                    upsert.idHigh(i),
-                    upsert.idLow(i),
-                    commands.versionOf(collection.id(), upsert.idHigh(i), upsert.idLow(i), index),
-                    message,
-                    upsert.vectorOffset(i),
-                    message,
-                    payloadOffset,
-                    payloadLength);
+            long version = commands.versionOf(collection.id(), upsert.idHigh(i), upsert.idLow(i), index);
+            store.put(row.reset(upsert.idHigh(i), upsert.idLow(i), version)
+                    .putDense(collection.defaultColumn(), message, upsert.vectorOffset(i))
+                    .putPayload(message, payloadOffset, payloadLength));
             payloadOffset += payloadLength;
         }
+        store.publish();
         if (commands.tracksChanges()) {
             for (int i = 0; i < count; i++) {
                 commands.onPointChanged(collection.id(), upsert.idHigh(i), upsert.idLow(i), index);

@@ -8,7 +8,7 @@ import io.grape.codecs.sbe.Metric;
 import io.grape.raft.core.Role;
 import io.grape.store.request.Requests;
 import io.grape.store.state.Collection;
-import io.grape.store.state.StoreReader;
+import io.grape.vectors.PointReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -296,9 +296,13 @@ final class CheckpointCluster implements AutoCloseable {
         if (collection == null) {
             return -1;
         }
-        try (StoreReader reader = collection.store().newReader()) {
+        try (PointReader reader = collection.store().newReader()) {
             return reader.get(0, id)
-                    ? (long) reader.vector().getFloat(Float.BYTES, java.nio.ByteOrder.LITTLE_ENDIAN)
+                    ? (long) new UnsafeBuffer(
+                                    reader.row().buffer(),
+                                    reader.row().offset(0),
+                                    reader.row().length(0))
+                            .getFloat(Float.BYTES, java.nio.ByteOrder.LITTLE_ENDIAN)
                     : -1;
         }
     }

@@ -28,7 +28,7 @@ import io.grape.store.state.StateSample;
 import io.grape.store.state.WireConversions;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.model.Column;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Phaser;
@@ -81,7 +81,7 @@ final class CheckpointReplica implements AutoCloseable {
         StateMachine state = new StateMachine(
                 (id, dimension, metric) -> new MappedStore(PointStore.open(storeConfig(
                         directory.resolve("collections").resolve(Integer.toString(id)),
-                        new VectorParams(dimension, WireConversions.metric(metric)),
+                        List.of(Column.dense(0, dimension, WireConversions.metric(metric))),
                         replicaConfig.segmentRows()))),
                 new NoOpReplies(),
                 100,
@@ -153,13 +153,12 @@ final class CheckpointReplica implements AutoCloseable {
 
     private CollectionStore openStore(Path directory, StoreSection section) {
         return new MappedStore(PointStore.open(
-                storeConfig(
-                        directory, section.params(), section.manifest().sizes().segmentRows()),
+                storeConfig(directory, List.of(), section.manifest().sizes().segmentRows()),
                 section.manifest(),
                 Runnable::run));
     }
 
-    private static PointStoreConfig storeConfig(Path directory, VectorParams params, int segmentRows) {
+    private static PointStoreConfig storeConfig(Path directory, List<Column> params, int segmentRows) {
         return new PointStoreConfig(
                 directory, params, segmentRows, EXTENT_BYTES, 1L << 30, 1024, path -> Long.MAX_VALUE);
     }

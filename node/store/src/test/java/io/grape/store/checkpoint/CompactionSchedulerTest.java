@@ -13,11 +13,12 @@ import io.grape.store.state.WireConversions;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.Searcher;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Reason;
-import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.model.VectorsException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +47,6 @@ class CompactionSchedulerTest {
     private StateMachine machine;
     private CompactionScheduler compactions;
     private MappedStore original;
-    /** Starts at {@code System.nanoTime()}, which stores use to timestamp scrolls. */
     private long nowNs;
 
     private int storesClosed;
@@ -57,7 +57,7 @@ class CompactionSchedulerTest {
         machine = new StateMachine(
                 (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
                         collections.resolve(Integer.toString(id)),
-                        new VectorParams(dimension, WireConversions.metric(metric)),
+                        List.of(Column.dense(0, dimension, WireConversions.metric(metric))),
                         BUDGET_BYTES))),
                 new CheckpointReplica.NoOpReplies(),
                 10,
@@ -66,13 +66,13 @@ class CompactionSchedulerTest {
         machine.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
         original = store();
         for (int version = 1; version <= WRITES; version++) {
-            original.upsert(0, version % POINTS, version, vector, 0, vector, 0, 0);
+            original.points().upsert(0, version % POINTS, version, vector, 0, vector, 0, 0);
         }
         nowNs = System.nanoTime();
         compactions = new CompactionScheduler(
                 machine,
                 (path, section) -> new MappedStore(PointStore.open(
-                        PointStoreConfig.of(path, section.params(), BUDGET_BYTES), section.manifest(), idMapExecutor)),
+                        PointStoreConfig.of(path, List.of(), BUDGET_BYTES), section.manifest(), idMapExecutor)),
                 new CheckpointDirectory(
                         home.resolve("checkpoints"),
                         collections,
@@ -198,7 +198,7 @@ class CompactionSchedulerTest {
         MappedStore compacted = store();
         UnsafeBuffer payload = new UnsafeBuffer(new byte[payloadBytes]);
         for (int version = WRITES + 1; version <= 2 * WRITES; version++) {
-            compacted.upsert(0, version % POINTS, version, vector, 0, payload, 0, payloadBytes);
+            compacted.points().upsert(0, version % POINTS, version, vector, 0, payload, 0, payloadBytes);
         }
         return compacted;
     }
@@ -218,7 +218,7 @@ class CompactionSchedulerTest {
     /** Fails while the original store is open, because it holds the directory lock. */
     private void reopenOriginal() {
         PointStore points = original.points();
-        PointStore.open(PointStoreConfig.of(points.directory(), points.params(), BUDGET_BYTES))
+        PointStore.open(PointStoreConfig.of(points.directory(), points.columns(), BUDGET_BYTES))
                 .close();
     }
 }

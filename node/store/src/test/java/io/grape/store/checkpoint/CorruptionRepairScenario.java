@@ -68,19 +68,19 @@ class CorruptionRepairScenario {
         SEGMENT_HEADER {
             @Override
             void inject(Path node) throws IOException {
-                flipBit(newest(node.resolve("collections"), "segment-0"), 3);
+                flipBit(newest(node.resolve("collections"), "segment-0-0"), 3);
             }
         },
         SEGMENT_TRUNCATED {
             @Override
             void inject(Path node) throws IOException {
-                Files.write(newest(node.resolve("collections"), "segment-0"), new byte[100]);
+                Files.write(newest(node.resolve("collections"), "segment-0-0"), new byte[100]);
             }
         },
         SEGMENT_MISSING {
             @Override
             void inject(Path node) throws IOException {
-                Files.delete(newest(node.resolve("collections"), "segment-0"));
+                Files.delete(newest(node.resolve("collections"), "segment-0-0"));
             }
         },
         PAYLOAD_HEADER {
@@ -235,13 +235,13 @@ class CorruptionRepairScenario {
             int corruptNode = compactedFollower(cluster);
             cluster.kill(corruptNode);
             // Corrupt a row id and force the id map to be rebuilt from it, as after a crash.
-            flipBit(newest(cluster.directory(corruptNode).resolve("collections"), "segment-0"), 64 + 16 + 8);
+            flipBit(newest(cluster.directory(corruptNode).resolve("collections"), "segment-0-0"), 64 + 16 + 8);
             deleteIdMapCleanMarkers(cluster.directory(corruptNode));
             CheckpointReplica failing = cluster.start(corruptNode);
             assertThat(failing.appliedIndex())
                     .as("the corruption is not detected yet")
                     .isPositive();
-            assertFailure(cluster, "segment-0", () -> {
+            assertFailure(cluster, "segment-0-0", () -> {
                 if (verifyInBackground) {
                     failing.checkpoints().verifyInBackground();
                 } else {
@@ -296,9 +296,9 @@ class CorruptionRepairScenario {
                     "a checkpoint and a compaction",
                     () -> leader.checkpoints().counters().lastIndex() == leader.appliedIndex()
                             && leader.log().firstIndex() > before + 1);
-            flipBit(newest(cluster.directory(leader.nodeId()).resolve("collections"), "segment-0"), 64 + 16 + 8);
+            flipBit(newest(cluster.directory(leader.nodeId()).resolve("collections"), "segment-0-0"), 64 + 16 + 8);
             cluster.start(laggingNode);
-            assertFailure(cluster, "segment-0", () -> {});
+            assertFailure(cluster, "segment-0-0", () -> {});
             cluster.kill(leader.nodeId());
             cluster.runUntil("another leader", cluster::hasLeader);
             cluster.start(leader.nodeId());

@@ -122,7 +122,7 @@ class CrashScenario {
         Path collections = directory.resolve("n1").resolve("collections");
         StoreSection section = decoded.stores().get(0);
         new BlockChecksums().verify(section, collections, () -> true);
-        for (String name : List.of("segment-0", "payload-0")) {
+        for (String name : List.of("segment-0-0", "payload-0")) {
             Path file = collections.resolve("1").resolve(name);
             // The id of the second row, or the second payload.
             flipBit(file, 64 + 16 + 8);
@@ -143,17 +143,17 @@ class CrashScenario {
     void missingOrTruncatedSegmentFailsStartupWithFileName() throws Exception {
         createStoppedNode();
         Path segment =
-                directory.resolve("n1").resolve("collections").resolve("1").resolve("segment-1");
+                directory.resolve("n1").resolve("collections").resolve("1").resolve("segment-0-1");
         byte[] intact = Files.readAllBytes(segment);
         Files.write(segment, java.util.Arrays.copyOf(intact, 100));
         try (CheckpointCluster cluster = new CheckpointCluster(
                 directory, 1, CheckpointCluster.checkpointEvery(60, 0), CheckpointReplica.SEGMENT_ROWS)) {
             assertThatThrownBy(() -> cluster.start(1))
-                    .hasMessageContaining("segment-1")
+                    .hasMessageContaining("segment-0-1")
                     .hasMessageContaining("100 bytes instead of " + intact.length);
             Files.delete(segment);
             assertThatThrownBy(() -> cluster.start(1))
-                    .hasMessageContaining("segment-1")
+                    .hasMessageContaining("segment-0-1")
                     .hasMessageContaining("missing");
             Files.write(segment, intact);
             assertThat(cluster.start(1).machine().catalog().points()).isEqualTo(200);

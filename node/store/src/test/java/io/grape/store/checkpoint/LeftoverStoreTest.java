@@ -32,7 +32,7 @@ class LeftoverStoreTest {
         try {
             Path storePath = directory.get().prepareStorePath(NAME);
             Files.createDirectories(storePath);
-            Files.writeString(storePath.resolve("segment-0"), "rows");
+            Files.writeString(storePath.resolve("segment-0-0"), "rows");
         } catch (IOException ex) {
             throw new UncheckedIOException(ex);
         }
@@ -68,7 +68,7 @@ class LeftoverStoreTest {
         CheckpointManifest next = new CheckpointManifest(1, 10, 1, new byte[0], state, List.of());
         directory.get().removeObsolete(next, Set::of);
         compaction.join();
-        assertThat(home.resolve("collections").resolve(NAME).resolve("segment-0"))
+        assertThat(home.resolve("collections").resolve(NAME).resolve("segment-0-0"))
                 .exists();
     }
 

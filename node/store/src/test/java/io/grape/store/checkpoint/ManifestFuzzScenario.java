@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import io.grape.vectors.segment.StoreManifest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -27,19 +27,23 @@ class ManifestFuzzScenario {
     private static final Path PATH = Path.of("fuzzed.checkpoint");
 
     private static byte[] build() {
-        VectorParams params = new VectorParams(100, Metric.EUCLIDEAN);
+
         StoreManifest store = new StoreManifest(
-                77, 300, 190, 5, 200, new StoreManifest.Sizes(2, 128, 1 << 20), 12, new long[] {4096, 1 << 19});
-        int[][] checksums = {{1}, {2}, {3}, {4}};
+                77,
+                300,
+                12,
+                5,
+                new StoreManifest.Sizes(128, 1 << 19),
+                new StoreManifest.Counts(200, 10, 3, 195, 70_000, 9),
+                List.of(new StoreManifest.ColumnState(Column.dense(0, 3, Metric.DOT), 0, 7, 0)));
+        int[][] checksums = {{1}, {2}, {3}, {4}, {5}, {6}, {7}};
         return new CheckpointManifest(
                         1,
                         77,
                         3,
                         new byte[] {1, 2, 3, 4, 5},
                         new byte[64],
-                        List.of(
-                                new StoreSection(1, 0, params, store, checksums),
-                                new StoreSection(2, 70, params, store, checksums)))
+                        List.of(new StoreSection(1, 0, store, checksums), new StoreSection(2, 70, store, checksums)))
                 .encode();
     }
 

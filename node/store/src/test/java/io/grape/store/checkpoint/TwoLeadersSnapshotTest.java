@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.StoreReader;
+import io.grape.vectors.PointReader;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -186,7 +187,7 @@ class TwoLeadersSnapshotTest {
         StoreSection section = incoming.manifest().stores().getFirst();
         PointStoreConfig config = new PointStoreConfig(
                 followerDirectory.collections().resolve(section.directoryName()),
-                section.params(),
+                List.of(),
                 section.manifest().sizes().segmentRows(),
                 section.manifest().sizes().extentBytes(),
                 1L << 30,
@@ -200,10 +201,14 @@ class TwoLeadersSnapshotTest {
         // Prepare the first snapshot, then abandon it.
         receive(first).close();
         MappedStore store = receive(second);
-        try (StoreReader reader = store.newReader()) {
+        try (PointReader reader = store.newReader()) {
             for (long id = 0; id < POINTS; id++) {
                 assertThat(reader.get(0, id)).isTrue();
-                assertThat(reader.vector().getFloat(0, ByteOrder.LITTLE_ENDIAN))
+                assertThat(new UnsafeBuffer(
+                                        reader.row().buffer(),
+                                        reader.row().offset(0),
+                                        reader.row().length(0))
+                                .getFloat(0, ByteOrder.LITTLE_ENDIAN))
                         .as("point %d", id)
                         .isEqualTo(id);
             }

@@ -18,7 +18,7 @@ import io.grape.store.state.StoreFactory;
 import io.grape.store.state.WireConversions;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.model.Column;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ class GroupDigestsTest {
             owned.setCheckListener(digests);
             StoreFactory stores = (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
                     directory.resolve(name + id),
-                    new VectorParams(dimension, WireConversions.metric(metric)),
+                    List.of(Column.dense(0, dimension, WireConversions.metric(metric))),
                     1L << 30)));
             machine = new StateMachine(stores, new NoOpReplies(), 100, 10, owned);
         }
@@ -160,10 +160,8 @@ class GroupDigestsTest {
         UnsafeBuffer corruptVector = new UnsafeBuffer(new byte[8]);
         corruptVector.putFloat(0, -1f, ByteOrder.LITTLE_ENDIAN);
         Replica diverged = replicas.getLast();
-        diverged.machine
-                .catalog()
-                .byId(1)
-                .store()
+        ((MappedStore) diverged.machine.catalog().byId(1).store())
+                .points()
                 .upsert(0, corruptId, corruptId + 2, corruptVector, 0, corruptVector, 0, 0);
         runCheck(task, 3 * INTERVAL_NS);
         assertThat(replicas.getFirst().digests.mismatches()).isZero();
@@ -261,10 +259,8 @@ class GroupDigestsTest {
         Replica diverged = replicas.getLast();
         replicas.forEach(Replica::applyAll);
         UnsafeBuffer corruptVector = new UnsafeBuffer(new byte[8]);
-        diverged.machine
-                .catalog()
-                .byId(1)
-                .store()
+        ((MappedStore) diverged.machine.catalog().byId(1).store())
+                .points()
                 .upsert(0, firstOwnedId(), 1000, corruptVector, 0, corruptVector, 0, 0);
         ConsistencyCheckTask task = leaderTask(leader);
         for (int cycle = 0; cycle < 500; cycle++) {

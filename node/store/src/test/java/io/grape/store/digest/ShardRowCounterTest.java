@@ -19,7 +19,7 @@ import io.grape.store.state.StateMachine;
 import io.grape.store.state.WireConversions;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.model.Column;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ class ShardRowCounterTest {
         machine = new StateMachine(
                 (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
                         directory.resolve("s" + id),
-                        new VectorParams(dimension, WireConversions.metric(metric)),
+                        List.of(Column.dense(0, dimension, WireConversions.metric(metric))),
                         1L << 30))),
                 new NoOpReplies(),
                 100,
@@ -195,11 +195,13 @@ class ShardRowCounterTest {
         upsert(1, 5, false);
         assertCounts(count());
         MappedStore compacted = new MappedStore(PointStore.open(PointStoreConfig.of(
-                directory.resolve("renewed"), new VectorParams(2, WireConversions.metric(Metric.DOT)), 1L << 30)));
+                directory.resolve("renewed"),
+                List.of(Column.dense(0, 2, WireConversions.metric(Metric.DOT))),
+                1L << 30)));
         UnsafeBuffer vector = new UnsafeBuffer(new byte[2 * Float.BYTES]);
         vector.putFloat(0, 5, ByteOrder.LITTLE_ENDIAN);
         vector.putFloat(Float.BYTES, 1, ByteOrder.LITTLE_ENDIAN);
-        compacted.upsert(0, 5, index, vector, 0, vector, 0, 0);
+        compacted.points().upsert(0, 5, index, vector, 0, vector, 0, 0);
         Collection points = Objects.requireNonNull(machine.catalog().byId(1));
         assertThat(compacted.stateHash()).isEqualTo(points.store().stateHash());
         machine.replaceStore(points, compacted);

@@ -21,7 +21,7 @@ import io.grape.store.state.StateMachine;
 import io.grape.store.state.WireConversions;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.model.Column;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -54,7 +54,7 @@ class ShardRowsTest {
     private StateMachine machine() {
         StateMachine machine = new StateMachine(
                 (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                        directory, new VectorParams(dimension, WireConversions.metric(metric)), 1L << 28))),
+                        directory, List.of(Column.dense(0, dimension, WireConversions.metric(metric))), 1L << 28))),
                 new NoOpReplies(),
                 1,
                 1,
@@ -69,7 +69,7 @@ class ShardRowsTest {
         UnsafeBuffer vector = new UnsafeBuffer(new byte[2 * Float.BYTES]);
         vector.putFloat(0, id, ByteOrder.LITTLE_ENDIAN);
         vector.putFloat(Float.BYTES, version, ByteOrder.LITTLE_ENDIAN);
-        store.upsert(0, id, version, vector, 0, vector, 0, (int) (id % 5));
+        ((MappedStore) store).points().upsert(0, id, version, vector, 0, vector, 0, (int) (id % 5));
     }
 
     private Map<Integer, ContentDigest> digest(Catalog catalog, int... shards) {

@@ -1,27 +1,40 @@
 package io.grape.store.state;
 
 import io.grape.codecs.sbe.ErrorCode;
-import org.agrona.DirectBuffer;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
+import java.util.List;
 
 /** An always-empty store that, unlike {@link PlaceholderStore}, accepts deletes. */
 public class EmptyStore implements CollectionStore {
     @Override
-    public void upsert(
-            long idHigh,
-            long idLow,
-            long version,
-            DirectBuffer vectors,
-            int offset,
-            DirectBuffer payload,
-            int payloadOffset,
-            int payloadLength) {
-        PlaceholderStore.INSTANCE.upsert(
-                idHigh, idLow, version, vectors, offset, payload, payloadOffset, payloadLength);
+    public void put(Row row) {}
+
+    @Override
+    public boolean setPayload(Row row) {
+        return false;
     }
 
     @Override
-    public boolean delete(long idHigh, long idLow, long version) {
+    public boolean delete(long idHigh, long idLow) {
         return false;
+    }
+
+    @Override
+    public void publish() {}
+
+    @Override
+    public void setColumns(List<Column> columns) {}
+
+    @Override
+    public StoreView writerView() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public StoreView newView() {
+        throw new UnsupportedOperationException();
     }
 
     @Override
@@ -37,16 +50,6 @@ public class EmptyStore implements CollectionStore {
     @Override
     public long stateHash() {
         return 0;
-    }
-
-    @Override
-    public StoreSearcher newSearcher() {
-        return PlaceholderStore.INSTANCE.newSearcher();
-    }
-
-    @Override
-    public StoreReader newReader() {
-        return PlaceholderStore.INSTANCE.newReader();
     }
 
     @Override

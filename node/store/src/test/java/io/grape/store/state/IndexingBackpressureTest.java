@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.collection.IndexConfig;
 import io.grape.vectors.collection.VectorCollection;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
-import io.grape.vectors.model.VectorParams;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -192,8 +193,8 @@ class IndexingBackpressureTest {
 
     private static VectorCollection open(Path directory, int dimension) {
         return VectorCollection.open(
-                PointStoreConfig.of(directory, new VectorParams(dimension, Metric.EUCLIDEAN), 1L << 30),
-                IndexConfig.of(dimension));
+                PointStoreConfig.of(directory, List.of(Column.dense(0, dimension, Metric.EUCLIDEAN)), 1L << 30),
+                IndexConfig.defaults());
     }
 
     private static void indexRows(VectorCollection points, int rows) {

@@ -5,7 +5,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.store.request.Requests;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.model.Column;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ final class StateMachineFixture implements AutoCloseable {
         };
         StoreFactory stores = (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
                 directory.resolve("collection" + id),
-                new VectorParams(dimension, WireConversions.metric(metric)),
+                List.of(Column.dense(0, dimension, WireConversions.metric(metric))),
                 1L << 30)));
         machine = new StateMachine(stores, recorder, maxClients, 4);
     }

@@ -11,7 +11,7 @@ import io.grape.codecs.sbe.Metric;
 import io.grape.store.request.Requests;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.model.VectorParams;
+import io.grape.vectors.model.Column;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +56,9 @@ class StateMachineTest {
             }
         };
         StoreFactory stores = (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                directory.resolve(name + id), new VectorParams(dimension, WireConversions.metric(metric)), 1L << 30)));
+                directory.resolve(name + id),
+                List.of(Column.dense(0, dimension, WireConversions.metric(metric))),
+                1L << 30)));
         return new StateMachine(stores, recorder, 100, MAX_COLLECTIONS);
     }
 
@@ -199,7 +201,8 @@ class StateMachineTest {
         var collection = machine.catalog().byName("c");
         try (var reader = collection.store().newReader()) {
             assertThat(reader.get(0, id)).isTrue();
-            UnsafeBuffer vector = new UnsafeBuffer(reader.vector());
+            UnsafeBuffer vector = new UnsafeBuffer(
+                    reader.row().buffer(), reader.row().offset(0), reader.row().length(0));
             float[] values = new float[collection.dimension()];
             for (int i = 0; i < values.length; i++) {
                 values[i] = vector.getFloat(i * Float.BYTES);

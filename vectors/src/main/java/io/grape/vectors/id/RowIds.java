@@ -3,7 +3,7 @@ package io.grape.vectors.id;
 /**
  * The view of a store's rows used to rebuild or resize the id map. Called by the writer thread and the resize thread.
  */
-public interface LiveRows {
+public interface RowIds {
     /** Returns the number of rows, including deleted rows. */
     long rowCount();
 
@@ -12,10 +12,6 @@ public interface LiveRows {
         return 0;
     }
 
-    /**
-     * Reads a row into {@code key} and {@code entry}.
-     *
-     * @return false if the row is deleted, in which case neither is modified
-     */
-    boolean read(long row, PointKey key, RowEntry entry);
+    /** Reads the id, the number and the predecessor of a row, live or not. */
+    void read(long row, PointKey key, RowEntry entry);
 }

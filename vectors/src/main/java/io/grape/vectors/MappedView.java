@@ -1,0 +1,292 @@
+package io.grape.vectors;
+
+import io.grape.platform.HotPath;
+import io.grape.vectors.id.IdMap;
+import io.grape.vectors.id.PointKey;
+import io.grape.vectors.id.RowEntry;
+import io.grape.vectors.kernel.Kernels;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.Hits;
+import io.grape.vectors.query.RowCursor;
+import io.grape.vectors.query.RowScorer;
+import io.grape.vectors.query.SearchParameters;
+import io.grape.vectors.query.StoreView;
+import io.grape.vectors.query.WorkMeter;
+import io.grape.vectors.segment.DenseVectors;
+import io.grape.vectors.segment.ReaderPins;
+import io.grape.vectors.segment.RecordTable;
+import io.grape.vectors.segment.RowTable;
+import io.grape.vectors.segment.StoreFiles;
+import io.grape.vectors.segment.StoredColumn;
+import java.lang.foreign.Arena;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link StoreView} of a {@link PointStore}. */
+final class MappedView implements StoreView {
+    private final PointStore store;
+    private final RowTable table;
+    private final StoreFiles files;
+    private final ReaderPins.Pin pin;
+    private final PointKey key = new PointKey();
+    private final RowEntry entry = new RowEntry();
+    private final Int2ObjectHashMap<Searcher> searchers = new Int2ObjectHashMap<>();
+    private @Nullable Arena scorerArena;
+    private StoredColumn[] columns = {};
+    private boolean isActive;
+    private long sequence = -1;
+    private int rowCount;
+    private int deletionCount;
+
+    MappedView(PointStore store) {
+        this.store = store;
+        this.table = store.rows();
+        this.files = table.files();
+        this.pin = store.pins().newPin();
+    }
+
+    @Override
+    @HotPath
+    public MappedView begin() {
+        isActive = false;
+        store.enter(pin);
+        try {
+            return moveToLatest(table.publishedAcquire());
+        } catch (RuntimeException | Error e) {
+            end();
+            throw e;
+        }
+    }
+
+    /** Starts a snapshot without a pin, which only the writer may do. */
+    @HotPath
+    MappedView moveToLatest(long latestSequence) {
+        columns = files.columns();
+        moveTo(latestSequence);
+        isActive = true;
+        return this;
+    }
+
+    @HotPath
+    private void moveTo(long target) {
+        if (target != sequence) {
+            int rows = files.rows().countUpTo(StoreFiles.SEQUENCE, target);
+            deletionCount = files.deletions().countUpTo(StoreFiles.SEQUENCE, target);
+            rowCount = rows;
+            sequence = target;
+        }
+    }
+
+    @Override
+    public boolean rewindTo(long target) {
+        requireActive();
+        if (target > sequence || target < table.oldestSequence()) {
+            return false;
+        }
+        moveTo(target);
+        return true;
+    }
+
+    @Override
+    @HotPath
+    public void end() {
+        isActive = false;
+        pin.leave();
+        if (scorerArena != null) {
+            scorerArena.close();
+            scorerArena = null;
+        }
+    }
+
+    /** Without a pin the files may be unmapped, and reading them would crash the process. */
+    private void requireActive() {
+        if (!isActive) {
+            throw new IllegalStateException("the view has no snapshot; call begin first");
+        }
+    }
+
+    @HotPath
+    private int checked(int row) {
+        requireActive();
+        return Objects.checkIndex(row, rowCount);
+    }
+
+    @Override
+    public long sequence() {
+        return sequence;
+    }
+
+    @Override
+    public int rowCount() {
+        return rowCount;
+    }
+
+    @Override
+    public long size() {
+        return (long) rowCount - deletionCount;
+    }
+
+    @Override
+    public List<Column> columns() {
+        return Arrays.stream(columns).map(StoredColumn::column).toList();
+    }
+
+    @Override
+    @HotPath
+    public boolean isLive(int row) {
+        requireActive();
+        return row >= 0 && row < rowCount && (deletionCount == 0 || table.deletedAt(row) > sequence);
+    }
+
+    @Override
+    @HotPath
+    public int find(long idHigh, long idLow) {
+        requireActive();
+        IdMap idMap = store.idMapIfReady();
+        if (idMap == null) {
+            return findByScan(idHigh, idLow);
+        }
+        key.set(idHigh, idLow);
+        if (!idMap.get(key, entry)) {
+            return NO_ROW;
+        }
+        // The record of the newest row may not be written yet, so the entry has its predecessor too.
+        int row = entry.row() < rowCount ? entry.row() : entry.previousRow();
+        while (row >= rowCount) {
+            row = (int) files.rows().get(row, StoreFiles.PREVIOUS_ROW);
+        }
+        return isLive(row) ? row : NO_ROW;
+    }
+
+    /** Finds a point while the id map is being built. */
+    @HotPath
+    private int findByScan(long idHigh, long idLow) {
+        for (int row = rowCount - 1; row >= 0; row--) {
+            if (isLive(row) && idLow(row) == idLow && idHigh(row) == idHigh) {
+                return row;
+            }
+        }
+        return NO_ROW;
+    }
+
+    @Override
+    @HotPath
+    public long idHigh(int row) {
+        return files.rows().get(checked(row), StoreFiles.ID_HIGH);
+    }
+
+    @Override
+    @HotPath
+    public long idLow(int row) {
+        return files.rows().get(checked(row), StoreFiles.ID_LOW);
+    }
+
+    @Override
+    @HotPath
+    public long version(int row) {
+        return table.version(checked(row), sequence);
+    }
+
+    @Override
+    public boolean hasVector(int row, int columnId) {
+        StoredColumn column = StoreFiles.find(columns, columnId);
+        return column != null && table.hasVector(checked(row), column);
+    }
+
+    @Override
+    @HotPath
+    public Row read(int row, Row target) {
+        return table.read(checked(row), sequence, columns, target);
+    }
+
+    @Override
+    @HotPath
+    public Row read(int row, int columnId, Row target) {
+        if (columnId == Row.PAYLOAD) {
+            return table.readPayload(checked(row), sequence, target);
+        }
+        table.readId(checked(row), sequence, target);
+        StoredColumn column = StoreFiles.find(columns, columnId);
+        if (column != null) {
+            table.readVector(row, column, target);
+        }
+        return target;
+    }
+
+    @Override
+    public void forEachChangedRow(long afterSequence, IntConsumer action) {
+        requireActive();
+        IntStream.range(files.rows().countUpTo(StoreFiles.SEQUENCE, afterSequence), rowCount)
+                .forEach(action);
+        for (RecordTable changes : List.of(files.revisions(), files.deletions())) {
+            int end = changes.countUpTo(StoreFiles.SEQUENCE, sequence);
+            for (int i = changes.countUpTo(StoreFiles.SEQUENCE, afterSequence); i < end; i++) {
+                action.accept((int) changes.get(i, StoreFiles.ROW));
+            }
+        }
+    }
+
+    @Override
+    public RowCursor ascendingIds(long fromHigh, long fromLow, WorkMeter meter) {
+        requireActive();
+        RowCursor all = store.idOrder().cursor(rowCount, fromHigh, fromLow, meter);
+        return () -> {
+            requireActive();
+            int row = all.next();
+            while (row != NO_ROW && !isLive(row)) {
+                row = all.next();
+            }
+            return row;
+        };
+    }
+
+    @Override
+    @SuppressWarnings("MustBeClosedChecker") // closed by end
+    public RowScorer scorer(Column column, float[]... query) {
+        if (scorerArena == null) {
+            scorerArena = Arena.ofConfined();
+        }
+        return new MaxSimScorer(this, column, query, scorerArena);
+    }
+
+    @Override
+    @HotPath
+    public Hits search(Column column, DirectBuffer query, int offset, int k, SearchParameters parameters) {
+        requireActive();
+        Searcher searcher = searchers.get(column.id());
+        if (searcher == null) {
+            searcher = newSearcher(column);
+        }
+        searcher.searchSnapshot(query, offset, k, parameters);
+        return searcher;
+    }
+
+    private Searcher newSearcher(Column column) {
+        Searcher searcher = new Searcher(store, this, column, Kernels.distanceKernel());
+        searchers.put(column.id(), searcher);
+        return searcher;
+    }
+
+    /** Returns the values of a dense column, or null if the snapshot does not have the column. */
+    @HotPath
+    @Nullable
+    DenseVectors dense(int columnId) {
+        StoredColumn column = StoreFiles.find(columns, columnId);
+        return column == null ? null : column.dense();
+    }
+
+    @Override
+    public void close() {
+        end();
+        pin.close();
+        searchers.values().forEach(Searcher::freeBuffers);
+        searchers.clear();
+    }
+}

@@ -1,0 +1,283 @@
+package io.grape.vectors.collection;
+
+import io.grape.platform.HotPath;
+import io.grape.vectors.GraphIndexer;
+import io.grape.vectors.PointStore;
+import io.grape.vectors.graph.VectorGraph;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Reason;
+import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.segment.DenseVectors;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates and extends the graph of one dense column. Methods are thread-safe unless noted.
+ */
+final class ColumnIndex {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ColumnIndex.class);
+
+    private final PointStore store;
+    private final IndexConfig config;
+    private final long maxBacklogRows;
+    private final IndexingThrottle throttle = new IndexingThrottle();
+    private final Column column;
+    private final Consumer<VectorsException> corruptionHandler;
+    private volatile @Nullable GraphIndexer indexer;
+    private volatile IndexState state;
+    private volatile boolean checkpointRequested;
+    private boolean backlogWarningLogged;
+
+    ColumnIndex(PointStore store, Column column, IndexConfig config, Consumer<VectorsException> corruptionHandler) {
+        this.column = column;
+        this.corruptionHandler = corruptionHandler;
+        this.store = store;
+        this.config = config;
+        this.maxBacklogRows = config.maxUnindexedBytes() / DenseVectors.strideBytes(column);
+        this.state = config.enabled() ? IndexState.SMALL : IndexState.OFF;
+    }
+
+    /** Opens an existing graph eagerly, so that searches can use it before the builder first runs. */
+    void openExistingGraph() {
+        if (config.enabled() && VectorGraph.exists(store.graphDirectory(column.id()))) {
+            tryOpenGraph();
+        }
+    }
+
+    Column column() {
+        return column;
+    }
+
+    /** Opens the graph. If the disk is full, the builder retries later. */
+    private void tryOpenGraph() {
+        try {
+            openIndexer();
+        } catch (VectorsException e) {
+            suspendIfOutOfSpace(e);
+        }
+    }
+
+    private GraphIndexer openIndexer() {
+        GraphIndexer opened = store.newIndexer(column.id(), config.graph().apply(column.dimension()));
+        indexer = opened;
+        state = IndexState.BUILDING;
+        return opened;
+    }
+
+    void onCorruption(VectorsException corruption) {
+        corruptionHandler.accept(corruption);
+    }
+
+    /** Returns the number of rows waiting to be indexed, or 0 unless the state is {@link IndexState#BUILDING}. */
+    @HotPath
+    long backlogRows() {
+        if (state != IndexState.BUILDING) {
+            return 0;
+        }
+        GraphIndexer graphIndexer = indexer;
+        return graphIndexer == null ? 0 : graphIndexer.backlog();
+    }
+
+    /**
+     * Returns the number of rows that should be indexed but are not. Unlike {@link #backlogRows}, this also counts rows
+     * while the graph is not yet created or is out of space. Returns 0 if the collection needs no graph.
+     */
+    long unindexedRows() {
+        GraphIndexer graphIndexer = indexer;
+        if (graphIndexer != null) {
+            return graphIndexer.backlog();
+        }
+        long rows = store.rowCount();
+        return config.enabled() && rows >= config.minRows() ? rows : 0;
+    }
+
+    /** Returns whether the writer should wait for indexing to catch up. */
+    @HotPath
+    boolean isBacklogFull() {
+        return backlogRows() > maxBacklogRows;
+    }
+
+    private boolean isBacklogHalfFull() {
+        return backlogRows() > maxBacklogRows / 2;
+    }
+
+    /** Returns the number of rows covered by the graph, or 0 if there is no graph. */
+    @HotPath
+    long indexedRows() {
+        GraphIndexer graphIndexer = indexer;
+        return graphIndexer == null ? 0 : graphIndexer.indexedRows();
+    }
+
+    /** Returns the size of the vectors waiting to be indexed; see {@link #backlogRows}. */
+    @HotPath
+    long backlogBytes() {
+        return backlogRows() * DenseVectors.strideBytes(column);
+    }
+
+    /** Calls {@link GraphIndexer#expectSearches} if there is a graph. */
+    void expectSearches() {
+        GraphIndexer graphIndexer = indexer;
+        if (graphIndexer != null) {
+            graphIndexer.expectSearches();
+        }
+    }
+
+    /** Returns {@link GraphIndexer#isReadyForSearches}, or true if no graph is being built. Builder thread only. */
+    boolean isReadyForSearches() {
+        GraphIndexer graphIndexer = indexer;
+        return graphIndexer == null || state != IndexState.BUILDING || graphIndexer.isReadyForSearches();
+    }
+
+    /** Returns whether indexing may proceed. The policy applies only while a graph is being built. */
+    boolean mayIndex(IndexingPolicy policy) {
+        return state != IndexState.BUILDING || policy.mayIndex(backlogBytes(), config.maxUnindexedBytes());
+    }
+
+    /** Returns statistics for monitoring. The values are not read atomically. */
+    CollectionStats stats() {
+        GraphIndexer graphIndexer = indexer;
+        return new CollectionStats(
+                store.stats(),
+                state,
+                graphIndexer == null ? 0 : graphIndexer.indexedRows(),
+                backlogRows(),
+                graphIndexer == null ? 0 : graphIndexer.nodeCount());
+    }
+
+    /**
+     * Requests an asynchronous graph checkpoint, for callers that checkpoint the points through
+     * {@link PointStore#captureManifest}. The two checkpoints need not match: recovery indexes missing rows and drops
+     * surplus nodes.
+     */
+    void requestIndexCheckpoint() {
+        checkpointRequested = true;
+    }
+
+    /** Checkpoints the graph if it is dirty. Builder thread only. */
+    void checkpointIndex() {
+        checkpointRequested = false;
+        GraphIndexer graphIndexer = indexer;
+        if (graphIndexer != null && graphIndexer.isDirty()) {
+            graphIndexer.checkpoint();
+        }
+    }
+
+    /** Checkpoints the graph if requested, and returns the work count. Builder thread only. */
+    int checkpointIfRequested() {
+        if (!checkpointRequested) {
+            return 0;
+        }
+        checkpointIndex();
+        return 1;
+    }
+
+    /**
+     * Indexes up to {@code limit} rows, or runs up to that many maintenance steps. Builder thread only.
+     *
+     * @return the work count; 0 if idle or out of space
+     * @throws VectorsException with {@code STORE_CLOSED} if the store is closed or the column dropped, or {@code IO_FAILED}
+     */
+    int buildWork(int limit) {
+        store.requireColumn(column.id());
+        int checkpointed = checkpointIfRequested();
+        if (!config.enabled()) {
+            return checkpointed;
+        }
+        try {
+            GraphIndexer graphIndexer = indexer;
+            if (graphIndexer == null) {
+                if (store.rowCount() < config.minRows()) {
+                    return 0;
+                }
+                graphIndexer = openIndexer();
+            }
+            int workCount = graphIndexer.buildWork(limit);
+            if (workCount > 0 && state == IndexState.OUT_OF_SPACE) {
+                state = IndexState.BUILDING;
+            }
+            logBacklogState();
+            return workCount;
+        } catch (VectorsException e) {
+            suspendIfOutOfSpace(e);
+            return 0;
+        }
+    }
+
+    /**
+     * Indexes one row and returns the work count. While the {@link IndexingThrottle} pauses indexing, only quantizes
+     * new rows. Builder thread only.
+     */
+    int indexWithThrottling(NanoClock clock) {
+        GraphIndexer graphIndexer = Objects.requireNonNull(indexer, "a collection with a backlog must have an indexer");
+        long nowNs = clock.nanoTime();
+        if (throttle.isUpdateDue(nowNs)) {
+            throttle.update(
+                    store.rowCount(),
+                    graphIndexer.indexedRows(),
+                    graphIndexer.pollUnindexedRowsSearched() && !isBacklogHalfFull(),
+                    nowNs);
+        }
+        if (throttle.isPaused(nowNs)) {
+            graphIndexer.quantizeUnindexedRows();
+            return 0;
+        }
+        int workCount = buildWork(1);
+        throttle.recordWork(nowNs, clock.nanoTime());
+        return workCount;
+    }
+
+    /** Suspends indexing if the error means that space ran out; otherwise rethrows it. */
+    private void suspendIfOutOfSpace(VectorsException e) {
+        if (e.reason() != Reason.BUDGET_EXCEEDED && e.reason() != Reason.DISK_FULL) {
+            throw e;
+        }
+        if (state != IndexState.OUT_OF_SPACE) {
+            LOGGER.warn(
+                    "Indexing suspended, out of space: directory={} reason=\"{}\"", store.directory(), e.getMessage());
+            state = IndexState.OUT_OF_SPACE;
+        }
+    }
+
+    /**
+     * Creates an indexer for one additional thread, to run concurrently with {@link #buildWork}. Call only when there
+     * is a backlog.
+     *
+     * @throws VectorsException with {@code STORE_CLOSED} if no graph is open
+     */
+    GraphIndexer newWorker() {
+        GraphIndexer primary = indexer;
+        if (primary == null) {
+            throw new VectorsException(
+                    Reason.STORE_CLOSED, "cannot create an index worker: no graph is open in " + store.directory());
+        }
+        return primary.newWorker();
+    }
+
+    /** Warns once when the backlog fills, and not again until it has drained to half its limit. */
+    private void logBacklogState() {
+        if (!backlogWarningLogged && isBacklogFull()) {
+            backlogWarningLogged = true;
+            LOGGER.warn(
+                    "Indexing backlog full, delaying writes: directory={} unindexedRows={}",
+                    store.directory(),
+                    backlogRows());
+        } else if (backlogWarningLogged && !isBacklogHalfFull()) {
+            backlogWarningLogged = false;
+            LOGGER.info("Indexing caught up: directory={} unindexedRows={}", store.directory(), backlogRows());
+        }
+    }
+
+    /**
+     * Releases the indexer's resources. The graph remains searchable but stops growing. Called by the builder thread
+     * when it is finished with the collection.
+     */
+    void closeIndexer() {
+        GraphIndexer graphIndexer = indexer;
+        if (graphIndexer != null) {
+            graphIndexer.close();
+        }
+    }
+}

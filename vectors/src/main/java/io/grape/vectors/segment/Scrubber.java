@@ -1,0 +1,66 @@
+package io.grape.vectors.segment;
+
+import io.grape.vectors.model.Row;
+import io.grape.vectors.model.VectorsException;
+
+/** Verifies all published data of a store in repeated passes. Used by one thread, which must hold a pin. */
+public final class Scrubber {
+    private final RowTable table;
+    private final StoreFiles files;
+    private boolean isInPass;
+
+    // Counting down from the state at the start of a pass lets the pass end even if writes are faster.
+    private int remainingRows;
+    private int remainingRevisions;
+    private int remainingDeletions;
+    private final Row scratch = new Row();
+
+    /** Creates a scrubber that has not started a pass. */
+    public Scrubber(RowTable table) {
+        this.table = table;
+        this.files = table.files();
+    }
+
+    /**
+     * Verifies about {@code maxBytes} more.
+     *
+     * @return the number of bytes verified, or 0 once at the end of each pass
+     * @throws VectorsException with {@code CORRUPT_FILE}
+     */
+    public long step(long maxBytes) {
+        if (!isInPass) {
+            files.verifyHeaders();
+            remainingRows = table.rowCount();
+            remainingRevisions = files.revisions().count();
+            remainingDeletions = files.deletions().count();
+        }
+        long bytes = 0;
+        for (; remainingRows > 0 && bytes < maxBytes; remainingRows--) {
+            bytes += verifyRow(remainingRows - 1);
+        }
+        for (; remainingRevisions > 0 && bytes < maxBytes; remainingRevisions--) {
+            long record = files.revisions().verify(remainingRevisions - 1);
+            bytes += StoreFiles.REVISION_BYTES
+                    + files.verifyBlobs(record, (int) RecordTable.field(record, StoreFiles.ROW), scratch);
+        }
+        for (; remainingDeletions > 0 && bytes < maxBytes; remainingDeletions--) {
+            files.deletions().verify(remainingDeletions - 1);
+            bytes += StoreFiles.DELETION_BYTES;
+        }
+        scratch.reset(0, 0, 0);
+        isInPass = bytes > 0;
+        return bytes;
+    }
+
+    private long verifyRow(int row) {
+        long bytes = StoreFiles.ROW_BYTES + files.verifyBlobs(files.rows().verify(row), row, scratch);
+        for (StoredColumn column : files.columns()) {
+            DenseVectors dense = column.dense();
+            if (dense != null) {
+                dense.read(row, files.readId(row, scratch));
+                bytes += scratch.length(column.id());
+            }
+        }
+        return bytes;
+    }
+}
