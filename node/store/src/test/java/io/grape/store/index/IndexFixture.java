@@ -1,0 +1,67 @@
+package io.grape.store.index;
+
+import java.util.ArrayList;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.vectors.model.Column;
+import java.util.function.Function;
+import java.util.List;
+import java.nio.file.Path;
+import io.grape.vectors.PointStore;
+import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.model.Row;
+import java.nio.charset.StandardCharsets;
+import io.grape.vectors.query.StoreView;
+import io.grape.model.schema.VectorSpec;
+import io.grape.vectors.query.WorkMeter;
+/** A real store whose index advances only when a test says so. */
+final class IndexFixture implements AutoCloseable {
+    static final CollectionSchema BASE_SCHEMA = CollectionSchema.empty().withVector("s", VectorSpec.sparse());
+    static final Column SPARSE = Column.sparse(0);
+
+    final Path indexDirectory;
+    final List<Long> scheduledDelaysNs = new ArrayList<>();
+    private final PointStoreConfig config;
+    PointStore store;
+    IndexTask task;
+    StoreIndex index;
+    CollectionSchema schema;
+    long nowNs;
+
+    IndexFixture(Path directory, CollectionSchema schema) {
+        this.config = PointStoreConfig.of(directory.resolve("store"), List.of(SPARSE), 1L << 32);
+        this.indexDirectory = directory.resolve("index");
+        this.schema = schema;
+        open();
+    }
+
+    /** Opens the store at its last checkpoint. */
+    void open() {
+        store = PointStore.open(config);
+        task = new IndexTask(indexDirectory, store::newView, (_, delayNs) -> scheduledDelaysNs.add(delayNs), () -> nowNs);
+        index = new StoreIndex(new BitmapCache(1 << 24), task);
+        define(schema);
+    }
+
+    void define(CollectionSchema next) {
+        schema = next;
+        index.define(next);
+    }
+
+    /** All rows have the same version, so that recovery cannot rely on it. */
+    static Row row(long id, String payload) {
+        return new Row().reset(0, id, 1).putPayload(payload.getBytes(StandardCharsets.UTF_8));
+    }
+
+    <T> T search(Function<PayloadSearcher, T> read) {
+        try (StoreView view = store.newView().begin();
+                PayloadSearcher searcher = index.searcher(view, schema, WorkMeter.UNLIMITED)) {
+            return read.apply(searcher);
+        }
+    }
+
+    @Override
+    public void close() {
+        index.close();
+        store.close();
+    }
+}

@@ -1,0 +1,158 @@
+package io.grape.store.index;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.function.BiFunction;
+import io.grape.model.schema.CollectionSchema;
+import java.util.Collections;
+import io.grape.store.filter.CompiledFilter;
+import org.junit.jupiter.params.provider.CsvSource;
+import io.grape.model.filter.Filter;
+import java.util.HashMap;
+import java.io.IOException;
+import io.grape.model.schema.IndexType;
+import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import io.grape.model.PayloadPath;
+import io.grape.model.Payloads;
+import io.grape.vectors.PointStore;
+import java.util.Random;
+import org.roaringbitmap.RoaringBitmap;
+import io.grape.vectors.model.Row;
+import java.util.Set;
+import io.grape.vectors.query.StoreView;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import java.util.TreeMap;
+import io.grape.model.Vector;
+import io.grape.vectors.query.WorkMeter;
+import static org.assertj.core.api.Assertions.assertThat;
+/** Compares indexed reads with the evaluator, under random writes, lag, schema changes, restarts and rollbacks. */
+class PayloadIndexProperty {
+    @TempDir
+    Path directory;
+
+    private Random random;
+    private RandomData data;
+    private int indexedSelections;
+
+    @Test
+    void indexedReadsEqualDirectEvaluation() throws IOException {
+        run(Long.getLong("grape.test.seed", 0), 40, 150);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({"1, 300, 40", "2, 300, 150", "3, 40, 4000"})
+    void indexedReadsEqualDirectEvaluationInLongRuns(long seed, int rounds, int points) throws IOException {
+        run(seed + Long.getLong("grape.test.seed", 0), rounds, points);
+    }
+
+    private void run(long seed, int rounds, int points) throws IOException {
+        random = new Random(seed);
+        data = new RandomData(random);
+        List<Filter> filters = new ArrayList<>(Collections.nCopies(20, Filter.all()));
+        try (IndexFixture fixture = new IndexFixture(directory, data.schema())) {
+            for (int round = 0; round < rounds; round++) {
+                disturb(fixture);
+                write(fixture.store, points, round == 0 ? points : random.nextInt(points / 4));
+                for (int batches = random.nextInt(3); batches > 0; batches--) {
+                    fixture.task.indexBatch(random.nextInt(points));
+                }
+                // The filters that stay are answered from the cache.
+                filters.replaceAll(filter -> random.nextInt(4) == 0 ? filter : data.filter(random.nextInt(4)));
+                try (StoreView view = fixture.store.newView().begin()) {
+                    if (random.nextInt(4) == 0) {
+                        write(fixture.store, points, 10);
+                        fixture.task.indexBatch(points);
+                        fixture.search(newer -> newer.select(filters.getFirst()).rows());
+                    }
+                    compare(fixture, view, filters, "seed " + seed + ", round " + round);
+                }
+            }
+        }
+        assertThat(indexedSelections).isGreaterThan(3 * rounds);
+    }
+
+    private void disturb(IndexFixture fixture) {
+        switch (random.nextInt(12)) {
+            case 0 -> fixture.define(data.schema());
+            case 1, 2, 3 -> fixture.store.checkpoint(0);
+            case 4 -> {
+                if (random.nextBoolean()) {
+                    fixture.index.discard();
+                }
+                fixture.close();
+                fixture.open();
+            }
+            default -> {}
+        }
+    }
+
+    private void write(PointStore store, int points, int count) {
+        for (int i = 0; i < count; i++) {
+            Row row = IndexFixture.row(random.nextInt(points), random.nextInt(20) == 0 ? "" : data.payload(1));
+            Vector.Sparse vector = data.sparse();
+            switch (random.nextInt(6)) {
+                case 0 -> store.delete(0, row.idLow());
+                case 1 -> store.setPayload(row);
+                case 2 -> store.put(row);
+                default -> store.put(row.putSparse(IndexFixture.SPARSE, vector.indices(), vector.values()));
+            }
+        }
+        store.publish();
+    }
+
+    private void compare(IndexFixture fixture, StoreView view, List<Filter> filters, String context) {
+        Map<Integer, JsonNode> payloads = new TreeMap<>();
+        IntStream.range(0, view.rowCount()).filter(view::isLive)
+                .forEach(row -> payloads.put(row, Payloads.parse(view.read(row, new Row()).payload())));
+        try (PayloadSearcher indexed = fixture.index.searcher(view, fixture.schema, WorkMeter.UNLIMITED);
+                PayloadSearcher direct = StoreIndex.NONE.searcher(view, fixture.schema, WorkMeter.UNLIMITED)) {
+            for (Filter filter : filters) {
+                CompiledFilter evaluator = CompiledFilter.compile(filter, fixture.schema);
+                int[] expected = payloads.keySet().stream().mapToInt(Integer::intValue)
+                        .filter(row -> evaluator.test(0, view.idLow(row), () -> payloads.get(row), column -> view.hasVector(row, column)))
+                        .toArray();
+                String description = context + ": " + filter;
+                RowSelection selection = indexed.select(filter);
+                indexedSelections += selection.indexes().isEmpty() ? 0 : 1;
+                assertThat(IntStream.range(0, view.rowCount()).filter(selection).toArray()).as(description).isEqualTo(expected);
+                var read = randomRead(fixture.schema);
+                assertThat(read.apply(indexed, selection)).as(description)
+                        .isEqualTo(read.apply(direct, direct.restrict(direct.select(Filter.all()), RoaringBitmap.bitmapOf(expected))));
+                assertThat(selection.rows().toArray()).as(description).isEqualTo(expected);
+                assertThat(selection.estimate()).as(description).isEqualTo(expected.length);
+            }
+        }
+    }
+
+    private BiFunction<PayloadSearcher, RowSelection, Object> randomRead(CollectionSchema schema) {
+        PayloadPath path = List.copyOf(schema.indexes().keySet()).get(random.nextInt(schema.indexes().size()));
+        IndexType type = schema.indexes().get(path).type();
+        int limit = 1 + random.nextInt(30);
+        boolean descending = random.nextBoolean();
+        Number start = random.nextBoolean() ? null : data.number();
+        Vector.Sparse query = data.sparse();
+        return (searcher, selection) -> {
+            Map<Object, Long> facets = new HashMap<>();
+            if (Set.of(IndexType.KEYWORD, IndexType.UUID, IndexType.INTEGER, IndexType.BOOL).contains(type)) {
+                searcher.facet(path, selection, facets::put);
+            }
+            boolean ordered = Set.of(IndexType.INTEGER, IndexType.FLOAT, IndexType.DATETIME).contains(type);
+            SparseStatistics statistics = searcher.sparseStatistics(0, query.indices());
+            return List.of(
+                    path,
+                    facets,
+                    ordered ? searcher.orderBy(path, descending, start, limit, selection) : List.of(),
+                    searcher.indexedPoints(path),
+                    searcher.sparseTopK(0, query.indices(), query.values(), limit, selection),
+                    statistics.points() + Arrays.toString(statistics.frequencies()));
+        };
+    }
+}

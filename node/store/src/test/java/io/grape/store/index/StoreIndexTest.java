@@ -1,0 +1,174 @@
+package io.grape.store.index;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.filter.Filter;
+import java.util.HashMap;
+import java.io.IOException;
+import io.grape.model.schema.IndexType;
+import java.util.stream.IntStream;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import io.grape.model.PayloadPath;
+import io.grape.vectors.query.StoreView;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.grape.model.where.WhereParser;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.io.RandomAccessFile;
+import java.util.concurrent.CancellationException;
+
+class StoreIndexTest {
+    private static final int POINTS = 5000;
+    private static final Filter TAGGED = WhereParser.parse("tag = 't1' and n >= 1000");
+    private static final PayloadPath N = PayloadPath.parse("n");
+
+    private IndexFixture fixture;
+
+    @BeforeEach
+    void load(@TempDir Path directory) {
+        fixture = new IndexFixture(directory, IndexFixture.BASE_SCHEMA.withIndex("tag", IndexType.KEYWORD).withIndex("n", IndexType.INTEGER));
+        append(0, POINTS);
+    }
+
+    @AfterEach
+    void close() {
+        fixture.close();
+    }
+
+    @Test
+    void readsGiveTheSameAnswersBeforeAndAfterIndexing() {
+        assertThat(fixture.index.pendingRows()).isEqualTo(POINTS);
+        assertThat(fixture.<Long>search(searcher -> searcher.select(TAGGED).estimate())).isBetween(500L, 2000L);
+        assertAnswers();
+        fixture.task.run();
+        assertIndexed();
+        assertAnswers();
+    }
+
+    @Test
+    void restartKeepsTheDocumentsOfUnchangedRows() throws IOException {
+        fixture.store.checkpoint(0);
+        fixture.store.setPayload(IndexFixture.row(1001, "{}"));
+        append(POINTS, POINTS + 10);
+        fixture.task.run();
+        fixture.close();
+        fixture.open();
+        fixture.task.indexBatch(0);
+        assertThat(fixture.index.pendingRows()).isEqualTo(1);
+        assertAnswers();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void damagedIndexGivesRightAnswersAndIsRebuilt(boolean restart) throws IOException {
+        fixture.store.checkpoint(0);
+        fixture.task.run();
+        if (restart) {
+            fixture.close();
+            fixture.open();
+        }
+        for (var path : fixture.indexDirectory.toFile().listFiles()) {
+            try (RandomAccessFile file = new RandomAccessFile(path, "rw")) {
+                for (long position = 100; position < file.length(); position += 400) {
+                    file.seek(position);
+                    file.write(0x55);
+                }
+            }
+        }
+        assertAnswers();
+        assertThat(fixture.index.pendingRows()).isEqualTo(POINTS);
+        fixture.task.run();
+        fixture.task.run();
+        assertIndexed();
+    }
+
+    @Test
+    void existingFieldsStayIndexedWhileAnotherIsBuilt() throws IOException {
+        fixture.task.run();
+        fixture.define(fixture.schema.withIndex("n", IndexType.FLOAT));
+        fixture.task.indexBatch(1000);
+        assertThat(fixture.index.pendingRows()).isEqualTo(POINTS - 1000);
+        assertThat(fixture.search(searcher -> searcher.select(TAGGED)).indexes()).containsExactly("tag");
+        fixture.task.run();
+        assertIndexed();
+
+        fixture.define(CollectionSchema.empty());
+        fixture.scheduledDelaysNs.clear();
+        fixture.task.run();
+        assertThat(fixture.indexDirectory).doesNotExist();
+        assertThat(fixture.scheduledDelaysNs).isEmpty();
+    }
+
+    @Test
+    void fewWritesAreIndexedAfterASecond() {
+        fixture.task.run();
+        append(0, 3);
+        fixture.task.run();
+        assertThat(fixture.index.pendingRows()).isEqualTo(3);
+        fixture.nowNs += TimeUnit.SECONDS.toNanos(1);
+        fixture.task.run();
+        assertIndexed();
+    }
+
+    @Test
+    void cancellationPropagatesAndLeavesTheIndexIntact() {
+        fixture.task.run();
+        try (StoreView view = fixture.store.newView().begin();
+                PayloadSearcher searcher = fixture.index.searcher(view, fixture.schema, _ -> { throw new CancellationException(); })) {
+            assertThatThrownBy(() -> searcher.select(TAGGED)).isInstanceOf(CancellationException.class);
+        }
+        assertIndexed();
+    }
+
+    @Test
+    @Tag("slow")
+    void mergedSegmentsSpanSeveralBitmapContainers() throws IOException {
+        append(POINTS, 200_000);
+        for (int batch = 0; fixture.index.pendingRows() > 0; batch++) {
+            fixture.store.setPayload(IndexFixture.row(batch, "{}"));
+            fixture.store.publish();
+            fixture.task.indexBatch(batch < 12 ? 7001 : 200_000);
+        }
+        assertThat(fixture.search(searcher -> searcher.select(TAGGED)).candidates().toArray())
+                .isEqualTo(IntStream.range(1000, 200_000).filter(n -> n % 4 == 1).toArray());
+    }
+
+    private void append(int from, int to) {
+        for (int n = from; n < to; n++) {
+            fixture.store.put(IndexFixture.row(n, "{\"tag\":\"t" + n % 4 + "\",\"n\":" + n + "}")
+                    .putSparse(IndexFixture.SPARSE, new int[] {n % 2, 7}, new float[] {n, 1}));
+        }
+        fixture.store.publish();
+    }
+
+    private void assertIndexed() {
+        assertThat(fixture.index.pendingRows()).isZero();
+        // The view has ended, so reading any payload would fail.
+        RowSelection selection = fixture.search(searcher -> searcher.select(TAGGED));
+        assertThat(selection.indexes()).containsExactly("n", "tag");
+        assertThat(selection.rows().getCardinality()).isEqualTo(1000);
+    }
+
+    private void assertAnswers() {
+        fixture.search(searcher -> {
+            RowSelection tagged = searcher.select(TAGGED);
+            assertThat(searcher.orderBy(N, true, 3001L, 2, tagged)).containsExactly(new OrderedRow(3001, 3001L), new OrderedRow(2997, 2997L));
+            assertThat(searcher.orderBy(N, false, 1001.5, 1, tagged)).containsExactly(new OrderedRow(1005, 1005L));
+            assertThat(searcher.sparseTopK(0, new int[] {7, 1}, new float[] {0.5f, 2}, 1, tagged)).containsExactly(new ScoredRow(4997, 9994.5f));
+            assertThat(searcher.sparseTopK(0, new int[] {7}, new float[] {-1}, 1, tagged)).containsExactly(new ScoredRow(1001, -1));
+            assertThat(searcher.sparseTopK(0, new int[] {0}, new float[] {1}, 1, tagged)).isEmpty();
+            assertThat(searcher.sparseStatistics(0, new int[] {7, 1, 9}).frequencies()).containsExactly(POINTS, POINTS / 2, 0);
+            assertThat(searcher.indexedPoints(N)).isEqualTo(POINTS);
+            Map<Object, Long> facets = new HashMap<>();
+            searcher.facet(PayloadPath.parse("tag"), tagged, facets::put);
+            return assertThat(facets).isEqualTo(Map.of("t1", 1000L));
+        });
+    }
+}
