@@ -8,6 +8,8 @@ import io.grape.platform.file.DurableFile;
 import io.grape.store.checkpoint.StoreOpener;
 import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.config.IndexSettings;
+import io.grape.store.index.PayloadIndexer;
+import io.grape.store.index.StoreIndex;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.IndexingBackpressure;
 import io.grape.store.state.MappedStore;
@@ -66,6 +68,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     private final IndexSettings indexSettings;
     private final IndexingBackpressure backpressure;
     private final IndexBuilder builder;
+    private final PayloadIndexer payloadIndexer = new PayloadIndexer();
     private final Map<Path, Quarantine> quarantines = new ConcurrentHashMap<>();
     private final JoinableTask<Boolean> warmUp;
     private volatile boolean recovered;
@@ -163,6 +166,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     public void close() {
         closing = true;
         pageExecutor.shutdown();
+        payloadIndexer.close();
         shutdownAndAwait(startupExecutor);
         shutdownAndAwait(idMapExecutor);
     }
@@ -246,7 +250,8 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     private CollectionStore register(Path path, VectorCollection collection) {
         collection.setCorruptionHandler(corruptionHandler(path));
         builder.add(collection);
-        return new MappedStore(collection, nodeBudget, backpressure);
+        StoreIndex payloadIndex = payloadIndexer.indexFor(collection.points(), corruptionHandler(path));
+        return new MappedStore(collection, payloadIndex, nodeBudget, backpressure);
     }
 
     /**

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>When two thirds of a store's rows or bytes are garbage, {@link StoreCompaction} copies the live rows to a new store
  * between batches of entries, limited by {@link CompactionThrottle}. The new store replaces the old one once its
- * graph has caught up. {@link RetiredStores} closes the old store, and the next checkpoint deletes its files.
+ * indexes have caught up. {@link RetiredStores} closes the old store, and the next checkpoint deletes its files.
  *
  * <p>Replicas compact independently at {@linkplain CompactionWindow staggered times}. Compaction changes neither the
  * state hash nor exact query results. After a crash it starts over, because no checkpoint references the new store.
@@ -188,12 +188,15 @@ final class CompactionScheduler {
         if (!job.target().points().columns().equals(job.source().points().columns())) {
             job.target().setColumns(job.source().points().columns());
         }
+        job.target().payloadIndex().define(collection.schema());
         if (!job.compaction().copy(budget)) {
             return 1;
         }
         // Compare the backlogs, because the old store also has unindexed rows when writes outpace indexing.
         long extraUnindexed = job.target().unindexedRows() - job.source().unindexedRows();
-        boolean isReady = extraUnindexed <= MAX_UNINDEXED_ROWS;
+        long extraPending = job.target().payloadIndex().pendingRows()
+                - job.source().payloadIndex().pendingRows();
+        boolean isReady = Math.max(extraUnindexed, extraPending) <= MAX_UNINDEXED_ROWS;
         if (!isReady && nowNs - job.startNs() < CUTOVER_TIMEOUT_NS) {
             return 0;
         }

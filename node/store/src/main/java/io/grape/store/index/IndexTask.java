@@ -1,5 +1,7 @@
 package io.grape.store.index;
 
+import io.grape.model.schema.CollectionSchema;
+import io.grape.vectors.PointStore;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.query.StoreView;
@@ -9,8 +11,8 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
-import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +36,12 @@ final class IndexTask implements Runnable {
     private static final int MIN_EARLY_WRITES = 256;
 
     private final Path directory;
-    private final Supplier<StoreView> views;
+    private final PointStore store;
+    private final Consumer<VectorsException> onCorruption;
     private final ObjLongConsumer<Runnable> scheduler;
     private final NanoClock clock;
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private volatile @Nullable CollectionSchema schema;
     private volatile IndexLayout layout = IndexLayout.EMPTY;
     private volatile @Nullable Published published;
 
@@ -57,18 +61,27 @@ final class IndexTask implements Runnable {
     private record Published(IndexSnapshot snapshot, IndexLayout target, long backlog) {}
 
     /** @param scheduler runs a task after a delay in nanoseconds */
-    IndexTask(Path directory, Supplier<StoreView> views, ObjLongConsumer<Runnable> scheduler, NanoClock clock) {
+    IndexTask(
+            Path directory,
+            PointStore store,
+            Consumer<VectorsException> onCorruption,
+            ObjLongConsumer<Runnable> scheduler,
+            NanoClock clock) {
         this.directory = directory;
-        this.views = views;
+        this.store = store;
+        this.onCorruption = onCorruption;
         this.scheduler = scheduler;
         this.clock = clock;
         this.lastCommitNs = clock.nanoTime();
         this.lastFailureNs = lastCommitNs - 2 * RETRY_DELAY_NS;
     }
 
-    void define(IndexLayout next) {
-        layout = next;
-        schedule(0);
+    void define(CollectionSchema next) {
+        if (!next.equals(schema)) {
+            schema = next;
+            layout = IndexLayout.of(next);
+            schedule(0);
+        }
     }
 
     /** Returns a snapshot that is not ahead of a sequence number, or null. The caller releases it. */
@@ -94,12 +107,9 @@ final class IndexTask implements Runnable {
         if (layout.isEmpty() || closed) {
             return 0;
         }
-        try (StoreView view = views.get()) {
-            view.begin();
-            return latest == null || damage != null || !latest.target().equals(layout)
-                    ? view.size()
-                    : latest.backlog() + view.sequence() - latest.snapshot().sequence();
-        }
+        return latest == null || damage != null || !latest.target().equals(layout)
+                ? store.size()
+                : latest.backlog() + store.sequence() - latest.snapshot().sequence();
     }
 
     void reportDamage(IndexSnapshot snapshot, IOException failure) {
@@ -139,7 +149,7 @@ final class IndexTask implements Runnable {
         if (index == null) {
             index = LuceneIndex.open(directory, target);
         }
-        try (StoreView view = views.get()) {
+        try (StoreView view = store.newView()) {
             view.begin();
             if (opening) {
                 index.recover(view, () -> closed);
@@ -207,8 +217,12 @@ final class IndexTask implements Runnable {
 
     /** Deletes the index, and returns the delay before it is rebuilt. */
     private long fail(Throwable failure) {
-        if (failure instanceof VectorsException cause && cause.reason() == Reason.STORE_CLOSED) {
+        if (failure instanceof VectorsException cause
+                && (cause.reason() == Reason.STORE_CLOSED || cause.reason() == Reason.CORRUPT_FILE)) {
             close(false);
+            if (cause.reason() == Reason.CORRUPT_FILE) {
+                onCorruption.accept(cause);
+            }
             return 0;
         }
         long delayNs = clock.nanoTime() - lastFailureNs < 2 * RETRY_DELAY_NS ? RETRY_DELAY_NS : 0;

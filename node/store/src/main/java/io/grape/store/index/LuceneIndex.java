@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.apache.lucene.document.IntPoint;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.DocValues;
@@ -37,6 +39,13 @@ final class LuceneIndex implements Closeable {
     private static final int MAX_MERGE_INPUT_MIB = 32;
 
     private static final int MAX_ROWS_PER_DELETE = 1 << 16;
+
+    /** Would print Lucene's choice of SIMD code to standard error. The reference keeps the level from being lost. */
+    private static final Logger SIMD_LOG = Logger.getLogger("org.apache.lucene.internal.vectorization");
+
+    static {
+        SIMD_LOG.setLevel(Level.SEVERE);
+    }
 
     private final IndexWriter writer;
     private final RoaringBitmap indexed = new RoaringBitmap();

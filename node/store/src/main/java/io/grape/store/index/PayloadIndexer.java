@@ -1,12 +1,12 @@
 package io.grape.store.index;
 
 import io.grape.platform.CpuAffinity;
-import io.grape.vectors.query.StoreView;
-import java.nio.file.Path;
+import io.grape.vectors.PointStore;
+import io.grape.vectors.model.VectorsException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /**
  * The indexing thread and the result cache that all stores of a node share. The thread exists only while a store has
@@ -32,15 +32,16 @@ public final class PayloadIndexer implements AutoCloseable {
     /**
      * Returns the index of a store, without doing any I/O.
      *
-     * @param views creates views of the store; thread-safe
+     * @param onCorruption called on the indexing thread if the store's rows are corrupt; indexing then stops
      */
     @SuppressWarnings("FutureReturnValueIgnored") // The task handles its own failures.
-    public StoreIndex indexFor(Path storeDirectory, Supplier<StoreView> views) {
+    public StoreIndex indexFor(PointStore store, Consumer<VectorsException> onCorruption) {
         return new StoreIndex(
                 cache,
                 new IndexTask(
-                        storeDirectory.resolve(DIRECTORY_NAME),
-                        views,
+                        store.directory().resolve(DIRECTORY_NAME),
+                        store,
+                        onCorruption,
                         (task, delayNs) -> executor.schedule(task, delayNs, TimeUnit.NANOSECONDS),
                         System::nanoTime));
     }

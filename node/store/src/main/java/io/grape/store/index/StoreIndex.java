@@ -24,10 +24,10 @@ public final class StoreIndex {
         this.task = task;
     }
 
-    /** Sets the schema whose indexes are to be built, without blocking. Nothing is built before the first call. */
+    /** Sets the schema whose indexes are built; nothing is built before. Does not block. Writer thread only. */
     public void define(CollectionSchema schema) {
         if (task != null) {
-            task.define(IndexLayout.of(schema));
+            task.define(schema);
         }
     }
 

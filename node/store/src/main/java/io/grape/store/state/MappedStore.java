@@ -2,6 +2,7 @@ package io.grape.store.state;
 
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.store.index.StoreIndex;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.ShardRowIndex;
@@ -21,6 +22,7 @@ public final class MappedStore implements CollectionStore {
 
     private final VectorCollection collection;
     private final PointStore store;
+    private final StoreIndex payloadIndex;
     private final NodeBudget budget;
     private final IndexingBackpressure.Gate gate;
 
@@ -30,20 +32,26 @@ public final class MappedStore implements CollectionStore {
      * Creates a store that counts towards the node's budget.
      *
      * @param collection the underlying collection, closed with this store
+     * @param payloadIndex index of the same points, closed with this store
      * @param budget limit shared by all stores on the node
      * @param backpressure bounds the indexing backlog
      */
-    public MappedStore(VectorCollection collection, NodeBudget budget, IndexingBackpressure backpressure) {
+    public MappedStore(
+            VectorCollection collection,
+            StoreIndex payloadIndex,
+            NodeBudget budget,
+            IndexingBackpressure backpressure) {
         this.gate = backpressure.newGate();
         this.collection = collection;
         this.store = collection.points();
+        this.payloadIndex = payloadIndex;
         this.budget = budget;
         budget.add(store);
     }
 
-    /** Creates a store with no node budget or bulk load throttling. Takes ownership of the collection. */
+    /** Creates a store with no payload index, node budget or bulk load throttling. Owns the collection. */
     public MappedStore(VectorCollection collection) {
-        this(collection, new NodeBudget(Long.MAX_VALUE), IndexingBackpressure.NONE);
+        this(collection, StoreIndex.NONE, new NodeBudget(Long.MAX_VALUE), IndexingBackpressure.NONE);
     }
 
     /** Creates a store without a graph index, so that every search is exact. Takes ownership of the point store. */
@@ -153,6 +161,11 @@ public final class MappedStore implements CollectionStore {
     }
 
     @Override
+    public StoreIndex payloadIndex() {
+        return payloadIndex;
+    }
+
+    @Override
     public void discard() {
         beginDiscard().run();
     }
@@ -165,12 +178,17 @@ public final class MappedStore implements CollectionStore {
     /** Releases the store's share of the budget and calls {@link PointStore#beginDiscard}. Writer thread only. */
     public Runnable beginDiscard() {
         budget.remove(store);
-        return store.beginDiscard();
+        Runnable closeStore = store.beginDiscard();
+        return () -> {
+            payloadIndex.discard();
+            closeStore.run();
+        };
     }
 
     @Override
     public void close() {
         budget.remove(store);
+        payloadIndex.close();
         collection.close();
     }
 }

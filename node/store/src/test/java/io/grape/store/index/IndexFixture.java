@@ -1,18 +1,20 @@
 package io.grape.store.index;
 
-import java.util.ArrayList;
 import io.grape.model.schema.CollectionSchema;
-import io.grape.vectors.model.Column;
-import java.util.function.Function;
-import java.util.List;
-import java.nio.file.Path;
+import io.grape.model.schema.VectorSpec;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
-import java.nio.charset.StandardCharsets;
+import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.query.StoreView;
-import io.grape.model.schema.VectorSpec;
 import io.grape.vectors.query.WorkMeter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
 /** A real store whose index advances only when a test says so. */
 final class IndexFixture implements AutoCloseable {
     static final CollectionSchema BASE_SCHEMA = CollectionSchema.empty().withVector("s", VectorSpec.sparse());
@@ -20,6 +22,7 @@ final class IndexFixture implements AutoCloseable {
 
     final Path indexDirectory;
     final List<Long> scheduledDelaysNs = new ArrayList<>();
+    final List<VectorsException> corruptions = new ArrayList<>();
     private final PointStoreConfig config;
     PointStore store;
     IndexTask task;
@@ -37,7 +40,8 @@ final class IndexFixture implements AutoCloseable {
     /** Opens the store at its last checkpoint. */
     void open() {
         store = PointStore.open(config);
-        task = new IndexTask(indexDirectory, store::newView, (_, delayNs) -> scheduledDelaysNs.add(delayNs), () -> nowNs);
+        task = new IndexTask(
+                indexDirectory, store, corruptions::add, (_, delayNs) -> scheduledDelaysNs.add(delayNs), () -> nowNs);
         index = new StoreIndex(new BitmapCache(1 << 24), task);
         define(schema);
     }

@@ -1,37 +1,39 @@
 package io.grape.store.index;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.function.BiFunction;
-import io.grape.model.schema.CollectionSchema;
-import java.util.Collections;
-import io.grape.store.filter.CompiledFilter;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.grape.model.filter.Filter;
-import java.util.HashMap;
-import java.io.IOException;
-import io.grape.model.schema.IndexType;
-import java.util.stream.IntStream;
-import tools.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
-import io.grape.vectors.PointStore;
-import java.util.Random;
-import org.roaringbitmap.RoaringBitmap;
-import io.grape.vectors.model.Row;
-import java.util.Set;
-import io.grape.vectors.query.StoreView;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
 import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.IndexType;
+import io.grape.store.filter.CompiledFilter;
+import io.grape.vectors.PointStore;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.roaringbitmap.RoaringBitmap;
+import tools.jackson.databind.JsonNode;
+
 /** Compares indexed reads with the evaluator, under random writes, lag, schema changes, restarts and rollbacks. */
 class PayloadIndexProperty {
     @TempDir
@@ -110,22 +112,31 @@ class PayloadIndexProperty {
 
     private void compare(IndexFixture fixture, StoreView view, List<Filter> filters, String context) {
         Map<Integer, JsonNode> payloads = new TreeMap<>();
-        IntStream.range(0, view.rowCount()).filter(view::isLive)
-                .forEach(row -> payloads.put(row, Payloads.parse(view.read(row, new Row()).payload())));
+        IntStream.range(0, view.rowCount())
+                .filter(view::isLive)
+                .forEach(row -> payloads.put(
+                        row, Payloads.parse(view.read(row, new Row()).payload())));
         try (PayloadSearcher indexed = fixture.index.searcher(view, fixture.schema, WorkMeter.UNLIMITED);
                 PayloadSearcher direct = StoreIndex.NONE.searcher(view, fixture.schema, WorkMeter.UNLIMITED)) {
             for (Filter filter : filters) {
                 CompiledFilter evaluator = CompiledFilter.compile(filter, fixture.schema);
-                int[] expected = payloads.keySet().stream().mapToInt(Integer::intValue)
-                        .filter(row -> evaluator.test(0, view.idLow(row), () -> payloads.get(row), column -> view.hasVector(row, column)))
+                int[] expected = payloads.keySet().stream()
+                        .mapToInt(Integer::intValue)
+                        .filter(row -> evaluator.test(
+                                0, view.idLow(row), () -> payloads.get(row), column -> view.hasVector(row, column)))
                         .toArray();
                 String description = context + ": " + filter;
                 RowSelection selection = indexed.select(filter);
                 indexedSelections += selection.indexes().isEmpty() ? 0 : 1;
-                assertThat(IntStream.range(0, view.rowCount()).filter(selection).toArray()).as(description).isEqualTo(expected);
+                assertThat(IntStream.range(0, view.rowCount()).filter(selection).toArray())
+                        .as(description)
+                        .isEqualTo(expected);
                 var read = randomRead(fixture.schema);
-                assertThat(read.apply(indexed, selection)).as(description)
-                        .isEqualTo(read.apply(direct, direct.restrict(direct.select(Filter.all()), RoaringBitmap.bitmapOf(expected))));
+                assertThat(read.apply(indexed, selection))
+                        .as(description)
+                        .isEqualTo(read.apply(
+                                direct,
+                                direct.restrict(direct.select(Filter.all()), RoaringBitmap.bitmapOf(expected))));
                 assertThat(selection.rows().toArray()).as(description).isEqualTo(expected);
                 assertThat(selection.estimate()).as(description).isEqualTo(expected.length);
             }
@@ -133,7 +144,8 @@ class PayloadIndexProperty {
     }
 
     private BiFunction<PayloadSearcher, RowSelection, Object> randomRead(CollectionSchema schema) {
-        PayloadPath path = List.copyOf(schema.indexes().keySet()).get(random.nextInt(schema.indexes().size()));
+        PayloadPath path = List.copyOf(schema.indexes().keySet())
+                .get(random.nextInt(schema.indexes().size()));
         IndexType type = schema.indexes().get(path).type();
         int limit = 1 + random.nextInt(30);
         boolean descending = random.nextBoolean();
@@ -141,10 +153,12 @@ class PayloadIndexProperty {
         Vector.Sparse query = data.sparse();
         return (searcher, selection) -> {
             Map<Object, Long> facets = new HashMap<>();
-            if (Set.of(IndexType.KEYWORD, IndexType.UUID, IndexType.INTEGER, IndexType.BOOL).contains(type)) {
+            if (Set.of(IndexType.KEYWORD, IndexType.UUID, IndexType.INTEGER, IndexType.BOOL)
+                    .contains(type)) {
                 searcher.facet(path, selection, facets::put);
             }
-            boolean ordered = Set.of(IndexType.INTEGER, IndexType.FLOAT, IndexType.DATETIME).contains(type);
+            boolean ordered = Set.of(IndexType.INTEGER, IndexType.FLOAT, IndexType.DATETIME)
+                    .contains(type);
             SparseStatistics statistics = searcher.sparseStatistics(0, query.indices());
             return List.of(
                     path,

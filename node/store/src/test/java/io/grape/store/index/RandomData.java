@@ -1,30 +1,46 @@
 package io.grape.store.index;
 
-import java.util.ArrayList;
-import io.grape.model.filter.Bounds;
-import io.grape.model.schema.CollectionSchema;
 import io.grape.model.Datetimes;
+import io.grape.model.GeoPoint;
+import io.grape.model.PayloadPath;
+import io.grape.model.TextAnalysis;
+import io.grape.model.Vector;
+import io.grape.model.filter.Bounds;
 import io.grape.model.filter.Field;
 import io.grape.model.filter.Filter;
-import java.util.function.Function;
-import io.grape.model.GeoPoint;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
-import java.util.List;
 import io.grape.model.schema.PayloadIndex;
-import io.grape.model.PayloadPath;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import io.grape.model.TextAnalysis;
 import java.util.UUID;
-import io.grape.model.Vector;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
 /** Generates payloads, schemas and filters from small sets of awkward values, so that conditions often match. */
 final class RandomData {
     private static final List<String> STRINGS = List.of(
-            "", "a", "ab", "A", "red fox", "The Foxes, red", "théory", "\0", "\ud83d", "\ud83d\ude00", "\ufffd", "?",
-            "a".repeat(4097) + " fox", new UUID(10, 11).toString(), "0000000000000000000000000000000A");
-    private static final List<Long> INTEGERS = List.of(0L, 1L, -1L, 2L, 1L << 53, (1L << 53) + 1, Long.MIN_VALUE, Long.MAX_VALUE);
-    private static final List<Double> FLOATS = List.of(0.0, -0.0, 1.0, 1.5, -1.0, 0x1p53, 0x1p63, -0x1p63, Double.MIN_VALUE, -Double.MAX_VALUE);
+            "",
+            "a",
+            "ab",
+            "A",
+            "red fox",
+            "The Foxes, red",
+            "théory",
+            "\0",
+            "\ud83d",
+            "\ud83d\ude00",
+            "\ufffd",
+            "?",
+            "a".repeat(4097) + " fox",
+            new UUID(10, 11).toString(),
+            "0000000000000000000000000000000A");
+    private static final List<Long> INTEGERS =
+            List.of(0L, 1L, -1L, 2L, 1L << 53, (1L << 53) + 1, Long.MIN_VALUE, Long.MAX_VALUE);
+    private static final List<Double> FLOATS =
+            List.of(0.0, -0.0, 1.0, 1.5, -1.0, 0x1p53, 0x1p63, -0x1p63, Double.MIN_VALUE, -Double.MAX_VALUE);
     private static final List<String> DATETIMES = List.of(
             "2024-05-17", "2024-05-17T02:00:00+02", "2024-05-17T00:00:00.0000015Z", "1969-12-31 23:59", "0000-01-01");
 
@@ -40,10 +56,14 @@ final class RandomData {
         for (IndexType field : IndexType.values()) {
             for (String path : List.of(field.name(), "n[]." + field)) {
                 IndexType type = usually(field);
-                TextAnalysis analysis = pick(List.of(TextAnalysis.DEFAULT, TextAnalysis.language("english").asciiFolding(true), TextAnalysis.DEFAULT.maxTokenLength(3)))
+                TextAnalysis analysis = pick(List.of(
+                                TextAnalysis.DEFAULT,
+                                TextAnalysis.language("english").asciiFolding(true),
+                                TextAnalysis.DEFAULT.maxTokenLength(3)))
                         .tokenizer(pick(List.of(TextAnalysis.Tokenizer.values())));
                 if (random.nextInt(8) > 0) {
-                    schema = schema.withIndex(path, type == IndexType.TEXT ? PayloadIndex.text(analysis) : PayloadIndex.of(type));
+                    schema = schema.withIndex(
+                            path, type == IndexType.TEXT ? PayloadIndex.text(analysis) : PayloadIndex.of(type));
                 }
             }
         }
@@ -82,7 +102,9 @@ final class RandomData {
             case 2 -> Filter.not(filter(depth - 1));
             case 3 -> new Filter.AtLeast(1 + random.nextInt(2), several(4, () -> filter(depth - 1)));
             case 4 -> Filter.field(pick(List.of("n", "n[]"))).nested(filter(depth - 1));
-            case 5 -> pick(List.of(Filter.hasId(random.longs(9, 0, 200).toArray()), Filter.hasVector("s"), Filter.slice(2, 1)));
+            case 5 ->
+                pick(List.of(
+                        Filter.hasId(random.longs(9, 0, 200).toArray()), Filter.hasVector("s"), Filter.slice(2, 1)));
             default -> condition(pick(List.of(IndexType.values())));
         };
     }
@@ -91,23 +113,28 @@ final class RandomData {
         Field field = Filter.field(pick(List.of("", "", "n[].")) + type);
         PayloadPath path = field.path();
         if (random.nextInt(6) == 0) {
-            return pick(List.of(field.isEmpty(), new Filter.IsNull(path, random.nextBoolean()), field.countBetween(0, 1)));
+            return pick(
+                    List.of(field.isEmpty(), new Filter.IsNull(path, random.nextBoolean()), field.countBetween(0, 1)));
         }
         List<String> strings = several(2, () -> pick(STRINGS));
         List<Long> integers = several(3, () -> pick(INTEGERS));
         Filter range = new Filter.Range(path, bounds(FLOATS));
         GeoPoint corner = location();
         return switch (usually(type)) {
-            case KEYWORD, UUID -> pick(List.of(field.in(strings), field.except(strings), field.startsWith(pick(STRINGS))));
+            case KEYWORD, UUID ->
+                pick(List.of(field.in(strings), field.except(strings), field.startsWith(pick(STRINGS))));
             case INTEGER -> pick(List.of(field.in(integers), field.except(integers), range));
             case FLOAT -> range;
             case BOOL -> field.eq(random.nextBoolean());
-            case DATETIME -> new Filter.DatetimeRange(path, bounds(DATETIMES.stream().map(Datetimes::parse).toList()));
+            case DATETIME ->
+                new Filter.DatetimeRange(
+                        path, bounds(DATETIMES.stream().map(Datetimes::parse).toList()));
             case TEXT -> new Filter.MatchText(path, pick(STRINGS), pick(List.of(Filter.TextMode.values())));
-            case GEO -> pick(List.of(
-                    field.withinRadius(corner, pick(List.of(1.0, 3e5, corner.distanceMeters(location())))),
-                    field.withinBox(corner, location()),
-                    field.withinPolygon(corner, location(), location(), location(), corner)));
+            case GEO ->
+                pick(List.of(
+                        field.withinRadius(corner, pick(List.of(1.0, 3e5, corner.distanceMeters(location())))),
+                        field.withinBox(corner, location()),
+                        field.withinPolygon(corner, location(), location(), location(), corner)));
         };
     }
 
@@ -121,14 +148,17 @@ final class RandomData {
         return switch (random.nextInt(10)) {
             case 0 -> pick(List.of("null", "null", "{}", "18446744073709551617", "{\"lat\":91,\"lon\":0}"));
             case 1, 2 -> several(3, () -> value(type)).toString();
-            default -> switch (usually(type)) {
-                case KEYWORD, UUID, TEXT -> quote(pick(STRINGS));
-                case INTEGER -> pick(INTEGERS).toString();
-                case FLOAT -> pick(FLOATS).toString();
-                case BOOL -> Boolean.toString(random.nextBoolean());
-                case DATETIME -> quote(pick(DATETIMES));
-                case GEO -> "{\"lat\":" + location().lat() + ",\"lon\":" + location().lon() + "}";
-            };
+            default ->
+                switch (usually(type)) {
+                    case KEYWORD, UUID, TEXT -> quote(pick(STRINGS));
+                    case INTEGER -> pick(INTEGERS).toString();
+                    case FLOAT -> pick(FLOATS).toString();
+                    case BOOL -> Boolean.toString(random.nextBoolean());
+                    case DATETIME -> quote(pick(DATETIMES));
+                    case GEO ->
+                        "{\"lat\":" + location().lat() + ",\"lon\":"
+                                + location().lon() + "}";
+                };
         };
     }
 
@@ -145,7 +175,9 @@ final class RandomData {
     }
 
     private GeoPoint location() {
-        return new GeoPoint(pick(List.of(-90.0, -0.0, 1e-9, 45.0, 89.0, 90.0)), pick(List.of(-180.0, -179.0, 0.0, 3.0, 179.0, 180.0)));
+        return new GeoPoint(
+                pick(List.of(-90.0, -0.0, 1e-9, 45.0, 89.0, 90.0)),
+                pick(List.of(-180.0, -179.0, 0.0, 3.0, 179.0, 180.0)));
     }
 
     private IndexType usually(IndexType type) {

@@ -1,28 +1,30 @@
 package io.grape.store.index;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import io.grape.model.schema.CollectionSchema;
-import io.grape.model.filter.Filter;
-import java.util.HashMap;
-import java.io.IOException;
-import io.grape.model.schema.IndexType;
-import java.util.stream.IntStream;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.grape.model.PayloadPath;
-import io.grape.vectors.query.StoreView;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.grape.model.where.WhereParser;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.model.PayloadPath;
+import io.grape.model.filter.Filter;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.IndexType;
+import io.grape.model.where.WhereParser;
+import io.grape.vectors.query.StoreView;
+import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StoreIndexTest {
     private static final int POINTS = 5000;
@@ -33,7 +35,9 @@ class StoreIndexTest {
 
     @BeforeEach
     void load(@TempDir Path directory) {
-        fixture = new IndexFixture(directory, IndexFixture.BASE_SCHEMA.withIndex("tag", IndexType.KEYWORD).withIndex("n", IndexType.INTEGER));
+        fixture = new IndexFixture(
+                directory,
+                IndexFixture.BASE_SCHEMA.withIndex("tag", IndexType.KEYWORD).withIndex("n", IndexType.INTEGER));
         append(0, POINTS);
     }
 
@@ -45,7 +49,8 @@ class StoreIndexTest {
     @Test
     void readsGiveTheSameAnswersBeforeAndAfterIndexing() {
         assertThat(fixture.index.pendingRows()).isEqualTo(POINTS);
-        assertThat(fixture.<Long>search(searcher -> searcher.select(TAGGED).estimate())).isBetween(500L, 2000L);
+        assertThat(fixture.<Long>search(searcher -> searcher.select(TAGGED).estimate()))
+                .isBetween(500L, 2000L);
         assertAnswers();
         fixture.task.run();
         assertIndexed();
@@ -90,12 +95,31 @@ class StoreIndexTest {
     }
 
     @Test
+    void corruptPayloadIsReportedAndStopsIndexing() throws IOException {
+        Path path = Arrays.stream(
+                        fixture.store.directory().toFile().listFiles((_, name) -> name.startsWith("payload-")))
+                .sorted()
+                .toList()
+                .getFirst()
+                .toPath();
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.seek(10_000);
+            file.write(new byte[100]);
+        }
+        fixture.scheduledDelaysNs.clear();
+        fixture.task.run();
+        assertThat(fixture.corruptions).singleElement().asString().contains(path.toString());
+        assertThat(fixture.scheduledDelaysNs).isEmpty();
+    }
+
+    @Test
     void existingFieldsStayIndexedWhileAnotherIsBuilt() throws IOException {
         fixture.task.run();
         fixture.define(fixture.schema.withIndex("n", IndexType.FLOAT));
         fixture.task.indexBatch(1000);
         assertThat(fixture.index.pendingRows()).isEqualTo(POINTS - 1000);
-        assertThat(fixture.search(searcher -> searcher.select(TAGGED)).indexes()).containsExactly("tag");
+        assertThat(fixture.search(searcher -> searcher.select(TAGGED)).indexes())
+                .containsExactly("tag");
         fixture.task.run();
         assertIndexed();
 
@@ -121,7 +145,9 @@ class StoreIndexTest {
     void cancellationPropagatesAndLeavesTheIndexIntact() {
         fixture.task.run();
         try (StoreView view = fixture.store.newView().begin();
-                PayloadSearcher searcher = fixture.index.searcher(view, fixture.schema, _ -> { throw new CancellationException(); })) {
+                PayloadSearcher searcher = fixture.index.searcher(view, fixture.schema, _ -> {
+                    throw new CancellationException();
+                })) {
             assertThatThrownBy(() -> searcher.select(TAGGED)).isInstanceOf(CancellationException.class);
         }
         assertIndexed();
@@ -136,8 +162,11 @@ class StoreIndexTest {
             fixture.store.publish();
             fixture.task.indexBatch(batch < 12 ? 7001 : 200_000);
         }
-        assertThat(fixture.search(searcher -> searcher.select(TAGGED)).candidates().toArray())
-                .isEqualTo(IntStream.range(1000, 200_000).filter(n -> n % 4 == 1).toArray());
+        assertThat(fixture.search(searcher -> searcher.select(TAGGED))
+                        .candidates()
+                        .toArray())
+                .isEqualTo(
+                        IntStream.range(1000, 200_000).filter(n -> n % 4 == 1).toArray());
     }
 
     private void append(int from, int to) {
@@ -159,12 +188,17 @@ class StoreIndexTest {
     private void assertAnswers() {
         fixture.search(searcher -> {
             RowSelection tagged = searcher.select(TAGGED);
-            assertThat(searcher.orderBy(N, true, 3001L, 2, tagged)).containsExactly(new OrderedRow(3001, 3001L), new OrderedRow(2997, 2997L));
+            assertThat(searcher.orderBy(N, true, 3001L, 2, tagged))
+                    .containsExactly(new OrderedRow(3001, 3001L), new OrderedRow(2997, 2997L));
             assertThat(searcher.orderBy(N, false, 1001.5, 1, tagged)).containsExactly(new OrderedRow(1005, 1005L));
-            assertThat(searcher.sparseTopK(0, new int[] {7, 1}, new float[] {0.5f, 2}, 1, tagged)).containsExactly(new ScoredRow(4997, 9994.5f));
-            assertThat(searcher.sparseTopK(0, new int[] {7}, new float[] {-1}, 1, tagged)).containsExactly(new ScoredRow(1001, -1));
-            assertThat(searcher.sparseTopK(0, new int[] {0}, new float[] {1}, 1, tagged)).isEmpty();
-            assertThat(searcher.sparseStatistics(0, new int[] {7, 1, 9}).frequencies()).containsExactly(POINTS, POINTS / 2, 0);
+            assertThat(searcher.sparseTopK(0, new int[] {7, 1}, new float[] {0.5f, 2}, 1, tagged))
+                    .containsExactly(new ScoredRow(4997, 9994.5f));
+            assertThat(searcher.sparseTopK(0, new int[] {7}, new float[] {-1}, 1, tagged))
+                    .containsExactly(new ScoredRow(1001, -1));
+            assertThat(searcher.sparseTopK(0, new int[] {0}, new float[] {1}, 1, tagged))
+                    .isEmpty();
+            assertThat(searcher.sparseStatistics(0, new int[] {7, 1, 9}).frequencies())
+                    .containsExactly(POINTS, POINTS / 2, 0);
             assertThat(searcher.indexedPoints(N)).isEqualTo(POINTS);
             Map<Object, Long> facets = new HashMap<>();
             searcher.facet(PayloadPath.parse("tag"), tagged, facets::put);
