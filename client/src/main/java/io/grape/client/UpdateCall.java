@@ -68,7 +68,7 @@ final class UpdateCall {
     /** Replaces one active lane, or the initial count, with a lane for each group. */
     private void startLanes(List<Update> operations, BitSet shards, long deadlineNs) {
         ShardTable table = router.table();
-        var parts = UpdateSplitter.split(operations, shards, collection.id(), table);
+        var parts = UpdateSplitter.split(operations, shards, collection.id(), table, core.maxMessageLength());
         activeLanes.addAndGet(parts.size());
         parts.forEach((group, queue) -> new Lane(group, queue, deadlineNs).sendNext());
         endLane();

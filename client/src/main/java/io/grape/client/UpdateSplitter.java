@@ -19,8 +19,10 @@ import java.util.stream.IntStream;
 
 /** Divides write operations by owning group and then by size, keeping their order. Not thread-safe. */
 final class UpdateSplitter {
-    /** Leaves space for the fixed fields and the largest set of shards. */
-    private static final int MAX_OPERATION_BYTES = MessageLimits.MAX_ENTRY_BYTES - 4096;
+    /** Space for the fixed fields and the largest set of shards. */
+    private static final int ENVELOPE_BYTES = 4096;
+
+    private static final int MAX_OPERATION_BYTES = MessageLimits.MAX_ENTRY_BYTES - ENVELOPE_BYTES;
 
     /** The contents of one {@code Update} message. */
     static final class Part {
@@ -41,9 +43,11 @@ final class UpdateSplitter {
     private final ShardTable table;
     private final int collectionId;
     private final BitSet scope;
+    private final int partBytes;
     private final Map<Integer, ArrayDeque<Part>> parts = new TreeMap<>();
 
-    private UpdateSplitter(ShardTable table, int collectionId, BitSet scope) {
+    private UpdateSplitter(ShardTable table, int collectionId, BitSet scope, int maxMessageLength) {
+        this.partBytes = Math.min(MessageLimits.PART_BYTES, maxMessageLength - ENVELOPE_BYTES);
         this.table = table;
         this.collectionId = collectionId;
         this.scope = scope;
@@ -56,8 +60,8 @@ final class UpdateSplitter {
      * @throws GrapeException with {@code MESSAGE_TOO_LARGE} if the work for a single point exceeds a log entry
      */
     static Map<Integer, ArrayDeque<Part>> split(
-            List<Update> operations, BitSet scope, int collectionId, ShardTable table) {
-        UpdateSplitter splitter = new UpdateSplitter(table, collectionId, scope);
+            List<Update> operations, BitSet scope, int collectionId, ShardTable table, int maxMessageLength) {
+        UpdateSplitter splitter = new UpdateSplitter(table, collectionId, scope, maxMessageLength);
         operations.forEach(splitter::splitByGroup);
         return splitter.parts;
     }
@@ -82,10 +86,10 @@ final class UpdateSplitter {
         byte[] encoded = UpdateBatches.encode(operation);
         List<PointId> ids = Updates.ids(operation);
         int pieces = 1;
-        if (encoded.length > MessageLimits.PART_BYTES && ids.size() > 1) {
+        if (encoded.length > partBytes && ids.size() > 1) {
             // Every piece repeats a shared payload or condition, so only the rest is worth dividing.
             int sharedBytes = UpdateBatches.encode(Updates.subset(operation, List.of())).length;
-            pieces = Math.min(ids.size(), Math.ceilDiv(encoded.length - sharedBytes, MessageLimits.PART_BYTES));
+            pieces = Math.min(ids.size(), Math.ceilDiv(encoded.length - sharedBytes, partBytes));
         }
         if (pieces == 1) {
             append(group, operation, encoded, ids.stream().map(this::shardOf).toList());
@@ -108,7 +112,7 @@ final class UpdateSplitter {
                             + "; make its vectors, payload or filter smaller");
         }
         ArrayDeque<Part> queue = parts.computeIfAbsent(group, key -> new ArrayDeque<>());
-        if (queue.isEmpty() || queue.getLast().bytes + encoded.length > MessageLimits.PART_BYTES) {
+        if (queue.isEmpty() || queue.getLast().bytes + encoded.length > partBytes) {
             queue.add(new Part());
         }
         Part part = queue.getLast();

@@ -99,7 +99,7 @@ class UpdateScenario extends ClientFixture {
             UpdateResult result = client.on(WORDS)
                     .update(
                             INCREMENT_ALL,
-                            Update.upsert(points(ids, 15_000)),
+                            Update.upsert(points(ids, 4_000)),
                             Update.clearPayload(ids(ids)),
                             INCREMENT_ALL);
 
@@ -110,7 +110,7 @@ class UpdateScenario extends ClientFixture {
                     .contains(new Position(applied.getLast().group(), applied.size()));
             assertThat(cluster.requests).as("some parts were rejected").hasSizeGreaterThan(applied.size());
         }
-        assertThat(applied).allMatch(part -> part.bytes() < MessageLimits.PART_BYTES + 100);
+        assertThat(applied).allMatch(part -> part.bytes() < 64 << 10);
         for (long id : ids) {
             assertThat(applied.stream()
                             .filter(part -> part.shards().get(TABLE.shardOf(WORDS.id(), 0, id)))
@@ -124,7 +124,7 @@ class UpdateScenario extends ClientFixture {
 
     @Test
     void failureReportsTheOutcomeOfEachPart() {
-        List<Point> points = points(GroupFrames.idsOf(WORDS.id(), 1, 3), 200_000);
+        List<Point> points = points(GroupFrames.idsOf(WORDS.id(), 1, 3), 50_000);
         try (GrapeClient client = connect(config -> {})) {
             cluster.script = (node, request) -> {
                 cluster.script = (sameNode, next) -> node.reject(next, ErrorCode.STORAGE_FULL, -1, -1);
@@ -161,9 +161,9 @@ class UpdateScenario extends ClientFixture {
     @Test
     void sharedPayloadIsNotRepeatedAndOversizedOperationIsRejected() {
         Selector many = ids(GroupFrames.idsOf(WORDS.id(), 1, 100));
-        Function<Update, ArrayDeque<UpdateSplitter.Part>> split =
-                update -> UpdateSplitter.split(List.of(update), new BitSet(), WORDS.id(), TABLE)
-                        .get(1);
+        Function<Update, ArrayDeque<UpdateSplitter.Part>> split = update -> UpdateSplitter.split(
+                        List.of(update), new BitSet(), WORDS.id(), TABLE, MessageLimits.MAX_REQUEST_BYTES)
+                .get(1);
 
         assertThat(split.apply(Update.setPayload(many, Map.of("v", "x".repeat(1 << 20)))))
                 .hasSize(1);

@@ -7,9 +7,13 @@ import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.TimeAdvanceEncoder;
+import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.model.json.UpdateBatches;
+import io.grape.model.update.Update;
 import io.grape.store.state.StateLimits;
 import java.nio.ByteOrder;
+import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -57,6 +61,24 @@ public final class Requests {
                 .knownIndex(knownIndex)
                 .name(name);
         length = MessageHeaderEncoder.ENCODED_LENGTH + create.encodedLength();
+        return this;
+    }
+
+    /** Encodes an update of shard 0, without a storage limit. */
+    public Requests update(long client, long sequence, int collectionId, Update operation) {
+        byte[] body = UpdateBatches.join(List.of(UpdateBatches.encode(operation)));
+        UpdateEncoder update = new UpdateEncoder().wrapAndApplyHeader(buffer, 0, header);
+        update.sessionId(SESSION)
+                .correlationId(sequence)
+                .clientId(client)
+                .sequence(sequence)
+                .acknowledgedThrough(0)
+                .knownIndex(knownIndex)
+                .collectionId(collectionId)
+                .storageLimit(Long.MAX_VALUE);
+        length = update.putShards(new byte[] {1}, 0, 1)
+                .putOperations(body, 0, body.length)
+                .limit();
         return this;
     }
 
