@@ -109,6 +109,7 @@ class DiskFullSystemTest {
             return true;
         } catch (GrapeException ex) {
             assertThat(ex.code()).isEqualTo(ErrorCode.STORAGE_FULL);
+            assertThat(ex.getMessage()).containsPattern("needs \\d+ bytes.* has \\d+ bytes free");
             return false;
         }
     }

@@ -50,6 +50,11 @@ public interface CollectionStore extends AutoCloseable {
     @HotPath
     ErrorCode checkCapacity(long points, long payloadBytes);
 
+    /** Completes an error message whose subject failed {@link #checkCapacity} with {@code STORAGE_FULL}. */
+    default String describeDiskShortage(long points, long payloadBytes) {
+        return "needs more disk space than is free";
+    }
+
     /** Like {@link #checkCapacity}, but only for the limits that all stores on the node share. */
     default ErrorCode checkNodeCapacity(long bytes) {
         return ErrorCode.OK;

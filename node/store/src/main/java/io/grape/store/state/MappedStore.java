@@ -118,6 +118,11 @@ public final class MappedStore implements CollectionStore {
     }
 
     @Override
+    public String describeDiskShortage(long points, long payloadBytes) {
+        return budget.disk().describeShortage(store.newFileBytes(points, payloadBytes));
+    }
+
+    @Override
     public ErrorCode checkNodeCapacity(long bytes) {
         return budget.checkCapacity(bytes);
     }

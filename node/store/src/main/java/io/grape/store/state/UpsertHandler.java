@@ -33,9 +33,12 @@ final class UpsertHandler implements WriteHandler {
             return ErrorCode.MALFORMED_MESSAGE;
         }
         ErrorCode code = checkCapacity(
-                collection, limits.maxInFlightBytes() + state.commands().incomingBytes());
+                request,
+                limits.node(),
+                collection,
+                limits.maxInFlightBytes() + state.commands().incomingBytes());
         if (code != ErrorCode.OK) {
-            return noCapacity(request, code, collection, limits.node());
+            return code;
         }
         code = checkPoints(request, collection, limits.node());
         if (code == ErrorCode.OK) {
@@ -85,10 +88,12 @@ final class UpsertHandler implements WriteHandler {
      * entry must be applied, so a lack of capacity has to be detected before the append.
      */
     @HotPath
-    private ErrorCode checkCapacity(Collection collection, long pendingBytes) {
+    private ErrorCode checkCapacity(RequestView request, NodeLimits limits, Collection collection, long pendingBytes) {
         long minPointBytes = UpsertDecoder.PointsDecoder.sbeBlockLength() + (long) collection.dimension() * Float.BYTES;
         long points = upsert.count() + pendingBytes / minPointBytes;
-        return collection.store().checkCapacity(points, upsert.payloadsLength() + pendingBytes);
+        long bytes = upsert.payloadsLength() + pendingBytes;
+        ErrorCode code = collection.store().checkCapacity(points, bytes);
+        return code == ErrorCode.OK ? code : noCapacity(request, code, collection, limits, points, bytes);
     }
 
     @HotPath
@@ -155,12 +160,12 @@ final class UpsertHandler implements WriteHandler {
                         + "; store large documents elsewhere and put a reference in the payload");
     }
 
-    private static ErrorCode noCapacity(RequestView request, ErrorCode code, Collection collection, NodeLimits limits) {
+    private static ErrorCode noCapacity(
+            RequestView request, ErrorCode code, Collection collection, NodeLimits limits, long points, long bytes) {
         String write = "writing " + request.length() + " bytes to collection '" + collection.name()
                 + "', together with the writes that may be in flight, ";
         if (code == ErrorCode.STORAGE_FULL) {
-            return request.reject(
-                    code, write + "needs more free disk space than the leader has; free some space and retry");
+            return request.reject(code, write + collection.store().describeDiskShortage(points, bytes));
         }
         return request.reject(
                 code,
