@@ -24,24 +24,31 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * In-process nodes on loopback, with one data group, the {@code force} sync policy and small journal segments.
+ * In-process nodes on loopback, with the {@code force} sync policy and small journal segments.
  * Not thread-safe.
  */
 final class TestNodes implements AutoCloseable {
     private final OperationSettings operation;
+    private final GroupSettings groups;
 
     private final Path directory;
     private final CheckpointSettings checkpoints;
     private final List<MemberConfig> members;
     private final Map<Integer, GrapeNode> running = new TreeMap<>();
 
-    /** Configures nodes 1 to 3 without starting them. */
+    /** Configures nodes 1 to 3 with one data group, without starting them. */
     TestNodes(Path directory, CheckpointSettings checkpoints) {
-        this(directory, checkpoints, 3, OperationSettings.embedded());
+        this(directory, checkpoints, 3, new GroupSettings(1024, 1), OperationSettings.embedded());
     }
 
-    TestNodes(Path directory, CheckpointSettings checkpoints, int count, OperationSettings operation) {
+    TestNodes(
+            Path directory,
+            CheckpointSettings checkpoints,
+            int count,
+            GroupSettings groups,
+            OperationSettings operation) {
         this.operation = operation;
+        this.groups = groups;
         this.directory = directory;
         this.checkpoints = checkpoints;
         this.members = IntStream.rangeClosed(1, count)
@@ -67,7 +74,7 @@ final class TestNodes implements AutoCloseable {
                 new JournalSettings(16, 1, checkpoints),
                 AeronSettings.embedded(),
                 limits,
-                new GroupSettings(1024, 1),
+                groups,
                 IndexSettings.defaults(),
                 operation);
         running.put(nodeId, GrapeNode.launch(config));

@@ -1,0 +1,246 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grape.client.ClientConfig;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GetResult;
+import io.grape.client.GrapeClient;
+import io.grape.client.NodeStatus;
+import io.grape.client.PointBatch;
+import io.grape.client.WriteResult;
+import io.grape.cluster.monitor.BalanceSettings;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.Metric;
+import io.grape.node.config.CheckpointSettings;
+import io.grape.node.config.GroupSettings;
+import io.grape.node.config.OperationSettings;
+import io.grape.node.config.SecuritySettings;
+import io.grape.server.http.HttpSettings;
+import io.grape.store.testing.Wait;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Overwrites four bytes in each of 29 vectors in the files of a running node. */
+class QuarantineSystemTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final long[] IDS = LongStream.range(0, 29 * 4).toArray();
+    private static final int GROUP = 1;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void clientsContinueOnIntactReplicasAndRestartRepairsTheLeader() throws IOException {
+        try (TestNodes nodes = start(3, 1, 0);
+                GrapeClient client = nodes.connect(TIMEOUT)) {
+            CollectionInfo points = client.createCollection("points", 4, Metric.EUCLIDEAN);
+            WriteResult written = load(client, points);
+            int damaged = IntStream.rangeClosed(1, 3)
+                    .filter(id -> status(client, id).isLeader())
+                    .findFirst()
+                    .orElseThrow();
+            int intact = damaged % 3 + 1;
+            Wait.until(
+                    "a checkpoint",
+                    TIMEOUT,
+                    () -> nodes.node(damaged).checkpointCounters(GROUP).lastIndex()
+                            >= written.positions().getFirst().index());
+            String file = corrupt(nodes.directoryOf(damaged));
+
+            assertIntact(client.get(points, IDS, true, Consistency.LINEARIZABLE));
+            // A client with one endpoint prefers that node for reads that need no leader.
+            try (GrapeClient nearby = GrapeClient.connect(ClientConfig.builder()
+                    .endpoint(nodes.node(damaged).config().endpoint())
+                    .requestTimeout(TIMEOUT)
+                    .build())) {
+                assertIntact(nearby.get(points, IDS, true, Consistency.atLeast(written.positions())));
+                assertIntact(nearby.get(points, IDS, true, Consistency.LOCAL));
+            }
+            load(client, points);
+
+            assertThat(status(client, damaged).corruption()).contains(file);
+            assertThat(status(client, damaged).isLeader()).isFalse();
+            assertThat(page(nodes, damaged, "/cluster/health")).contains("\"red\"", file);
+            assertThat(page(nodes, damaged, "/readyz")).contains("unavailable");
+            Wait.until(
+                    "the report",
+                    TIMEOUT,
+                    () -> page(nodes, intact, "/cluster/health").contains("on node " + damaged + " is quarantined"));
+            assertThat(page(nodes, intact, "/cluster/health")).contains("\"yellow\"");
+            assertThat(page(nodes, intact, "/readyz")).contains("\"ok\"");
+
+            nodes.stop(damaged);
+            nodes.start(damaged);
+            assertIntact(client.node(damaged)
+                    .getAsync(points, IDS, true, Consistency.atLeast(written.positions()))
+                    .join());
+            Wait.until(
+                    "green",
+                    TIMEOUT,
+                    () -> IntStream.rangeClosed(1, 3)
+                            .allMatch(id -> page(nodes, id, "/cluster/health").contains("green")));
+        }
+    }
+
+    @Test
+    void onlyReplicaReturnsErrorThatNamesTheFile() throws IOException {
+        try (TestNodes nodes = start(1, 1, 0);
+                GrapeClient client = nodes.connect(TIMEOUT)) {
+            CollectionInfo points = client.createCollection("points", 4, Metric.EUCLIDEAN);
+            load(client, points);
+            String file = corrupt(nodes.directoryOf(1));
+
+            for (ThrowingCallable request : List.<ThrowingCallable>of(
+                    () -> client.get(points, IDS, true, Consistency.LINEARIZABLE),
+                    () -> client.search(points, vector(1), 1, Consistency.LOCAL),
+                    () -> load(client, points))) {
+                assertThatThrownBy(request)
+                        .isInstanceOfSatisfying(
+                                GrapeException.class,
+                                error -> assertThat(error.code()).isEqualTo(ErrorCode.DATA_CORRUPT))
+                        .hasMessageContaining(file);
+            }
+            assertThat(page(nodes, 1, "/livez")).contains("\"ok\"");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void scrubFindsCorruptionThatNoClientReads() throws IOException {
+        try (TestNodes nodes = start(1, 1, 8);
+                GrapeClient client = nodes.connect(TIMEOUT)) {
+            long index = load(client, client.createCollection("points", 4, Metric.EUCLIDEAN))
+                    .positions()
+                    .getFirst()
+                    .index();
+            Wait.until(
+                    "a checkpoint",
+                    TIMEOUT,
+                    () -> nodes.node(1).checkpointCounters(GROUP).lastIndex() >= index);
+            String file = corrupt(nodes.directoryOf(1));
+
+            Wait.until(
+                    "the scrub", TIMEOUT, () -> status(client, 1).corruption().contains(file));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void migrationContinuesFromAnIntactReplica() throws IOException {
+        try (TestNodes nodes = start(3, 2, 0);
+                GrapeClient client = nodes.connect(TIMEOUT)) {
+            CollectionInfo points = client.createCollection("points", 4, Metric.EUCLIDEAN);
+            long index = Consistency.atLeast(load(client, points).positions()).minPosition(GROUP);
+            // The destination's leader copies from its own replica of the source.
+            int damaged = client.node(1).statusAsync(2).join().leaderNodeId();
+            int intact = damaged % 3 + 1;
+            Wait.until(
+                    "a checkpoint",
+                    TIMEOUT,
+                    () -> nodes.node(damaged).checkpointCounters(GROUP).lastIndex() >= index);
+            corrupt(nodes.directoryOf(damaged));
+
+            client.shards().move(0, 2);
+            client.shards().move(1, 2);
+
+            Wait.until("the migration", TIMEOUT, () -> status(client, intact).points() == 0);
+            assertIntact(client.get(points, IDS, true, Consistency.LINEARIZABLE));
+            Wait.until("the quarantine", TIMEOUT, () -> status(client, damaged).isQuarantined());
+        }
+    }
+
+    private TestNodes start(int count, int groups, int scrubMibPerSecond) {
+        var operation = new OperationSettings(
+                new HttpSettings(true, HttpSettings.LOOPBACK, 0, null, null),
+                SecuritySettings.none(),
+                BalanceSettings.defaults(),
+                2,
+                scrubMibPerSecond);
+        TestNodes nodes = new TestNodes(
+                directory,
+                new CheckpointSettings(1_000, 1024, 1, 0, 256),
+                count,
+                new GroupSettings(2, groups),
+                operation);
+        nodes.startAll();
+        return nodes;
+    }
+
+    private static float[] vector(long id) {
+        return new float[] {id + 0.123f, 1234.5f, -id - 0.456f, 7};
+    }
+
+    private static WriteResult load(GrapeClient client, CollectionInfo points) {
+        PointBatch batch = new PointBatch(4);
+        LongStream.of(IDS).forEach(id -> batch.add(id, vector(id)));
+        return client.upsert(points, batch);
+    }
+
+    private static void assertIntact(GetResult result) {
+        assertThat(result.points())
+                .hasSize(IDS.length)
+                .allSatisfy(point -> assertThat(point.vector()).isEqualTo(vector(point.id())));
+    }
+
+    private static NodeStatus status(GrapeClient client, int nodeId) {
+        return client.node(nodeId).statusAsync(GROUP).join();
+    }
+
+    /** Finds the vectors by their contents, damages every fourth, and returns the name of their file. */
+    private static String corrupt(Path node) throws IOException {
+        try (Stream<Path> files = Files.walk(node.resolve("collections").resolve(Integer.toString(GROUP)))) {
+            for (Path file : files.filter(path -> path.getFileName().toString().startsWith("segment-"))
+                    .toList()) {
+                try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                    ByteBuffer bytes = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size())
+                            .order(ByteOrder.LITTLE_ENDIAN);
+                    int found = 0;
+                    for (int offset = 0;
+                            offset + Float.BYTES <= bytes.limit() && found < IDS.length;
+                            offset += Float.BYTES) {
+                        if (bytes.getFloat(offset) == vector(0)[1] && found++ % 4 == 0) {
+                            channel.write(ByteBuffer.allocate(Float.BYTES), offset);
+                        }
+                    }
+                    if (found > 0) {
+                        return file.getFileName().toString();
+                    }
+                }
+            }
+        }
+        throw new AssertionError("no file under " + node + " holds the vectors");
+    }
+
+    private static String page(TestNodes nodes, int nodeId, String path) {
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            HttpRequest request = HttpRequest.newBuilder(
+                            URI.create(nodes.node(nodeId).httpUrl()).resolve(path))
+                    .build();
+            return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                    .join()
+                    .body();
+        }
+    }
+}
