@@ -99,15 +99,6 @@
             <validValue name="FALSE" description="False">0</validValue>
             <validValue name="TRUE" description="True">1</validValue>
         </enum>
-        <enum name="Metric" encodingType="uint8" description="Distance metric">
-            <validValue name="DOT" description="Inner product; larger is nearer">0</validValue>
-            <validValue name="COSINE" description="Cosine similarity; larger is nearer; zero vectors are rejected">1</validValue>
-            <validValue name="EUCLIDEAN" description="Euclidean distance; smaller is nearer">2</validValue>
-            <validValue name="MANHATTAN" description="Sum of absolute differences; smaller is nearer">3</validValue>
-        </enum>
-        <enum name="ElementType" encodingType="uint8" description="Type of a vector component">
-            <validValue name="FLOAT32" description="IEEE 754 binary32">0</validValue>
-        </enum>
         <enum name="Consistency" encodingType="uint8" description="Consistency level of a read">
             <validValue name="LINEARIZABLE" description="Sees every write acknowledged before the read started; served by the leader">0</validValue>
             <validValue name="AT_LEAST_POSITION" description="The replica waits until it has applied minPosition">1</validValue>
@@ -177,17 +168,16 @@
             <validValue name="VALIDATION_FAILED" description="A value is outside its permitted range">51</validValue>
             <validValue name="BAD_REQUEST" description="Values contradict each other or the schema, or a feature is unsupported">52</validValue>
             <validValue name="UNKNOWN_VECTOR" description="The collection has no vector with this name">53</validValue>
-            <validValue name="STALE_CATALOG" description="The collection's schema or aliases changed after the client looked it up">54</validValue>
+            <validValue name="STALE_CATALOG" description="The name or alias no longer refers to the collection that the client looked up">54</validValue>
             <validValue name="UNKNOWN_COLLECTION" description="No collection has this name or id">60</validValue>
             <validValue name="COLLECTION_EXISTS" description="A collection with this name exists with different parameters">61</validValue>
-            <validValue name="INVALID_COLLECTION" description="The collection's name, dimension or metric is invalid">62</validValue>
             <validValue name="DIMENSION_MISMATCH" description="The vector's dimension differs from the collection's">63</validValue>
             <validValue name="NOT_FINITE" description="A vector component is NaN or infinite">64</validValue>
             <validValue name="INVALID_K" description="k is less than 1 or exceeds the limit">66</validValue>
             <validValue name="BATCH_TOO_LARGE" description="The batch has too many points">67</validValue>
             <validValue name="EMPTY_BATCH" description="The batch has no points">68</validValue>
             <validValue name="PAYLOAD_TOO_LARGE" description="A payload exceeds the size limit">69</validValue>
-            <validValue name="COLLECTION_LIMIT" description="The cluster has reached its collection limit">70</validValue>
+            <validValue name="COLLECTION_LIMIT" description="The number of collections or the size of their definitions is at its limit">70</validValue>
             <validValue name="VERSION_MISMATCH" description="A point does not have the expected version; nothing was written">71</validValue>
             <validValue name="INVALID_EF" description="ef is negative or exceeds the limit">72</validValue>
             <validValue name="COMPACTED" description="The requested log position is no longer retained">74</validValue>
@@ -317,17 +307,16 @@
     </sbe:message>
 
     <!-- Requests and log commands. Write requests are also the commands stored in the Raft log. -->
-    <sbe:message name="CreateCollection" id="20" description="Creates a collection; succeeds if an identical one exists">
+    <sbe:message name="CreateCollection" id="20" description="Creates a collection; succeeds if a matching one exists">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
         <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
         <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
         <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
         <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
-        <field name="dimension" id="6" type="int32" description="1 to 4096"/>
-        <field name="metric" id="7" type="Metric" description="Distance metric"/>
-        <field name="elementType" id="8" type="ElementType" description="Component type"/>
+        <field name="mustBeNew" id="6" type="BooleanType" description="Whether to fail even if a matching collection exists"/>
         <field name="knownIndex" id="10" type="int64" sinceVersion="2" description="Highest log index seen before the first attempt"/>
-        <data name="name" id="9" type="varStringEncoding" description="1 to 128 characters from a-z, 0-9, _ and -"/>
+        <data name="name" id="9" type="varStringEncoding" description="Collection name of 1 to 255 characters"/>
+        <data name="schema" id="11" type="varStringEncoding" description="JSON body that creates a collection in the Qdrant REST API"/>
     </sbe:message>
     <sbe:message name="DropCollection" id="21" description="Deletes a collection and its points">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -406,6 +395,7 @@
         <field name="consistency" id="4" type="Consistency" description="Consistency level"/>
         <field name="groupId" id="5" type="int32" sinceVersion="3" description="Target group; null = the metadata group, which stores no points"/>
         <field name="timeoutMs" id="20" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <data name="name" id="6" type="varStringEncoding" sinceVersion="4" description="Name or alias of the one collection to list; empty = all"/>
     </sbe:message>
     <sbe:message name="Status" id="27" description="Reads the local status of a node and one of its replicas">
         <field name="sessionId" id="1" type="int64" description="Session id"/>
@@ -446,12 +436,11 @@
     <sbe:message name="SetCatalog" id="72" sinceVersion="3" description="Data log command: copies the collection catalog from the metadata group">
         <field name="revision" id="1" type="int64" description="Metadata log index of the last catalog change; older revisions are ignored"/>
         <field name="nextCollectionId" id="2" type="int32" description="Next unassigned collection id"/>
-        <group name="collections" id="3" dimensionType="groupSizeEncoding" description="All collections, by ascending id">
-            <field name="collectionId" id="4" type="int32" description="Collection id"/>
-            <field name="dimension" id="5" type="int32" description="Vector dimension"/>
-            <field name="metric" id="6" type="Metric" description="Distance metric"/>
-            <field name="elementType" id="7" type="ElementType" description="Component type"/>
-            <data name="name" id="8" type="varStringEncoding" description="Collection name"/>
+        <group name="changed" id="3" dimensionType="groupSizeEncoding" description="Collections that changed after a revision that the group has applied">
+            <data name="definition" id="4" type="varStringEncoding" description="JSON definition; see CatalogCodec"/>
+        </group>
+        <group name="unchanged" id="5" dimensionType="groupSizeEncoding" description="The remaining collections; unlisted ones are dropped">
+            <field name="collectionId" id="6" type="int32" description="Collection id"/>
         </group>
     </sbe:message>
 
@@ -539,13 +528,14 @@
         <field name="correlationId" id="2" type="int64" description="Copied from the request"/>
         <field name="groupId" id="3" type="int32" description="Responding group"/>
         <field name="index" id="4" type="int64" description="Log index that the read observed"/>
+        <field name="revision" id="12" type="int64" description="Catalog revision of the listed collections"/>
+        <field name="minRevision" id="13" type="int64" description="Lowest revision of the groups counted; equals revision unless replies are merged"/>
         <group name="collections" id="5" dimensionType="groupSizeEncoding" description="Collections, by ascending id">
             <field name="collectionId" id="6" type="int32" description="Collection id"/>
-            <field name="dimension" id="7" type="int32" description="Vector dimension"/>
-            <field name="metric" id="8" type="Metric" description="Distance metric"/>
-            <field name="elementType" id="9" type="ElementType" description="Component type"/>
             <field name="points" id="10" type="int64" description="Number of live points"/>
-            <data name="name" id="11" type="varStringEncoding" description="Collection name"/>
+            <field name="unindexedVectors" id="7" type="int64" description="Vectors not yet in a graph"/>
+            <field name="unindexedPayloads" id="8" type="int64" description="Rows not yet in the payload indexes"/>
+            <data name="definition" id="11" type="varStringEncoding" description="JSON definition; empty from a data group"/>
         </group>
     </sbe:message>
     <sbe:message name="StatusReply" id="45" description="Returns the status of a node and one of its replicas">
@@ -919,7 +909,28 @@
         <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
         <field name="collectionId" id="6" type="int32" description="Collection id"/>
         <field name="knownIndex" id="7" type="int64" description="Highest log index seen before the first attempt"/>
-        <data name="name" id="8" type="varStringEncoding" description="1 to 128 characters from a-z, 0-9, _ and -"/>
+        <data name="name" id="8" type="varStringEncoding" description="Collection name of 1 to 255 characters"/>
+    </sbe:message>
+
+    <sbe:message name="AlterCollection" id="220" sinceVersion="4" description="Changes the schema of a collection in one step">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
+        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
+        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
+        <field name="collectionId" id="6" type="int32" description="Collection id"/>
+        <field name="knownIndex" id="7" type="int64" description="Highest log index seen before the first attempt"/>
+        <data name="changes" id="8" type="varStringEncoding" description="JSON array of changes; see CatalogCodec"/>
+    </sbe:message>
+
+    <sbe:message name="UpdateAliases" id="221" sinceVersion="4" description="Creates, switches, renames and deletes aliases in one step">
+        <field name="sessionId" id="1" type="int64" description="Session id"/>
+        <field name="correlationId" id="2" type="int64" description="Echoed in the reply"/>
+        <field name="clientId" id="3" type="int64" description="Client id, for deduplication"/>
+        <field name="sequence" id="4" type="int64" description="Per-client write number, from 1"/>
+        <field name="acknowledgedThrough" id="5" type="int64" description="All replies up to this sequence were received"/>
+        <field name="knownIndex" id="7" type="int64" description="Highest log index seen before the first attempt"/>
+        <data name="actions" id="8" type="varStringEncoding" description="JSON body that updates aliases in the Qdrant REST API"/>
     </sbe:message>
     <sbe:message name="ReadChanges" id="137" sinceVersion="3" description="Reads applied writes from a group's log">
         <field name="sessionId" id="1" type="int64" description="Session id"/>

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param position position of the change's log entry
  * @param kind the type of change
- * @param collectionId id of the affected collection; -1 for shard migrations and for {@link Kind#CREATED}, whose log
+ * @param collectionId id of the affected collection; -1 for migrations, aliases and for {@link Kind#CREATED}, whose log
  *     entry does not contain the id
  * @param name new name of a created or renamed collection; otherwise empty
  * @param points upserted points with their versions and their vectors and payloads as sent, or deleted points with only
@@ -40,6 +40,10 @@ public record Change(
         DROPPED,
         /** A collection was renamed. */
         RENAMED,
+        /** The schema of a collection changed; look it up for the result. */
+        ALTERED,
+        /** Aliases changed; list them for the result. */
+        ALIASES_CHANGED,
         /** A shard migrated to this group. Earlier writes to it are in the source group's log. */
         SHARD_ADDED,
         /** A shard migrated out of this group. Later writes to it are in the destination group's log. */

@@ -1,6 +1,7 @@
 package io.grape.client;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.AlterCollectionDecoder;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.DeleteDecoder;
@@ -10,6 +11,7 @@ import io.grape.codecs.sbe.GroupMigrationAction;
 import io.grape.codecs.sbe.GroupMigrationCommandDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
+import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import io.grape.model.json.UpdateBatches;
@@ -156,6 +158,17 @@ public final class ChangeFeed {
                         new DropCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);
                 yield new Change(position, Change.Kind.DROPPED, drop.collectionId(), "", List.of());
             }
+            case AlterCollectionDecoder.TEMPLATE_ID ->
+                new Change(
+                        position,
+                        Change.Kind.ALTERED,
+                        new AlterCollectionDecoder()
+                                .wrapAndApplyHeader(buffer, frameOffset, header)
+                                .collectionId(),
+                        "",
+                        List.of());
+            case UpdateAliasesDecoder.TEMPLATE_ID ->
+                new Change(position, Change.Kind.ALIASES_CHANGED, -1, "", List.of());
             case RenameCollectionDecoder.TEMPLATE_ID -> {
                 RenameCollectionDecoder rename =
                         new RenameCollectionDecoder().wrapAndApplyHeader(buffer, frameOffset, header);

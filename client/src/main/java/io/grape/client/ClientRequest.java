@@ -6,18 +6,17 @@ import io.grape.codecs.MessageLimits;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.AlterCollectionEncoder;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ChangeNodeEncoder;
 import io.grape.codecs.sbe.ChangePlacementEncoder;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
 import io.grape.codecs.sbe.DeleteEncoder;
 import io.grape.codecs.sbe.DropCollectionEncoder;
-import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.GetEncoder;
 import io.grape.codecs.sbe.GroupSizeEncodingEncoder;
 import io.grape.codecs.sbe.ListCollectionsEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.MoveShardEncoder;
 import io.grape.codecs.sbe.PlacementOperation;
 import io.grape.codecs.sbe.PlacementQueryEncoder;
@@ -29,9 +28,16 @@ import io.grape.codecs.sbe.RenameCollectionEncoder;
 import io.grape.codecs.sbe.SearchBatchEncoder;
 import io.grape.codecs.sbe.SearchEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
+import io.grape.codecs.sbe.UpdateAliasesEncoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.model.json.CatalogCodec;
+import io.grape.model.json.SchemaCodec;
+import io.grape.model.json.Trees;
 import io.grape.model.json.UpdateBatches;
+import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.SchemaChange;
 import io.grape.platform.HotPath;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
@@ -191,10 +197,23 @@ final class ClientRequest {
         return finishEncoding(readChanges.limit()).toGroup(group).toNode(RequestSlot.ANY_NODE);
     }
 
-    ClientRequest createCollection(String name, int dimension, Metric metric) {
+    ClientRequest createCollection(String name, CollectionSchema schema, boolean mustBeNew) {
         var encoder = new CreateCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.dimension(dimension).metric(metric).elementType(ElementType.FLOAT32);
-        return finishEncoding(encoder.name(name).limit());
+        encoder.mustBeNew(flag(mustBeNew)).name(name).schema(CatalogCodec.encodeSchema(schema));
+        return finishEncoding(encoder.limit());
+    }
+
+    ClientRequest alterCollection(CollectionInfo collection, List<SchemaChange> changes) {
+        var encoder = new AlterCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return finishEncoding(
+                        encoder.changes(CatalogCodec.encodeChanges(changes)).limit())
+                .inCollection(collection);
+    }
+
+    ClientRequest updateAliases(List<AliasAction> actions) {
+        var encoder = new UpdateAliasesEncoder().wrapAndApplyHeader(buffer, 0, header);
+        return finishEncoding(encoder.actions(Trees.toJson(SchemaCodec.encodeAliasActions(actions)))
+                .limit());
     }
 
     ClientRequest dropCollection(CollectionInfo collection) {
@@ -208,9 +227,10 @@ final class ClientRequest {
         return finishEncoding(encoder.limit()).inCollection(collection);
     }
 
-    ClientRequest listCollections() {
+    /** Encodes a request for the collection with the given name or alias, or for all if it is empty. */
+    ClientRequest listCollections(String name) {
         var encoder = new ListCollectionsEncoder().wrapAndApplyHeader(buffer, 0, header);
-        return finishEncoding(encoder.limit());
+        return finishEncoding(encoder.name(name).limit());
     }
 
     ClientRequest status(int group) {

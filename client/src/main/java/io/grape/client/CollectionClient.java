@@ -2,6 +2,8 @@ package io.grape.client;
 
 import io.grape.codecs.GrapeException;
 import io.grape.model.ModelException;
+import io.grape.model.PayloadPath;
+import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.DistanceMatrix;
@@ -14,9 +16,14 @@ import io.grape.model.query.MatrixRequest;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
+import io.grape.model.schema.IndexType;
+import io.grape.model.schema.PayloadIndex;
+import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Update;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -367,13 +374,62 @@ public final class CollectionClient {
      *
      * @param name 1 to 128 characters from {@code a-z}, {@code 0-9}, {@code _} and {@code -}
      * @return the updated description
-     * @throws GrapeException with {@code COLLECTION_EXISTS} if the name is in use, {@code INVALID_COLLECTION} if it
+     * @throws GrapeException with {@code COLLECTION_EXISTS} if the name is in use, {@code VALIDATION_FAILED} if it
      *     is invalid, or {@code UNKNOWN_COLLECTION} if the collection has been dropped
      */
     public CollectionInfo rename(String name) {
-        client.checkNotPollingThread();
-        GrapeClient.await(router.call(router.request().renameCollection(collection, name), ReplyDecoder::write));
-        return client.collection(name);
+        return client.catalog().rename(collection, name);
+    }
+
+    /** Fetches the current schema, point count and indexing progress. */
+    public CollectionInfo describe() {
+        return client.catalog().refresh(collection);
+    }
+
+    /** Adds a named vector, which existing points lack; see {@link #alter}. */
+    public CollectionInfo addVector(String name, VectorSpec spec) {
+        return alter(List.of(new SchemaChange.AddVector(name, spec)));
+    }
+
+    /** Permanently removes a named vector from the schema and from every point; see {@link #alter}. */
+    public CollectionInfo dropVector(String name) {
+        return alter(List.of(new SchemaChange.DropVector(name)));
+    }
+
+    /** Creates a payload index with default options; see {@link #createIndex(String, PayloadIndex)}. */
+    public CollectionInfo createIndex(String path, IndexType type) {
+        return createIndex(path, PayloadIndex.of(type));
+    }
+
+    /** Creates or replaces a payload index. It can be used at once, and is built in the background. */
+    public CollectionInfo createIndex(String path, PayloadIndex index) {
+        return alter(List.of(new SchemaChange.CreateIndex(PayloadPath.parse(path), index)));
+    }
+
+    /** Drops a payload index, if it exists; see {@link #alter}. */
+    public CollectionInfo dropIndex(String path) {
+        return alter(List.of(new SchemaChange.DropIndex(PayloadPath.parse(path))));
+    }
+
+    /** Sets the search breadth of searches that specify none: 1 to 4,096, or 0 to let the server choose. */
+    public CollectionInfo setDefaultEf(int ef) {
+        return alter(List.of(new SchemaChange.SetDefaultEf(ef)));
+    }
+
+    /** Merges members into the collection's metadata. A null value removes its member. */
+    public CollectionInfo setMetadata(Map<String, ?> members) {
+        return alter(List.of(new SchemaChange.SetMetadata(Payloads.of(members))));
+    }
+
+    /**
+     * Applies schema changes in order as one step, and waits until every group has the new schema.
+     *
+     * @return the description after the change
+     * @throws GrapeException with {@code BAD_REQUEST}, {@code VALIDATION_FAILED} or {@code COLLECTION_LIMIT} if a
+     *     change does not fit the schema; nothing is then changed
+     */
+    public CollectionInfo alter(List<SchemaChange> changes) {
+        return client.catalog().alter(collection, changes);
     }
 
     /** Inserts points, or replaces them whole; see {@link #update(List)}. */

@@ -1,17 +1,49 @@
 package io.grape.client;
 
-import io.grape.codecs.sbe.ElementType;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.Vector;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Metric;
+import io.grape.model.schema.VectorColumn;
+import java.util.List;
 
 /**
- * Describes a collection, and identifies it in requests. Obtain it once from {@link GrapeClient#createCollection} or
- * {@link GrapeClient#collection} and reuse it.
+ * Describes a collection at one moment, and identifies it in requests. Obtain it once from
+ * {@link GrapeClient#createCollection} or {@link GrapeClient#collection} and reuse it. It stays bound to that
+ * collection even if the name or alias later moves; {@code client.on(name)} follows the name instead.
  *
- * @param id id assigned by the cluster; unaffected by a rename
- * @param name 1 to 128 characters from {@code a-z}, {@code 0-9}, {@code _} and {@code -}
- * @param dimension number of dimensions of each vector
- * @param metric distance metric used by searches
- * @param elementType data type of the vector elements
- * @param points number of points at the time this description was fetched
+ * <p>Indexes are built in the background. Their progress affects the speed of reads, but never hides a point.
+ *
+ * @param definition the id, names and schema
+ * @param points number of points
+ * @param unindexedVectors number of vectors that the group leaders have yet to add to their graphs
+ * @param unindexedPayloads number of rows that the group leaders have yet to add to their payload indexes
  */
-public record CollectionInfo(int id, String name, int dimension, Metric metric, ElementType elementType, long points) {}
+public record CollectionInfo(
+        CollectionDefinition definition, long points, long unindexedVectors, long unindexedPayloads) {
+    /** Returns the id, which the cluster never reuses and a rename does not affect. */
+    public int id() {
+        return definition.id();
+    }
+    /** Returns the collection's own name, even if it was looked up by an alias. */
+    public String name() {
+        return definition.name();
+    }
+    /** Returns the aliases that point at the collection, sorted. */
+    public List<String> aliases() {
+        return definition.aliases();
+    }
+    /** Returns the schema. */
+    public CollectionSchema schema() {
+        return definition.schema();
+    }
+    /** Returns the dimension of the default vector, or 0 if that is absent or not dense. */
+    public int dimension() {
+        VectorColumn vector = schema().denseDefault();
+        return vector == null ? 0 : vector.spec().dimension();
+    }
+    /** Returns the metric of the default vector; throws with {@code UNKNOWN_VECTOR} if there is none. */
+    public Metric metric() {
+        return schema().column(Vector.DEFAULT_NAME).spec().metric();
+    }
+}

@@ -5,17 +5,19 @@ import io.grape.client.session.ReplyHandler;
 import io.grape.client.session.RequestSlot;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Metric;
 import io.grape.shards.ShardTable;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A thread-safe client for a Grape cluster. It owns a polling thread and network resources, so create one, share it,
@@ -59,20 +61,20 @@ import java.util.concurrent.locks.LockSupport;
  * failures through the future.
  */
 public final class GrapeClient implements AutoCloseable {
-    private static final long CATALOG_POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final ClientCore core;
     private final long clientId;
-    private final long requestTimeoutNs;
+    private final CatalogClient catalog;
     private final RequestRouter router;
     private final AsyncReads asyncReads;
 
     private GrapeClient(ClientCore core, long clientId, ClientConfig config) {
         this.core = core;
         this.clientId = clientId;
-        this.requestTimeoutNs = config.requestTimeout().toNanos();
+        long requestTimeoutNs = config.requestTimeout().toNanos();
         this.router = new RequestRouter(core, true, requestTimeoutNs);
         this.asyncReads = new AsyncReads(core);
+        this.catalog = new CatalogClient(this, router, requestTimeoutNs);
         core.resplitter(router::resplit);
     }
 
@@ -97,75 +99,88 @@ public final class GrapeClient implements AutoCloseable {
     }
 
     /**
-     * Creates a collection and waits until it is ready for writes. Idempotent: an existing collection with the same
-     * name, dimension and metric is returned as is.
+     * Creates a collection with one dense vector; see {@link #createCollection(String, CollectionSchema)}.
      *
-     * @param name 1 to 128 characters from {@code a-z}, {@code 0-9}, {@code _} and {@code -}
-     * @param dimension number of dimensions of each vector, 1 to 4096
+     * @param name 1 to 255 characters, without {@code < > : " / \ | ? *}
+     * @param dimension number of dimensions of each vector, 1 to 65,536
      * @param metric distance metric used by searches
      * @return the new or existing collection
-     * @throws GrapeException with {@code COLLECTION_EXISTS} if the name is in use with a different schema, or
-     *     {@code INVALID_COLLECTION} if an argument is invalid
      */
     public CollectionInfo createCollection(String name, int dimension, Metric metric) {
-        checkNotPollingThread();
-        Objects.requireNonNull(name, "name");
-        RequestValidator.checkMetric(Objects.requireNonNull(metric, "metric"));
-        long deadlineNs = System.nanoTime() + requestTimeoutNs;
-        ClientRequest request = router.request().createCollection(name, dimension, metric);
-        int id = await(router.call(request, ReplyDecoder::write)).changed();
-        // The data groups receive the catalog asynchronously. Wait for them, so that the next write succeeds.
-        for (int group : groupIds()) {
-            while (!hasCollection(group, id)) {
-                if (System.nanoTime() - deadlineNs >= 0) {
-                    throw new GrapeException(
-                            ErrorCode.TIMED_OUT,
-                            "collection '" + name + "' was created, but did not reach group " + group
-                                    + " before the deadline; create it again to keep waiting");
-                }
-                LockSupport.parkNanos(CATALOG_POLL_INTERVAL_NS);
-            }
-        }
-        return collection(name);
-    }
-
-    private boolean hasCollection(int group, int id) {
-        ClientRequest request = router.request().listCollections().toGroup(group);
-        return await(router.call(request, ReplyDecoder::collections)).stream().anyMatch(info -> info.id() == id);
+        return createCollection(name, CollectionSchema.of(dimension, metric));
     }
 
     /**
-     * Permanently deletes a collection and all of its points.
+     * Creates a collection and waits until it is ready for writes. Idempotent: an existing collection of that name is
+     * returned as is if it has all the requested vectors, indexes and settings.
      *
-     * @param name the collection's name
+     * @throws GrapeException with {@code COLLECTION_EXISTS} if the name belongs to an alias or to a collection with a
+     *     different schema, or {@code VALIDATION_FAILED} if an argument is invalid
+     */
+    public CollectionInfo createCollection(String name, CollectionSchema schema) {
+        return catalog.create(name, schema, false);
+    }
+
+    /** Creates a collection, and fails with {@code COLLECTION_EXISTS} if the name is in use, whatever its schema. */
+    public CollectionInfo createNewCollection(String name, CollectionSchema schema) {
+        return catalog.create(name, schema, true);
+    }
+
+    /**
+     * Permanently deletes a collection with its points and aliases, and waits until every group has done so.
+     *
+     * @param name the collection's own name; an alias is not accepted
      * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the collection does not exist
      */
     public void dropCollection(String name) {
-        await(router.call(router.request().dropCollection(collection(name)), ReplyDecoder::write));
+        catalog.drop(name);
     }
 
     /** Returns all collections with their point counts, using a linearizable read. */
     public List<CollectionInfo> listCollections() {
-        checkNotPollingThread();
-        return await(router.call(router.request().listCollections(), ReplyDecoder::collections));
+        return catalog.list();
     }
 
     /**
-     * Looks up a collection by name. Each call queries the cluster, so reuse the result.
+     * Looks up a collection. Each call queries the cluster, so reuse the result.
      *
-     * @param name the collection's name
+     * @param name the collection's name or an alias
      * @return the collection's current description
      * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the collection does not exist
      */
     public CollectionInfo collection(String name) {
-        for (CollectionInfo info : listCollections()) {
-            if (info.name().equals(name)) {
-                return info;
-            }
-        }
-        throw new GrapeException(
-                ErrorCode.UNKNOWN_COLLECTION,
-                "collection '" + name + "' does not exist; check the name or create it first");
+        return catalog.get(name);
+    }
+
+    /** Looks up a collection that may not exist, by name or alias. */
+    public Optional<CollectionInfo> findCollection(String name) {
+        return catalog.find(name);
+    }
+
+    /** Changes aliases; see {@link #updateAliases(List)}. */
+    public void updateAliases(AliasAction... actions) {
+        updateAliases(List.of(actions));
+    }
+
+    /**
+     * Applies the actions in order as one atomic step, and waits until every group has the result.
+     *
+     * @throws GrapeException with {@code UNKNOWN_COLLECTION} if a target or a renamed alias does not exist, or
+     *     {@code COLLECTION_EXISTS} if an alias would have the name of a collection; nothing is then changed
+     */
+    public void updateAliases(List<AliasAction> actions) {
+        catalog.updateAliases(actions);
+    }
+
+    /** Returns the name of the collection that each alias points at, ordered by alias. */
+    public Map<String, String> aliases() {
+        Map<String, String> targets = new TreeMap<>();
+        listCollections().forEach(info -> info.aliases().forEach(alias -> targets.put(alias, info.name())));
+        return targets;
+    }
+
+    CatalogClient catalog() {
+        return catalog;
     }
 
     /**

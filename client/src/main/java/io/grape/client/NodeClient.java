@@ -56,8 +56,9 @@ public final class NodeClient {
     /** Returns the collections in the node's local state, which may be stale. */
     public List<CollectionInfo> listCollections() {
         client.checkNotPollingThread();
-        ClientRequest request = router.request().listCollections().withConsistency(Consistency.LOCAL);
-        return GrapeClient.await(router.call(request.toNode(nodeId), ReplyDecoder::collections));
+        ClientRequest request = router.request().listCollections("").withConsistency(Consistency.LOCAL);
+        return GrapeClient.await(router.call(request.toNode(nodeId), ReplyDecoder::collections))
+                .collections();
     }
 
     /**

@@ -8,6 +8,7 @@ import io.grape.codecs.sbe.RebalanceReplyDecoder;
 import io.grape.codecs.sbe.SearchBatchReplyDecoder;
 import io.grape.codecs.sbe.StatusReplyDecoder;
 import io.grape.codecs.sbe.WriteReplyDecoder;
+import io.grape.model.json.CatalogCodec;
 import io.grape.shards.rebalance.MoveState;
 import io.grape.shards.rebalance.RebalanceState;
 import java.util.ArrayList;
@@ -69,22 +70,22 @@ final class ReplyDecoder {
         return new GetResult(list, position, positions.isEmpty() ? List.of(position) : positions);
     }
 
-    static List<CollectionInfo> collections(DirectBuffer buffer, int offset, List<Position> positions) {
+    static CatalogClient.Listing collections(DirectBuffer buffer, int offset, List<Position> positions) {
         CollectionsReplyDecoder reply =
                 new CollectionsReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         List<CollectionInfo> list = new ArrayList<>();
         CollectionsReplyDecoder.CollectionsDecoder entry = reply.collections();
         while (entry.hasNext()) {
             entry.next();
+            byte[] json = new byte[entry.definitionLength()];
+            entry.getDefinition(json, 0, json.length);
             list.add(new CollectionInfo(
-                    entry.collectionId(),
-                    entry.name(),
-                    entry.dimension(),
-                    entry.metric(),
-                    entry.elementType(),
-                    entry.points()));
+                    CatalogCodec.decodeDefinition(json),
+                    entry.points(),
+                    entry.unindexedVectors(),
+                    entry.unindexedPayloads()));
         }
-        return List.copyOf(list);
+        return new CatalogClient.Listing(List.copyOf(list), reply.revision(), reply.minRevision());
     }
 
     static Rebalance rebalance(DirectBuffer buffer, int offset, List<Position> positions) {

@@ -3,7 +3,6 @@ package io.grape.client;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.DeleteEncoder;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
 
 /** Client-side validation, which rejects invalid requests before they are sent. */
 final class RequestValidator {
@@ -17,6 +16,12 @@ final class RequestValidator {
     }
 
     static void checkDimension(String subject, int dimension, CollectionInfo collection) {
+        if (collection.dimension() == 0) {
+            throw new GrapeException(
+                    ErrorCode.UNKNOWN_VECTOR,
+                    "collection '" + collection.name()
+                            + "' has no dense default vector; use client.on(collection) and name a vector");
+        }
         if (dimension != collection.dimension()) {
             throw new GrapeException(
                     ErrorCode.DIMENSION_MISMATCH,
@@ -69,14 +74,6 @@ final class RequestValidator {
                     ErrorCode.BATCH_TOO_LARGE,
                     "the batch needs " + bytes + " bytes of memory, but the maximum is " + PointBatch.MAX_BYTES
                             + "; use smaller batches");
-        }
-    }
-
-    /** Rejects the placeholder constants of the generated enum. */
-    static void checkMetric(Metric metric) {
-        if (metric == Metric.NULL_VAL || metric == Metric.SBE_UNKNOWN) {
-            throw new GrapeException(
-                    ErrorCode.INVALID_COLLECTION, "the metric is a protocol placeholder; use DOT, COSINE or EUCLIDEAN");
         }
     }
 }

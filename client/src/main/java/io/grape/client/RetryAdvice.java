@@ -72,7 +72,6 @@ public enum RetryAdvice {
                     STALE_CATALOG,
                     UNKNOWN_COLLECTION,
                     COLLECTION_EXISTS,
-                    INVALID_COLLECTION,
                     DIMENSION_MISMATCH,
                     NOT_FINITE,
                     INVALID_K,

@@ -6,7 +6,6 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.UpdateReplyDecoder;
-import io.grape.model.schema.CollectionSchema;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
 import io.grape.shards.ShardTable;
@@ -56,7 +55,7 @@ final class UpdateCall {
     /** Starts sending. Throws {@link GrapeException}, having sent nothing, if any operation is invalid. */
     CompletableFuture<UpdateResult> start(List<Update> operations) {
         for (Update operation : operations) {
-            Updates.checkVectors(operation, CollectionSchema.of(collection.dimension(), collection.metric()));
+            Updates.checkVectors(operation, collection.schema());
             Updates.checkPayloads(operation);
         }
         BitSet allShards = new BitSet();

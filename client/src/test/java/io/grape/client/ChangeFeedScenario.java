@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.ReadChangesDecoder;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Metric;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ class ChangeFeedScenario extends ClientFixture {
                 .ifVersion(12)
                 .add(5, new float[] {7, 8}, new byte[] {9})
                 .ifVersion((1L << 44) + 12);
-        frames.add(encode(request.createCollection("words", 2, Metric.COSINE)));
+        frames.add(encode(request.createCollection("words", CollectionSchema.of(2, Metric.COSINE), false)));
         frames.add(encode(request.upsert(WORDS, batch)));
         frames.add(encode(request.delete(WORDS, null, new long[] {1, 9}, null)));
         frames.add(encode(request.renameCollection(WORDS, "names")));

@@ -1,8 +1,8 @@
 package io.grape.client;
 
-import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.Metric;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
 import java.time.Duration;
@@ -16,7 +16,8 @@ import org.junit.jupiter.api.BeforeAll;
 
 /** Base class for client tests that run against scripted nodes over Aeron on the loopback interface. */
 abstract class ClientFixture {
-    static final CollectionInfo WORDS = new CollectionInfo(7, "words", 2, Metric.COSINE, ElementType.FLOAT32, 0);
+    static final CollectionInfo WORDS =
+            new CollectionInfo(CollectionDefinition.of(7, "words", 2, Metric.COSINE), 0, 0, 0);
     static DriverHandle driver;
 
     final FakeNode.ClusterState cluster = new FakeNode.ClusterState();

@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grape.client.GroupFrames.QueryResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.BooleanType;
-import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ListCollectionsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.QueryDecoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
@@ -21,6 +19,8 @@ import io.grape.model.query.Hit;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.Metric;
 import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StagePlan;
 import io.grape.model.stage.StageResult;
@@ -180,7 +180,8 @@ class CollectionClientScenario extends ClientFixture {
                                     positions,
                                     true,
                                     0));
-            CollectionInfo euclidean = new CollectionInfo(8, "far", 2, Metric.EUCLIDEAN, ElementType.FLOAT32, 0);
+            CollectionInfo euclidean =
+                    new CollectionInfo(CollectionDefinition.of(8, "far", 2, Metric.EUCLIDEAN), 0, 0, 0);
             List<SearchResult> nearest =
                     client.on(euclidean).searchBatch(new float[][] {{1, 2}, {3, 4}}, 3, true, Consistency.LOCAL);
             assertThat(nearest.get(0).hits()).extracting(SearchHit::idLow).containsExactly(2L, 4L, 3L);
@@ -248,7 +249,8 @@ class CollectionClientScenario extends ClientFixture {
         try (GrapeClient client = connect()) {
             CollectionInfo renamed = client.on(WORDS).rename("wörter");
             // Each of the two groups reports 5 points.
-            assertThat(renamed).isEqualTo(new CollectionInfo(7, "wörter", 2, Metric.COSINE, ElementType.FLOAT32, 10));
+            assertThat(renamed)
+                    .isEqualTo(new CollectionInfo(CollectionDefinition.of(7, "wörter", 2, Metric.COSINE), 10, 0, 0));
             cluster.script = (node, request) -> node.reject(request, ErrorCode.COLLECTION_EXISTS, -1, -1);
             assertFailsWith(ErrorCode.COLLECTION_EXISTS, () -> client.on(WORDS).rename("other"));
         }

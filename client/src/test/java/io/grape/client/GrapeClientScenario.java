@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
-import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.ListCollectionsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.Metric;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +57,7 @@ class GrapeClientScenario extends ClientFixture {
         };
         try (GrapeClient client = GrapeClient.connect(config().build())) {
             assertThat(client.createCollection("words", 2, Metric.COSINE))
-                    .isEqualTo(new CollectionInfo(7, "words", 2, Metric.COSINE, ElementType.FLOAT32, 5));
+                    .isEqualTo(new CollectionInfo(CollectionDefinition.of(7, "words", 2, Metric.COSINE), 5, 0, 0));
             assertThatThrownBy(() -> client.collection("absent"))
                     .hasMessageContaining("collection 'absent' does not exist");
             assertThat(client.upsert(WORDS, batch(1, 2))).isEqualTo(new WriteResult(new Position(0, 2), 1, false));

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.Metric;
 import io.grape.platform.testing.Range;
 import io.grape.platform.testing.SeededTest;
 import java.nio.ByteOrder;
@@ -39,7 +39,8 @@ class PointBatchProperty {
             batch.add(i, -i, vectors[i], payloads[i]);
         }
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        CollectionInfo collection = new CollectionInfo(3, "points", dimension, Metric.COSINE, ElementType.FLOAT32, 0);
+        CollectionInfo collection =
+                new CollectionInfo(CollectionDefinition.of(3, "points", dimension, Metric.COSINE), 0, 0, 0);
         int length = new ClientRequest().upsert(collection, batch).writeTo(buffer, 1, 1, null);
         assertThat(length).isEqualTo((int) batch.encodedLength());
         assertThat(FrameValidator.validate(buffer, 0, length)).isEqualTo(ErrorCode.OK);

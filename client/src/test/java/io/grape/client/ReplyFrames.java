@@ -2,22 +2,24 @@ package io.grape.client;
 
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CollectionsReplyEncoder;
-import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReplyEncoder;
 import io.grape.codecs.sbe.GetReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.RouteReplyEncoder;
 import io.grape.codecs.sbe.SearchReplyEncoder;
 import io.grape.codecs.sbe.SessionEventEncoder;
 import io.grape.codecs.sbe.SessionStatus;
 import io.grape.codecs.sbe.StatusReplyEncoder;
 import io.grape.codecs.sbe.WriteReplyEncoder;
+import io.grape.model.json.CatalogCodec;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.Metric;
 import io.grape.shards.ShardTable;
 import io.grape.shards.ShardTableCodec;
 import io.grape.shards.table.InitialShardTable;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -188,11 +190,10 @@ public final class ReplyFrames {
         CollectionsReplyEncoder.CollectionsEncoder entries = encoder.collectionsCount(names.size());
         names.forEach((id, name) -> entries.next()
                 .collectionId(id)
-                .dimension(2)
-                .metric(Metric.COSINE)
-                .elementType(ElementType.FLOAT32)
                 .points(5)
-                .name(name));
+                .definition(new String(
+                        CatalogCodec.encodeDefinition(CollectionDefinition.of(id, name, 2, Metric.COSINE)),
+                        StandardCharsets.UTF_8)));
         return toFrame(buffer, encoder.limit());
     }
 

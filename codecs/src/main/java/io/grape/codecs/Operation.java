@@ -1,5 +1,6 @@
 package io.grape.codecs;
 
+import io.grape.codecs.sbe.AlterCollectionDecoder;
 import io.grape.codecs.sbe.ChangeNodeDecoder;
 import io.grape.codecs.sbe.ChangePlacementDecoder;
 import io.grape.codecs.sbe.ChangesReplyDecoder;
@@ -28,6 +29,7 @@ import io.grape.codecs.sbe.SearchDecoder;
 import io.grape.codecs.sbe.SearchReplyDecoder;
 import io.grape.codecs.sbe.StatusDecoder;
 import io.grape.codecs.sbe.StatusReplyDecoder;
+import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.codecs.sbe.UpdateDecoder;
 import io.grape.codecs.sbe.UpdateReplyDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
@@ -150,6 +152,24 @@ public enum Operation {
             Routing.METADATA,
             Merge.NONE),
 
+    /** Changes the schema of a collection. */
+    ALTER_COLLECTION(
+            AlterCollectionDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.WRITE,
+            Role.ADMIN,
+            Routing.METADATA,
+            Merge.NONE,
+            "collection"),
+    /** Changes aliases. */
+    UPDATE_ALIASES(
+            UpdateAliasesDecoder.TEMPLATE_ID,
+            WriteReplyDecoder.TEMPLATE_ID,
+            Kind.WRITE,
+            Role.ADMIN,
+            Routing.METADATA,
+            Merge.NONE,
+            "collection"),
     /** Lists the collections and their sizes. */
     LIST_COLLECTIONS(
             ListCollectionsDecoder.TEMPLATE_ID,

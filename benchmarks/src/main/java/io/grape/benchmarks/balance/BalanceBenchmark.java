@@ -13,7 +13,7 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.StoredPoint;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.simulation.linearizability.CheckReport;
 import io.grape.simulation.linearizability.LinearizabilityChecker;
 import io.grape.simulation.linearizability.history.History.Positions;

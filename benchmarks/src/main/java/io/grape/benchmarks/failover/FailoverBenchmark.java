@@ -11,7 +11,7 @@ import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import io.grape.cli.ingest.IngestSettings;
 import io.grape.cli.ingest.format.ReadOptions;
 import io.grape.client.ClientConfig;
 import io.grape.client.GrapeClient;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -7,7 +7,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.client.WriteCallback;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

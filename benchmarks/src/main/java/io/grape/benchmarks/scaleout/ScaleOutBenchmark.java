@@ -16,7 +16,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.shards.ShardTable;
 import java.io.IOException;
 import java.io.PrintWriter;

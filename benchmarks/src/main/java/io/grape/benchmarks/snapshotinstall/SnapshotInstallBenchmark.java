@@ -17,7 +17,7 @@ import io.grape.client.NodeStatus;
 import io.grape.client.PointBatch;
 import io.grape.client.WriteResult;
 import io.grape.cluster.metadata.ClusterState;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.store.checkpoint.LocalBackup;
 import java.io.IOException;
 import java.io.UncheckedIOException;

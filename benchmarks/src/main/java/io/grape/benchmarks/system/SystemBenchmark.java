@@ -16,7 +16,7 @@ import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.client.WriteResult;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

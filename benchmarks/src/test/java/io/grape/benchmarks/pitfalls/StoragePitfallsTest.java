@@ -5,13 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.FaultException.Severity;
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
-import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.TimeAdvanceEncoder;
+import io.grape.model.json.CatalogCodec;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Metric;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
@@ -169,11 +171,10 @@ class StoragePitfallsTest {
                 .clientId(7)
                 .sequence(sequence)
                 .acknowledgedThrough(0)
-                .dimension(dimension)
-                .metric(Metric.DOT)
-                .elementType(ElementType.FLOAT32)
+                .mustBeNew(BooleanType.FALSE)
                 .knownIndex(0)
-                .name(name);
+                .name(name)
+                .schema(CatalogCodec.encodeSchema(CollectionSchema.of(dimension, Metric.DOT)));
         machine.apply(index, COMMAND, payload, 0, MessageHeaderEncoder.ENCODED_LENGTH + create.encodedLength());
     }
 

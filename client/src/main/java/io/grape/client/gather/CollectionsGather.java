@@ -3,23 +3,29 @@ package io.grape.client.gather;
 import io.grape.client.session.ReplyHandler;
 import io.grape.codecs.sbe.CollectionsReplyDecoder;
 import io.grape.codecs.sbe.CollectionsReplyEncoder;
-import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.Metric;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Combines the metadata group's list of collections with the data groups' point counts. */
+/** Combines the metadata group's definitions of collections with the data groups' counts. */
 public final class CollectionsGather extends Gather {
-    private record Definition(int id, int dimension, Metric metric, ElementType elementType, String name) {}
+    private record Counts(long points, long unindexedVectors, long unindexedPayloads) {
+        Counts plus(Counts other) {
+            return new Counts(
+                    points + other.points,
+                    unindexedVectors + other.unindexedVectors,
+                    unindexedPayloads + other.unindexedPayloads);
+        }
+    }
 
-    private final List<Definition> definitions = new ArrayList<>();
-    private final Map<Integer, Long> pointsById = new HashMap<>();
+    private final Map<Integer, String> definitions = new TreeMap<>();
+    private final Map<Integer, Counts> counts = new HashMap<>();
+    private long revision;
+    private long minRevision = Long.MAX_VALUE;
 
     /** Creates a gather whose part 0 is the metadata group. */
     public CollectionsGather(ReplyHandler target, int parts) {
@@ -31,14 +37,19 @@ public final class CollectionsGather extends Gather {
         var reply = new CollectionsReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         groupId = reply.groupId();
         index = reply.index();
+        minRevision = Math.min(minRevision, reply.minRevision());
+        if (part == 0) {
+            revision = reply.revision();
+        }
         for (CollectionsReplyDecoder.CollectionsDecoder entry : reply.collections()) {
-            int id = entry.collectionId();
             if (part == 0) {
-                definitions.add(
-                        new Definition(id, entry.dimension(), entry.metric(), entry.elementType(), entry.name()));
+                definitions.put(entry.collectionId(), entry.definition());
             } else {
-                pointsById.merge(id, entry.points(), Long::sum);
-                entry.skipName();
+                counts.merge(
+                        entry.collectionId(),
+                        new Counts(entry.points(), entry.unindexedVectors(), entry.unindexedPayloads()),
+                        Counts::plus);
+                entry.skipDefinition();
             }
         }
     }
@@ -47,13 +58,17 @@ public final class CollectionsGather extends Gather {
     void finish() {
         ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
         var merged = new CollectionsReplyEncoder().wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder());
-        merged.groupId(groupId).index(index);
+        merged.groupId(groupId).index(index).revision(revision).minRevision(minRevision);
         CollectionsReplyEncoder.CollectionsEncoder out = merged.collectionsCount(definitions.size());
-        for (Definition entry : definitions) {
-            out.next().collectionId(entry.id()).points(pointsById.getOrDefault(entry.id(), 0L));
-            out.dimension(entry.dimension()).metric(entry.metric()).elementType(entry.elementType());
-            out.name(entry.name());
-        }
+        definitions.forEach((id, definition) -> {
+            Counts sum = counts.getOrDefault(id, new Counts(0, 0, 0));
+            out.next()
+                    .collectionId(id)
+                    .points(sum.points())
+                    .unindexedVectors(sum.unindexedVectors())
+                    .unindexedPayloads(sum.unindexedPayloads())
+                    .definition(definition);
+        });
         target.onReply(merged.sbeTemplateId(), frame, 0, merged.limit());
     }
 }

@@ -1,7 +1,7 @@
 package io.grape.client.query;
 
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.Vector;
+import io.grape.model.schema.Metric;
 import io.grape.model.stage.Similarity;
 import io.grape.model.stage.StageHit;
 import java.util.ArrayList;

@@ -80,7 +80,6 @@ final class RetryPolicy {
         return switch (code) {
             case MALFORMED_MESSAGE,
                     MESSAGE_TOO_LARGE,
-                    INVALID_COLLECTION,
                     DIMENSION_MISMATCH,
                     NOT_FINITE,
                     INVALID_K,

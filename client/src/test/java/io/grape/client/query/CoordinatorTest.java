@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
@@ -24,6 +23,7 @@ import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.Metric;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StagePlan;

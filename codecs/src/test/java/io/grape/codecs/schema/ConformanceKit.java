@@ -6,12 +6,10 @@ import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.Consistency;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
 import io.grape.codecs.sbe.DeleteEncoder;
-import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReplyEncoder;
 import io.grape.codecs.sbe.GetReplyEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.QueryEncoder;
 import io.grape.codecs.sbe.SessionCloseEncoder;
 import io.grape.codecs.sbe.SessionConnectEncoder;
@@ -134,11 +132,10 @@ public final class ConformanceKit {
                     .clientId(CLIENT)
                     .sequence(1)
                     .acknowledgedThrough(0)
-                    .dimension(2)
-                    .metric(Metric.COSINE)
-                    .elementType(ElementType.FLOAT32)
+                    .mustBeNew(BooleanType.FALSE)
                     .knownIndex(17)
-                    .name("films");
+                    .name("films")
+                    .schema("{\"vectors\":{\"size\":2,\"distance\":\"Cosine\"}}");
             return create.limit();
         });
         toClient("created", "Committed at index 18 of group 0 with collection id " + COLLECTION + ".", buffer -> {

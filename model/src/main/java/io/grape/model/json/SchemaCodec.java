@@ -1,6 +1,5 @@
 package io.grape.model.json;
 
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
@@ -10,6 +9,7 @@ import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Datatype;
 import io.grape.model.schema.IndexType;
+import io.grape.model.schema.Metric;
 import io.grape.model.schema.PayloadIndex;
 import io.grape.model.schema.SchemaChange;
 import io.grape.model.schema.VectorColumn;
@@ -52,8 +52,7 @@ public final class SchemaCodec {
             (column.spec().kind() == VectorSpec.Kind.SPARSE ? sparse : dense)
                     .set(column.name(), encodeParams(column.spec()));
         }
-        ObjectNode tree = schema.options()
-                .deepCopy()
+        ObjectNode tree = copyOptions(schema.options(), COLLECTION_OPTIONS)
                 .set(
                         "vectors",
                         dense.size() == 1 && dense.has(Vector.DEFAULT_NAME) ? dense.get(Vector.DEFAULT_NAME) : dense);
@@ -132,7 +131,7 @@ public final class SchemaCodec {
 
     /** Encodes a {@code field_schema}. */
     public static ObjectNode encodeIndex(PayloadIndex index) {
-        ObjectNode tree = index.options().deepCopy().set("type", Trees.scalar(index.type()));
+        ObjectNode tree = copyOptions(index.options(), INDEX_OPTIONS).set("type", Trees.scalar(index.type()));
         return index.type() == IndexType.TEXT
                 ? tree.setAll(TextCodec.encode(index.analysis())).put("phrase_matching", index.phraseMatching())
                 : tree;
@@ -184,7 +183,7 @@ public final class SchemaCodec {
     }
 
     private static ObjectNode encodeParams(VectorSpec spec) {
-        ObjectNode tree = spec.options().deepCopy();
+        ObjectNode tree = copyOptions(spec.options(), VECTOR_OPTIONS);
         if (spec.kind() == VectorSpec.Kind.SPARSE) {
             return spec.idf() ? tree.put("modifier", "idf") : tree;
         }
@@ -230,7 +229,7 @@ public final class SchemaCodec {
         return modifier.is("idf");
     }
 
-    static PayloadIndex index(Input in) {
+    private static PayloadIndex index(Input in) {
         if (!in.node().isObject()) {
             return PayloadIndex.of(in.constant(IndexType.class));
         }
@@ -247,6 +246,12 @@ public final class SchemaCodec {
             throw ModelException.badRequest("strict mode is not supported; remove strict_mode_config");
         }
         return options(in, COLLECTION_OPTIONS);
+    }
+
+    /** Options share an object with the real settings, so an unknown one could be mistaken for a setting. */
+    private static ObjectNode copyOptions(ObjectNode options, List<String> names) {
+        Input.of(options).allowOnly(names.toArray(String[]::new));
+        return options.deepCopy();
     }
 
     private static ObjectNode options(Input in, List<String> names) {

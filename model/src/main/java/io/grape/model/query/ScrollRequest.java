@@ -4,6 +4,7 @@ import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
+import io.grape.model.query.Query.OrderBy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ public record ScrollRequest(
         Filter filter,
         @Nullable PointId offset,
         int limit,
-        Query.@Nullable OrderBy orderBy,
+        @Nullable OrderBy orderBy,
         PayloadSelector withPayload,
         VectorSelector withVectors) {
     public ScrollRequest {
@@ -50,7 +51,7 @@ public record ScrollRequest(
     }
 
     /** Returns a copy ordered by a payload field. */
-    public ScrollRequest orderBy(Query.@Nullable OrderBy orderBy) {
+    public ScrollRequest orderBy(@Nullable OrderBy orderBy) {
         return new ScrollRequest(filter, offset, limit, orderBy, withPayload, withVectors);
     }
 

@@ -1,7 +1,6 @@
 package io.grape.model.schema;
 
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
@@ -79,12 +78,20 @@ public record CollectionSchema(
 
     /** Returns the named vector, or null if there is none. */
     public @Nullable VectorColumn findColumn(String name) {
-        for (VectorColumn column : columns) {
+        // No iterator, because plain requests must not allocate.
+        for (int i = 0; i < columns.size(); i++) {
+            VectorColumn column = columns.get(i);
             if (column.name().equals(name)) {
                 return column;
             }
         }
         return null;
+    }
+
+    /** Returns the default vector if it is dense, as plain requests require; otherwise null. */
+    public @Nullable VectorColumn denseDefault() {
+        VectorColumn column = findColumn(Vector.DEFAULT_NAME);
+        return column != null && column.spec().kind() == VectorSpec.Kind.DENSE ? column : null;
     }
 
     /** Returns the named vector; throws {@link ModelException} with {@code UNKNOWN_VECTOR} if there is none. */

@@ -3,6 +3,7 @@ package io.grape.model.schema;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import java.nio.charset.StandardCharsets;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 /** The rules for names of collections, aliases and vectors. */
@@ -24,6 +25,12 @@ public final class Names {
                 1,
                 MAX_COLLECTION_CHARS);
         checkCharacters(name);
+    }
+
+    /** Returns the positive hash by which requests refer to a name or alias: 63 bits of its name-based UUID. */
+    public static long hash(String name) {
+        UUID digest = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
+        return Math.max(1, (digest.getMostSignificantBits() ^ digest.getLeastSignificantBits()) >>> 1);
     }
 
     static void checkVector(String name) {

@@ -19,6 +19,13 @@ public sealed interface SchemaChange {
 
         @Override
         public CollectionSchema applyTo(CollectionSchema schema) {
+            // Plain searches merge hits by the metric that the client remembers, so that metric must never change.
+            if (name.isEmpty()
+                    && schema.findColumn(name) == null
+                    && schema.columns().size() < schema.nextColumnId()) {
+                throw ModelException.badRequest(
+                        "the default vector cannot be added after a vector was dropped; give the new vector a name");
+            }
             return schema.withVector(name, spec);
         }
     }

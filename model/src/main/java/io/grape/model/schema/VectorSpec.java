@@ -1,11 +1,10 @@
 package io.grape.model.schema;
 
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.model.Vector;
-import java.util.List;
+import java.util.Objects;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -30,10 +29,7 @@ public record VectorSpec(Kind kind, int dimension, Metric metric, Datatype datat
     }
 
     public VectorSpec {
-        if (!List.of(Metric.COSINE, Metric.DOT, Metric.EUCLIDEAN, Metric.MANHATTAN)
-                .contains(metric)) {
-            throw ModelException.invalid("metric is " + metric + ", but must be COSINE, DOT, EUCLIDEAN or MANHATTAN");
-        }
+        Objects.requireNonNull(metric, "metric");
         if (kind != Kind.SPARSE) {
             Checks.range("vector dimension", dimension, 1, Vector.MAX_DIMENSION);
             if (idf) {

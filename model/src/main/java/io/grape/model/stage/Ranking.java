@@ -1,9 +1,9 @@
 package io.grape.model.stage;
 
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.PointId;
 import io.grape.model.query.FacetCount;
 import io.grape.model.query.Query;
+import io.grape.model.schema.Metric;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

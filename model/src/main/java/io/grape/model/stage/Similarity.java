@@ -1,7 +1,7 @@
 package io.grape.model.stage;
 
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.Vector;
+import io.grape.model.schema.Metric;
 
 /** Compares vectors on the heap. A similarity is larger for nearer vectors under every metric. */
 public final class Similarity {

@@ -1,8 +1,8 @@
 package io.grape.model.stage;
 
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.PointId;
 import io.grape.model.query.FacetCount;
+import io.grape.model.schema.Metric;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

@@ -2,12 +2,12 @@ package io.grape.model.stage;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.Checks;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.json.PointCodec;
 import io.grape.model.query.FacetCount;
+import io.grape.model.schema.Metric;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -2,11 +2,11 @@ package io.grape.model.stage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
+import io.grape.model.schema.Metric;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,6 @@ package io.grape.model.stage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.PayloadPath;
 import io.grape.model.Payloads;
 import io.grape.model.PointId;
@@ -13,6 +12,7 @@ import io.grape.model.query.FacetCount;
 import io.grape.model.query.FacetRequest;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.Metric;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

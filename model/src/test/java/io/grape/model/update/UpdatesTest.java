@@ -6,7 +6,6 @@ import static io.grape.model.update.Selector.where;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.ModelException;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
@@ -14,6 +13,7 @@ import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.UpdateBatches;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorSpec;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,8 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.CountResult;
 import io.grape.client.GrapeClient;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
+import io.grape.model.schema.VectorColumn;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
@@ -49,10 +50,7 @@ final class CollectionCommand implements Runnable {
             footerHeading = "%nExamples:%n",
             footer = "  grape collection create words --dimension 100 --metric cosine")
     int create(
-            @Parameters(
-                            paramLabel = "NAME",
-                            description = "Collection name: 1 to 128 characters from a-z, 0-9, _ and -")
-                    String name,
+            @Parameters(paramLabel = "NAME", description = "Collection name: 1 to 255 characters") String name,
             @Option(names = "--dimension", required = true, description = "Number of dimensions per vector")
                     int dimension,
             @Option(
@@ -60,7 +58,7 @@ final class CollectionCommand implements Runnable {
                             required = true,
                             converter = MetricConverter.class,
                             completionCandidates = MetricConverter.class,
-                            description = "Distance metric: dot, cosine or euclidean")
+                            description = "Distance metric: dot, cosine, euclidean or manhattan")
                     Metric metric,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
@@ -136,8 +134,7 @@ final class CollectionCommand implements Runnable {
             footer = "  grape collection rename words vocabulary")
     int rename(
             @Parameters(paramLabel = "NAME", description = "Current name") String name,
-            @Parameters(paramLabel = "NEW", description = "New name: 1 to 128 characters from a-z, 0-9, _ and -")
-                    String newName,
+            @Parameters(paramLabel = "NEW", description = "New name: 1 to 255 characters") String newName,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
         return show(
@@ -200,10 +197,13 @@ final class CollectionCommand implements Runnable {
         for (CollectionInfo collection : collections) {
             json.writeStartObject();
             json.writeStringProperty("name", collection.name());
-            json.writeNumberProperty("dimension", collection.dimension());
-            json.writeStringProperty("metric", collection.metric().name().toLowerCase(Locale.ROOT));
-            json.writeStringProperty(
-                    "elementType", collection.elementType().name().toLowerCase(Locale.ROOT));
+            VectorColumn vector = collection.schema().denseDefault();
+            if (vector != null) {
+                json.writeNumberProperty("dimension", collection.dimension());
+                json.writeStringProperty("metric", collection.metric().name().toLowerCase(Locale.ROOT));
+                json.writeStringProperty(
+                        "elementType", vector.spec().datatype().name().toLowerCase(Locale.ROOT));
+            }
             json.writeNumberProperty("points", collection.points());
             json.writeEndObject();
         }
@@ -213,13 +213,24 @@ final class CollectionCommand implements Runnable {
     }
 
     static String formatRow(CollectionInfo collection) {
+        VectorColumn vector = collection.schema().denseDefault();
+        if (vector == null) {
+            return String.format(
+                    Locale.ROOT,
+                    "%-24s vectors %-25s  %,d points",
+                    collection.name(),
+                    collection.schema().columns().stream()
+                            .map(VectorColumn::name)
+                            .toList(),
+                    collection.points());
+        }
         return String.format(
                 Locale.ROOT,
                 "%-24s dimension %4d  %-9s %-7s  %,d points",
                 collection.name(),
                 collection.dimension(),
                 collection.metric(),
-                collection.elementType(),
+                vector.spec().datatype(),
                 collection.points());
     }
 }

@@ -8,8 +8,9 @@ import io.grape.cli.ingest.format.InputFormat;
 import io.grape.cli.ingest.format.ReadOptions;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
-import io.grape.store.state.Catalog;
+import io.grape.model.ModelException;
+import io.grape.model.schema.Metric;
+import io.grape.model.schema.Names;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -77,7 +78,7 @@ final class IngestCommand implements Callable<Integer> {
             names = "--metric",
             converter = MetricConverter.class,
             completionCandidates = MetricConverter.class,
-            description = "Distance metric: dot, cosine or euclidean. An existing collection must match. "
+            description = "Distance metric: dot, cosine, euclidean or manhattan. An existing collection must match. "
                     + "Default: cosine for a new collection")
     private @Nullable Metric metric;
 
@@ -222,11 +223,11 @@ final class IngestCommand implements Callable<Integer> {
                 .notNegative("--first-id")
                 .positive("--stall-timeout");
         // The name becomes part of file names before the server can validate it.
-        if (!Catalog.isValidName(collection)) {
+        try {
+            Names.checkCollection(collection);
+        } catch (ModelException invalid) {
             throw new ParameterException(
-                    spec.commandLine(),
-                    "invalid collection name '" + collection + "'; use 1 to " + Catalog.MAX_NAME_LENGTH
-                            + " characters from a-z, 0-9, _ and -");
+                    spec.commandLine(), "invalid collection name: " + invalid.getMessage(), invalid);
         }
         if (runOptions.resume && runOptions.restart) {
             throw new GrapeException(

@@ -1,6 +1,6 @@
 package io.grape.cli;
 
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +15,7 @@ final class MetricConverter implements ITypeConverter<Metric>, Iterable<String> 
             case "dot" -> Metric.DOT;
             case "cosine" -> Metric.COSINE;
             case "euclidean" -> Metric.EUCLIDEAN;
+            case "manhattan" -> Metric.MANHATTAN;
             case "ip", "inner_product", "dot_product" -> throw invalid(text, "; use dot");
             case "cos", "angular" -> throw invalid(text, "; use cosine");
             case "l2", "euclid" -> throw invalid(text, "; use euclidean");
@@ -28,6 +29,7 @@ final class MetricConverter implements ITypeConverter<Metric>, Iterable<String> 
     }
 
     private static TypeConversionException invalid(String text, String hint) {
-        return new TypeConversionException("expected dot, cosine or euclidean, but got '" + text + "'" + hint);
+        return new TypeConversionException(
+                "expected dot, cosine, euclidean or manhattan, but got '" + text + "'" + hint);
     }
 }

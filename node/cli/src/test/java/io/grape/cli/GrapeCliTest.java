@@ -94,8 +94,8 @@ class GrapeCliTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            ingest f -c x --create --metric l2                  | expected dot, cosine or euclidean, but got 'l2'; use euclidean
-            ingest f -c x --create --metric null_val            | expected dot, cosine or euclidean
+            ingest f -c x --create --metric l2                  | expected dot, cosine, euclidean or manhattan, but got 'l2'; use euclidean
+            ingest f -c x --create --metric null_val            | expected dot, cosine, euclidean or manhattan
             collection create x --dimension 2 --metric ip       | but got 'ip'; use dot
             ingest f -c a/b --create                            | invalid collection name 'a/b'
             ingest f -c x --id-column a --first-id 5            | --first-id has no effect with --id-column

@@ -8,7 +8,7 @@ import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.client.Rebalance;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.TestNode;
 import io.grape.shards.ShardTable;

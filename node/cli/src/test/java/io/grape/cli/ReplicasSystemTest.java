@@ -13,7 +13,7 @@ import io.grape.client.PointBatch;
 import io.grape.client.ReplicaPlacement;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;

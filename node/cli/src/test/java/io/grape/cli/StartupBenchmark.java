@@ -6,7 +6,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.client.SearchResult;
 import io.grape.client.WriteResult;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;

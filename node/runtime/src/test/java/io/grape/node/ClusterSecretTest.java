@@ -9,7 +9,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.OperationSettings;
 import io.grape.node.config.SecuritySettings;

@@ -15,12 +15,12 @@ import io.grape.client.StoredPoint;
 import io.grape.client.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.PointId;
 import io.grape.model.query.Hit;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.Metric;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.server.TestPorts;
@@ -186,7 +186,7 @@ class CollectionOperationsTest {
                 .isOne();
         createCollection("taken", 1);
         assertRejected(() -> grape.client().on(after).rename("taken"), ErrorCode.COLLECTION_EXISTS);
-        assertRejected(() -> grape.client().on(after).rename("Not A Name"), ErrorCode.INVALID_COLLECTION);
+        assertRejected(() -> grape.client().on(after).rename("not/a/name"), ErrorCode.VALIDATION_FAILED);
         assertThat(grape.client().on(after).rename("new-name").id()).isEqualTo(before.id());
     }
 

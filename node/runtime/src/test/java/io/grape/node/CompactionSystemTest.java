@@ -8,7 +8,7 @@ import io.grape.client.Consistency;
 import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.OperationSettings;
 import io.grape.server.TestPorts;

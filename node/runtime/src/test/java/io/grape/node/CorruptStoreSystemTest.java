@@ -3,7 +3,7 @@ package io.grape.node;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.store.checkpoint.CheckpointCounters;
 import io.grape.store.testing.Wait;

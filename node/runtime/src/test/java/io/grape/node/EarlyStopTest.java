@@ -2,11 +2,13 @@ package io.grape.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Metric;
 import io.grape.platform.JavaCommand;
 import io.grape.store.CollectionStores;
 import io.grape.store.config.IndexSettings;
 import io.grape.store.state.NodeBudget;
+import io.grape.store.state.WireConversions;
 import io.grape.store.state.WorkloadMonitor;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -47,7 +49,9 @@ class EarlyStopTest {
                     new WorkloadMonitor());
             stores.start();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-                stores.factoryFor(1).create(1, 2, Metric.DOT).close();
+                stores.factoryFor(1)
+                        .create(1, WireConversions.columns(CollectionSchema.of(2, Metric.DOT)))
+                        .close();
                 System.out.println(STORE_CREATED);
             }));
         }

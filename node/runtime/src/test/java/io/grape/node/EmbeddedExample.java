@@ -3,7 +3,7 @@ package io.grape.node;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.PointBatch;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import java.nio.file.Path;
 
 /**

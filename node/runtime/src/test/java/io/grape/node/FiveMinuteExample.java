@@ -10,7 +10,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.client.SearchHit;
 import io.grape.client.WriteResult;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 
 /** The example in the README. A test runs it and checks that the README matches the code between the markers. */
 final class FiveMinuteExample {

@@ -11,7 +11,7 @@ import io.grape.client.Position;
 import io.grape.client.SearchResult;
 import io.grape.client.StoredPoint;
 import io.grape.codecs.MessageLimits;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

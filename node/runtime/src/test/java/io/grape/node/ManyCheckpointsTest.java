@@ -6,7 +6,7 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.store.config.NodeLimits;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;

@@ -16,7 +16,8 @@ import io.grape.client.SearchResult;
 import io.grape.client.WriteResult;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.Metric;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.server.TestPorts;
@@ -83,7 +84,8 @@ class MultipleGroupsTest {
             assertConditionFailsInOneGroupOnly(client, points);
             ingestAndDelete(client, points);
             assertThatThrownBy(() -> client.upsert(
-                            new CollectionInfo(99, "no", 1, points.metric(), points.elementType(), 0), batch(0, 1)))
+                            new CollectionInfo(CollectionDefinition.of(99, "no", 1, points.metric()), 0, 0, 0),
+                            batch(0, 1)))
                     .isInstanceOfSatisfying(
                             GrapeException.class, ex -> assertThat(ex.code()).isEqualTo(ErrorCode.UNKNOWN_COLLECTION));
         }

@@ -10,8 +10,8 @@ import io.grape.client.PointBatch;
 import io.grape.client.SearchOptions;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.query.ScrollRequest;
+import io.grape.model.schema.Metric;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.server.TestPorts;
 import io.grape.store.testing.TestPayloads;
@@ -155,29 +155,17 @@ class RejectionMessagesTest {
     static Stream<Arguments> administration() {
         return Stream.of(
                 rejection(
-                        ErrorCode.INVALID_COLLECTION,
-                        () -> client.createCollection("Films", 2, Metric.DOT),
-                        "'Films'",
-                        "a-z"),
+                        ErrorCode.VALIDATION_FAILED,
+                        () -> client.createCollection("a/b", 2, Metric.DOT),
+                        "a/b",
+                        "without < >"),
+                rejection(ErrorCode.VALIDATION_FAILED, () -> client.on(books).rename("x".repeat(256)), "is 256", "255"),
                 rejection(
-                        ErrorCode.INVALID_COLLECTION,
-                        () -> client.on(books).rename("x".repeat(200)),
-                        "200 characters",
-                        "128"),
-                rejection(
-                        ErrorCode.INVALID_COLLECTION,
+                        ErrorCode.VALIDATION_FAILED,
                         () -> client.createCollection("wide", 17, Metric.DOT),
                         "dimension is 17",
                         "1 and 16",
                         "limits.max-dimension"),
-                rejection(
-                        ErrorCode.INVALID_COLLECTION,
-                        () -> client.createCollection("x", 2, Metric.NULL_VAL),
-                        "DOT, COSINE or EUCLIDEAN"),
-                rejection(
-                        ErrorCode.INVALID_COLLECTION,
-                        () -> client.createCollection("x", 2, Metric.SBE_UNKNOWN),
-                        "DOT, COSINE or EUCLIDEAN"),
                 rejection(
                         ErrorCode.COLLECTION_EXISTS,
                         () -> client.createCollection("films", 3, Metric.DOT),

@@ -7,7 +7,7 @@ import io.grape.client.Consistency;
 import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.store.testing.TestPayloads;
 import io.grape.store.testing.Wait;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.client.StoredPoint;
 import io.grape.client.WriteResult;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.store.checkpoint.CheckpointCounters;
 import io.grape.store.testing.Wait;

@@ -16,13 +16,11 @@ import io.grape.store.state.MappedStore;
 import io.grape.store.state.NodeBudget;
 import io.grape.store.state.Quarantine;
 import io.grape.store.state.StoreFactory;
-import io.grape.store.state.WireConversions;
 import io.grape.store.state.WorkloadMonitor;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.VectorsWarmup;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.VectorCollection;
-import io.grape.vectors.model.Column;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
@@ -223,14 +221,13 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
                     "cannot create directory " + groupDirectory + ": " + ex,
                     ex);
         }
-        return (collectionId, dimension, metric) -> {
+        return (collectionId, columns) -> {
             awaitWarmUp();
             Path path = groupDirectory.resolve(Integer.toString(collectionId));
-            List<Column> params = List.of(Column.dense(0, dimension, WireConversions.metric(metric)));
             return register(
                     path,
                     VectorCollection.open(
-                            PointStoreConfig.of(path, params, budgetBytes)
+                            PointStoreConfig.of(path, columns, budgetBytes)
                                     .withDiskSpace(nodeBudget.disk())
                                     .withPreallocator(pageExecutor),
                             indexSettings.toConfig()));

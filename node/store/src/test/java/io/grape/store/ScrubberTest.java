@@ -3,7 +3,7 @@ package io.grape.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.EntryType;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.request.Requests;
@@ -25,8 +25,7 @@ class ScrubberTest {
 
     @Test
     void verifiesAtTheConfiguredRateAndQuarantinesInALaterPass() {
-        StateMachine state =
-                new StateMachine((id, dimension, metric) -> new TenMibStore(), new IgnoredReplies(), 10, 10);
+        StateMachine state = new StateMachine((id, columns) -> new TenMibStore(), new IgnoredReplies(), 10, 10);
         Requests create = new Requests().create(1, 1, "points", 2, Metric.DOT);
         state.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
         Scrubber scrubber =

@@ -46,9 +46,7 @@ import io.grape.store.query.QueryPool;
 import io.grape.store.query.QueryWorker;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
-import io.grape.store.state.WireConversions;
 import io.grape.transport.NodeStreams;
-import io.grape.vectors.model.Column;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -178,10 +176,7 @@ final class NodeProcess {
                 settings.defect(),
                 environment.network().chunkLoss());
         StateMachine state = new StateMachine(
-                isMetadata
-                        ? PlaceholderStore::create
-                        : (_, dimension, metric) ->
-                                new MemoryStore(List.of(Column.dense(0, dimension, WireConversions.metric(metric)))),
+                isMetadata ? PlaceholderStore::create : (_, columns) -> new MemoryStore(columns),
                 applier,
                 NodeSettings.LIMITS.maxClients(),
                 NodeSettings.LIMITS.maxCollections(),

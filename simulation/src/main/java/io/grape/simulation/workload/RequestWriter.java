@@ -4,12 +4,13 @@ import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.Consistency;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
 import io.grape.codecs.sbe.DeleteEncoder;
-import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.GetEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.SearchEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.model.json.CatalogCodec;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Metric;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import org.agrona.MutableDirectBuffer;
@@ -28,10 +29,9 @@ final class RequestWriter {
     int create(MutableDirectBuffer buffer, String name) {
         byte[] bytes = name.getBytes(StandardCharsets.US_ASCII);
         CreateCollectionEncoder create = new CreateCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
-        create.dimension(DIMENSION)
-                .metric(Metric.EUCLIDEAN)
-                .elementType(ElementType.FLOAT32)
-                .putName(bytes, 0, bytes.length);
+        create.mustBeNew(BooleanType.FALSE)
+                .putName(bytes, 0, bytes.length)
+                .schema(CatalogCodec.encodeSchema(CollectionSchema.of(DIMENSION, Metric.EUCLIDEAN)));
         return create.limit();
     }
 

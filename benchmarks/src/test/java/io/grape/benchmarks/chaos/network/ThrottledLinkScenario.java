@@ -9,7 +9,7 @@ import io.grape.cli.demo.ClusterMonitor;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
 import io.grape.client.SearchHit;
 import io.grape.client.SearchOptions;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;

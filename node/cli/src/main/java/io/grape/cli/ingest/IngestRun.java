@@ -8,7 +8,7 @@ import io.grape.client.GrapeClient;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.store.config.NodeLimits;
 import java.io.Closeable;
 import java.io.IOException;

@@ -17,7 +17,7 @@ import io.grape.client.StoredPoint;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.NodeConfig;

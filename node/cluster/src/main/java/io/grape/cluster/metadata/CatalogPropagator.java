@@ -15,7 +15,7 @@ import org.agrona.ExpandableArrayBuffer;
 
 /**
  * Copies the catalog from the metadata group into the data groups that this node leads. When the locally applied
- * catalog is newer than a data group's, the whole catalog is proposed to that group. On the metadata leader, this
+ * catalog is newer than a data group's, the difference is proposed to that group. On the metadata leader, this
  * task also proposes the cluster's bootstrap entry.
  *
  * <p>If a leader fails before its proposal commits, the next leader detects the same difference and proposes again.
@@ -132,9 +132,11 @@ public final class CatalogPropagator implements PeriodicTask {
     }
 
     private int proposeCatalog(int i, long nowNs) {
-        CatalogEntry entry = metadata.state().catalogEntry();
-        int length = entry.encode(buffer);
-        if (!proposer.offer(dataGroups[i].groupId(), buffer, length)) {
+        CatalogEntry entry =
+                metadata.state().catalog().changesSince(dataGroups[i].state().catalogRevision());
+        ExpandableArrayBuffer command = new ExpandableArrayBuffer();
+        int length = entry.encode(command);
+        if (!proposer.offer(dataGroups[i].groupId(), command, length)) {
             return 0;
         }
         proposedRevision[i] = entry.revision();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.schema.CollectionDefinition;
 import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.ShardTable;
@@ -12,7 +13,6 @@ import io.grape.shards.table.InitialShardTable;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.request.Requests;
 import io.grape.store.state.CatalogEntry;
-import io.grape.store.state.CollectionSchema;
 import io.grape.store.state.EmptyStore;
 import io.grape.store.state.GroupCommands;
 import io.grape.store.state.Replies;
@@ -69,7 +69,7 @@ class OwnershipTest {
     };
 
     private final StateMachine machine =
-            new StateMachine((id, dimension, metric) -> new EmptyStore(), recorder, 10, 10, commands);
+            new StateMachine((id, columns) -> new EmptyStore(), recorder, 10, 10, commands);
     private long index;
 
     private void apply(Requests request) {
@@ -79,7 +79,7 @@ class OwnershipTest {
     private void createCollection() {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         int length = new CatalogEntry(
-                        7, 2, List.of(new CollectionSchema(1, "points", 1, io.grape.codecs.sbe.Metric.DOT)))
+                        7, 2, List.of(CollectionDefinition.of(1, "points", 1, io.grape.model.schema.Metric.DOT)))
                 .encode(buffer);
         machine.apply(++index, EntryType.COMMAND.value(), buffer, 0, length);
     }

@@ -7,6 +7,7 @@ import io.grape.cluster.metadata.ClusterState;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupMigrationAction;
+import io.grape.model.schema.CollectionDefinition;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.Statuses;
 import io.grape.shards.ShardRouter;
@@ -17,7 +18,6 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.state.CatalogEntry;
-import io.grape.store.state.CollectionSchema;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.GroupCommands;
 import io.grape.store.state.MappedStore;
@@ -27,8 +27,6 @@ import io.grape.store.state.StateMachine;
 import io.grape.store.state.StoreFactory;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.model.Column;
-import io.grape.vectors.model.Metric;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +74,7 @@ class MigrationDriverTest {
 
     private StateMachine machine(int groupId) {
         GroupCommands commands = groupId == 0 ? cluster : new OwnedShards(groupId, router.table());
-        StoreFactory factory = (id, dimension, metric) -> stores.apply(groupId).create(id, dimension, metric);
+        StoreFactory factory = (id, columns) -> stores.apply(groupId).create(id, columns);
         return new StateMachine(factory, new NoOpReplies(), 10, 10, commands);
     }
 
@@ -283,12 +281,10 @@ class MigrationDriverTest {
     /** Inserts points into the given shards of group 1 and sets the store budget of group 2. */
     private void fill(Path directory, List<Integer> shards, int points, long budgetBytes) {
         long[] budgets = {0, 64L << 20, budgetBytes};
-        stores = groupId -> (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                directory.resolve(groupId + "-" + id),
-                List.of(Column.dense(0, dimension, Metric.DOT)),
-                budgets[groupId])));
+        stores = groupId -> (id, columns) -> new MappedStore(
+                PointStore.open(PointStoreConfig.of(directory.resolve(groupId + "-" + id), columns, budgets[groupId])));
         CatalogEntry catalog = new CatalogEntry(
-                7, 2, List.of(new CollectionSchema(1, "points", DIMENSION, io.grape.codecs.sbe.Metric.DOT)));
+                7, 2, List.of(CollectionDefinition.of(1, "points", DIMENSION, io.grape.model.schema.Metric.DOT)));
         for (int groupId = 1; groupId <= 2; groupId++) {
             ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
             int length = catalog.encode(buffer);

@@ -98,7 +98,7 @@ class NodeConfigFileTest {
                     http: {enabled: maybe}                                   | http.enabled: 'maybe' is not true or false
                     http: {port: 70000}                                      | http.port
                     http: {tls-keystore: x}                                  | must be set together
-                    limits: {max-dimension: 5000}                            | limits
+                    limits: {max-dimension: 70000}                            | limits
                     limits: {max-points: 3}                                  | did you mean limits.max-
                     security: {failures-per-s: 0}                            | security.failures-per-s
                     limits: {max-sessions: -2}                               | limits.max-sessions must be at least 1, but is -2

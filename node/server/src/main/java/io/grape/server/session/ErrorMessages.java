@@ -53,9 +53,7 @@ public final class ErrorMessages {
             case COLLECTION_EXISTS ->
                 "a collection with this name already exists with a different dimension or metric; "
                         + "drop it or choose another name";
-            case INVALID_COLLECTION ->
-                "the collection name must be 1 to 128 characters from a-z, 0-9, _ and -, "
-                        + "and the dimension must be between 1 and 4096";
+            case STALE_CATALOG -> "the name or alias now refers to another collection; look it up again";
             case DIMENSION_MISMATCH ->
                 "the vector's dimension does not match the collection's; "
                         + "check that the same embedding model is used for the whole collection";

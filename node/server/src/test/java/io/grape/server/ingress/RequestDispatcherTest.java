@@ -135,6 +135,7 @@ class RequestDispatcherTest {
                 .sessionId(SESSION)
                 .groupId(HostedGroups.METADATA)
                 .consistency(Consistency.LOCAL)
+                .name("")
                 .encodedLength());
         assertThat(dispatcher.reads()).isOne();
     }

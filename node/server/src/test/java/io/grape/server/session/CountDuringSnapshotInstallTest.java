@@ -8,10 +8,10 @@ import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorReplyDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.QueryEncoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
 import io.grape.model.filter.Filter;
+import io.grape.model.schema.Metric;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageCodec;
 import io.grape.model.stage.StageResult;
@@ -56,11 +56,7 @@ class CountDuringSnapshotInstallTest {
 
     private StateMachine newStateMachine(int groupId, long points) {
         StateMachine machine = new StateMachine(
-                (id, dimension, metric) -> new FixedSizeStore(points),
-                replies,
-                10,
-                10,
-                new OwnedShards(groupId, TABLE));
+                (id, columns) -> new FixedSizeStore(points), replies, 10, 10, new OwnedShards(groupId, TABLE));
         Requests create = new Requests().create(1, 1, "points", 2, Metric.DOT);
         machine.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
         return machine;

@@ -1,6 +1,8 @@
 package io.grape.store.config;
 
 import io.grape.codecs.MessageLimits;
+import io.grape.model.Vector;
+import io.grape.model.schema.CollectionSchema;
 
 /**
  * Request and resource limits of a node. A request that exceeds a limit is rejected before it has any effect.
@@ -30,10 +32,10 @@ public record NodeLimits(
         long budgetBytes,
         long nodeBudgetBytes) {
     /** Maximum dimension of a collection. */
-    public static final int MAX_DIMENSION = 4096;
+    public static final int MAX_DIMENSION = Vector.MAX_DIMENSION;
 
     /** Maximum candidate list size of a graph search. */
-    public static final int MAX_EF = 4096;
+    public static final int MAX_EF = CollectionSchema.MAX_EF;
 
     /** Validates the limits. */
     public NodeLimits {

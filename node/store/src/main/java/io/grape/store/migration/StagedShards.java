@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
@@ -181,7 +182,10 @@ public final class StagedShards implements StagingArea {
                         .store()
                         .put(new io.grape.vectors.model.Row()
                                 .reset(key.idHigh(), key.idLow(), row.version())
-                                .putDense(collection.defaultColumn(), new UnsafeBuffer(row.vector()), 0)
+                                .putDense(
+                                        Objects.requireNonNull(collection.defaultColumn()),
+                                        new UnsafeBuffer(row.vector()),
+                                        0)
                                 .putPayload(row.payload()));
                 collection.store().publish();
             }

@@ -2,57 +2,57 @@ package io.grape.store.query;
 
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.CollectionsReplyEncoder;
-import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ListCollectionsDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
+import io.grape.store.state.Catalog;
 import io.grape.store.state.Collection;
+import io.grape.store.state.MappedStore;
 import io.grape.store.state.ResponseSender;
 import io.grape.vectors.query.WorkMeter;
 import java.util.List;
-import org.agrona.ExpandableDirectByteBuffer;
+import java.util.stream.Stream;
+import org.agrona.ExpandableArrayBuffer;
 
 /** Lists the collections in a group's catalog, with the number of points that the group holds for each. */
 final class ListCollectionsHandler implements ReadHandler {
-    private final QueryContext context;
-    private final ResponseSender replies;
-    private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
-    private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
-    private final CollectionsReplyEncoder collections = new CollectionsReplyEncoder();
 
-    ListCollectionsHandler(QueryContext context, ResponseSender replies) {
-        this.context = context;
+    private final ResponseSender replies;
+
+    ListCollectionsHandler(ResponseSender replies) {
+
         this.replies = replies;
     }
 
     @Override
     public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
         long index = group.appliedIndex().getAsLong();
-        List<Collection> all = group.state().catalog().all();
-        collections
-                .wrapAndApplyHeader(reply, 0, replyHeader)
+        Catalog catalog = group.state().catalog();
+        String name = request.decode(new ListCollectionsDecoder()).name();
+        Collection named = catalog.byName(name);
+List<Collection> all = named != null ? List.of(named) : name.isEmpty() ? catalog.all() : List.of();
+        ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
+        CollectionsReplyEncoder collections = new CollectionsReplyEncoder()
+                .wrapAndApplyHeader(reply, 0, new MessageHeaderEncoder())
                 .sessionId(request.sessionId())
                 .correlationId(request.correlationId())
                 .groupId(group.groupId())
-                .index(index);
+                .index(index)
+                .revision(catalog.revision())
+                .minRevision(catalog.revision());
         CollectionsReplyEncoder.CollectionsEncoder entries = collections.collectionsCount(all.size());
         for (Collection collection : all) {
+            byte[] definition = collection.encodedDefinition();
             entries.next()
                     .collectionId(collection.id())
-                    .dimension(collection.dimension())
-                    .metric(collection.metric())
-                    .elementType(ElementType.FLOAT32)
                     .points(collection.store().size())
-                    .name(collection.name());
+                    .unindexedVectors(collection.store() instanceof MappedStore mapped ? mapped.unindexedRows() : 0)
+                    .unindexedPayloads(collection.store().payloadIndex().pendingRows())
+                    .putDefinition(definition, 0, group.groupId() == HostedGroups.METADATA ? definition.length : 0);
         }
-        int length = MessageHeaderEncoder.ENCODED_LENGTH + collections.encodedLength();
-        if (length > context.maxReplyLength()) {
-            return request.reject(
-                    ErrorCode.MESSAGE_TOO_LARGE,
-                    "the list of " + all.size() + " collections needs " + length + " bytes, but the maximum is "
-                            + context.maxReplyLength() + "; use fewer collections or shorter names");
-        }
-        replies.send(request.sessionId(), reply, length);
+        replies.send(request.sessionId(), reply, collections.limit());
         return ErrorCode.OK;
     }
 }

@@ -15,6 +15,7 @@ import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 
@@ -57,7 +58,8 @@ final class SearchBatchHandler implements ReadHandler {
         ErrorCode code = validate(request, collection, vectors, length);
         if (code == ErrorCode.OK) {
 
-            code = options.read(request, batch.ef(), batch.exact(), batch.scoreLimit());
+            code = options.read(
+                    request, collection.schema().defaultEf(), batch.ef(), batch.exact(), batch.scoreLimit());
         }
         if (code != ErrorCode.OK) {
             return code;
@@ -92,7 +94,7 @@ final class SearchBatchHandler implements ReadHandler {
             return Rejections.invalidK(request, k, context.limits().maxK());
         }
         int rowBytes = collection.dimension() * Float.BYTES;
-        if (batch.dimension() != collection.dimension()) {
+        if (collection.dimension() == 0 || batch.dimension() != collection.dimension()) {
             return Rejections.dimensionMismatch(request, batch.dimension(), collection);
         }
         if (length % rowBytes != 0) {
@@ -133,7 +135,7 @@ final class SearchBatchHandler implements ReadHandler {
         int hits = 0;
         for (int i = 0; i < queries; i++) {
             Hits results = view.search(
-                    collection.defaultColumn(),
+                    Objects.requireNonNull(collection.defaultColumn()),
                     message,
                     vectors + i * collection.dimension() * Float.BYTES,
                     batch.k(),

@@ -17,6 +17,7 @@ import io.grape.vectors.model.VectorValidator;
 import io.grape.vectors.query.Hits;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 
@@ -52,8 +53,9 @@ final class SearchHandler implements ReadHandler {
         ErrorCode code = collection == null
                 ? context.missingCollectionError(request, group)
                 : validate(request, collection, vectorOffset, vectorLength);
-        if (code == ErrorCode.OK) {
-            code = options.read(request, search.ef(), search.exact(), search.scoreLimit());
+        if (code == ErrorCode.OK && collection != null) {
+            code = options.read(
+                    request, collection.schema().defaultEf(), search.ef(), search.exact(), search.scoreLimit());
         }
         if (code != ErrorCode.OK || collection == null) {
             return code;
@@ -63,7 +65,7 @@ final class SearchHandler implements ReadHandler {
         StoreView view = views.get(group.groupId(), collection).begin();
         try {
             Hits results = view.search(
-                    collection.defaultColumn(),
+                    Objects.requireNonNull(collection.defaultColumn()),
                     message,
                     vectorOffset,
                     search.k(),
@@ -90,7 +92,7 @@ final class SearchHandler implements ReadHandler {
         if (search.k() < 1 || search.k() > maxK) {
             return Rejections.invalidK(request, search.k(), maxK);
         }
-        if (vectorLength != collection.dimension() * Float.BYTES) {
+        if (collection.dimension() == 0 || vectorLength != collection.dimension() * Float.BYTES) {
             return Rejections.dimensionMismatch(request, vectorLength / Float.BYTES, collection);
         }
         boolean isValid = vectorValidator.isValid(request.buffer(), vectorOffset, collection.dimension());

@@ -24,7 +24,7 @@ final class SearchParametersReader {
 
     /** Decodes the options, and returns {@code OK} or {@code INVALID_EF}. */
     @HotPath
-    ErrorCode read(RequestView request, int ef, BooleanType exact, float scoreLimit) {
+    ErrorCode read(RequestView request, int defaultEf, int ef, BooleanType exact, float scoreLimit) {
         parameters.reset();
         if (ef != SearchDecoder.efNullValue()) {
             if (ef < 0 || ef > NodeLimits.MAX_EF) {
@@ -33,8 +33,8 @@ final class SearchParametersReader {
             if (ef != 0 && exact == BooleanType.TRUE) {
                 return efWithExactSearch(request, ef);
             }
-            parameters.ef(ef);
         }
+        parameters.ef(ef > 0 || exact == BooleanType.TRUE ? Math.max(ef, 0) : defaultEf);
         parameters.exact(exact == BooleanType.TRUE).scoreLimit(scoreLimit);
         return ErrorCode.OK;
     }

@@ -1,12 +1,12 @@
 package io.grape.store.stage;
 
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.ModelException;
 import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.IndexType;
+import io.grape.model.schema.Metric;
 import io.grape.model.stage.Ranking;
 import io.grape.model.stage.Similarity;
 import io.grape.model.stage.Stage;

@@ -1,12 +1,12 @@
 package io.grape.store.stage;
 
-import io.grape.codecs.sbe.Metric;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.Vector;
 import io.grape.model.VectorInput;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
+import io.grape.model.schema.Metric;
 import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.stage.Similarity;

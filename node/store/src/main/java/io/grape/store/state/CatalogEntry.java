@@ -1,27 +1,35 @@
 package io.grape.store.state;
 
-import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.SetCatalogDecoder;
 import io.grape.codecs.sbe.SetCatalogEncoder;
-import java.nio.charset.StandardCharsets;
+import io.grape.model.json.CatalogCodec;
+import io.grape.model.schema.CollectionDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * One revision of the catalog, as propagated from the metadata group to the data groups. Immutable.
+ * One revision of the catalog, as a difference from an earlier one. Collections in neither list are dropped. Immutable.
  *
  * @param revision metadata log index of the last catalog change
  * @param nextCollectionId id to assign to the next collection
- * @param collections the schemas, by ascending id
+ * @param changed the new and changed definitions
+ * @param unchanged ids of the other collections
  */
-public record CatalogEntry(long revision, int nextCollectionId, List<CollectionSchema> collections) {
-    /** Copies the list. */
+public record CatalogEntry(
+        long revision, int nextCollectionId, List<CollectionDefinition> changed, List<Integer> unchanged) {
+    /** Copies the lists. */
     public CatalogEntry {
-        collections = List.copyOf(collections);
+        changed = List.copyOf(changed);
+        unchanged = List.copyOf(unchanged);
+    }
+
+    /** Creates an entry that contains every definition. */
+    public CatalogEntry(long revision, int nextCollectionId, List<CollectionDefinition> collections) {
+        this(revision, nextCollectionId, collections, List.of());
     }
 
     /** Encodes this revision as a {@code SetCatalog} command and returns its length in bytes. */
@@ -30,30 +38,28 @@ public record CatalogEntry(long revision, int nextCollectionId, List<CollectionS
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .revision(revision)
                 .nextCollectionId(nextCollectionId);
-        SetCatalogEncoder.CollectionsEncoder entry = encoder.collectionsCount(collections.size());
-        for (CollectionSchema collection : collections) {
-            byte[] name = collection.name().getBytes(StandardCharsets.UTF_8);
-            entry.next()
-                    .collectionId(collection.id())
-                    .dimension(collection.dimension())
-                    .metric(collection.metric())
-                    .elementType(ElementType.FLOAT32)
-                    .putName(name, 0, name.length);
+        SetCatalogEncoder.ChangedEncoder definitions = encoder.changedCount(changed.size());
+        for (CollectionDefinition definition : changed) {
+            byte[] json = CatalogCodec.encodeDefinition(definition);
+            definitions.next().putDefinition(json, 0, json.length);
         }
-        return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
+        SetCatalogEncoder.UnchangedEncoder ids = encoder.unchangedCount(unchanged.size());
+        unchanged.forEach(id -> ids.next().collectionId(id));
+        return encoder.limit();
     }
 
     /** Decodes a {@code SetCatalog} command. */
     static CatalogEntry decode(DirectBuffer payload, int offset) {
         SetCatalogDecoder decoder =
                 new SetCatalogDecoder().wrapAndApplyHeader(payload, offset, new MessageHeaderDecoder());
-        long revision = decoder.revision();
-        int nextId = decoder.nextCollectionId();
-        List<CollectionSchema> collections = new ArrayList<>();
-        for (SetCatalogDecoder.CollectionsDecoder entry : decoder.collections()) {
-            collections.add(
-                    new CollectionSchema(entry.collectionId(), entry.name(), entry.dimension(), entry.metric()));
+        List<CollectionDefinition> changed = new ArrayList<>();
+        for (SetCatalogDecoder.ChangedDecoder entry : decoder.changed()) {
+            byte[] json = new byte[entry.definitionLength()];
+            entry.getDefinition(json, 0, json.length);
+            changed.add(CatalogCodec.decodeDefinition(json));
         }
-        return new CatalogEntry(revision, nextId, collections);
+        List<Integer> unchanged = new ArrayList<>();
+        decoder.unchanged().forEach(entry -> unchanged.add(entry.collectionId()));
+        return new CatalogEntry(decoder.revision(), decoder.nextCollectionId(), changed, unchanged);
     }
 }

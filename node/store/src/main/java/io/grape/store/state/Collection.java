@@ -1,33 +1,75 @@
 package io.grape.store.state;
 
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.json.CatalogCodec;
+import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Names;
+import io.grape.model.schema.VectorColumn;
 import io.grape.vectors.model.Column;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A collection's definition and the store that holds this replica's points.
- *
- * @param id collection id, never reused even after a drop
- * @param name name, unique among existing collections
- * @param dimension vector dimension
- * @param metric distance metric
- * @param store the local store
- * @param defaultColumn the column of the unnamed vector
- */
-public record Collection(
-        int id, String name, int dimension, Metric metric, CollectionStore store, Column defaultColumn) {
-    /** Creates a collection with one dense vector. */
-    public Collection(int id, String name, int dimension, Metric metric, CollectionStore store) {
-        this(id, name, dimension, metric, store, Column.dense(0, dimension, WireConversions.metric(metric)));
+/** A collection's definition and the store that holds this replica's points. Immutable, apart from the store. */
+public final class Collection {
+    private final CollectionDefinition definition;
+    private final CollectionStore store;
+    private final List<Column> columns;
+    private final @Nullable Column defaultColumn;
+    private final byte[] encodedDefinition;
+    private final long[] nameHashes;
+
+    /** Creates a collection whose store has the columns of the definition's schema. */
+    public Collection(CollectionDefinition definition, CollectionStore store) {
+        this.definition = definition;
+        this.store = store;
+        this.columns = WireConversions.columns(definition.schema());
+        VectorColumn vector = definition.schema().denseDefault();
+        this.defaultColumn = vector == null ? null : WireConversions.column(vector);
+        this.encodedDefinition = CatalogCodec.encodeDefinition(definition);
+        this.nameHashes =
+                definition.names().stream().mapToLong(Names::hash).sorted().toArray();
     }
 
+    /** Returns the catalog entry. */
+    public CollectionDefinition definition() {
+        return definition;
+    }
+    /** Returns the definition in the form of {@link CatalogCodec}. The array must not be modified. */
+    public byte[] encodedDefinition() {
+        return encodedDefinition;
+    }
+    /** Returns the id, which is never reused. */
+    public int id() {
+        return definition.id();
+    }
+    /** Returns the name. */
+    public String name() {
+        return definition.name();
+    }
     /** Returns the committed schema. */
     public CollectionSchema schema() {
-        return CollectionSchema.of(dimension, metric);
+        return definition.schema();
+    }
+    /** Returns the local store. */
+    public CollectionStore store() {
+        return store;
+    }
+    /** Returns the storage columns of all named vectors, by ascending id. */
+    public List<Column> columns() {
+        return columns;
+    }
+    /** Returns the column that plain requests use, or null if the default vector is absent or not dense. */
+    public @Nullable Column defaultColumn() {
+        return defaultColumn;
+    }
+    /** Returns the dimension of the {@link #defaultColumn}, or 0 if there is none. */
+    public int dimension() {
+        return defaultColumn == null ? 0 : defaultColumn.dimension();
     }
 
-    /** Returns a copy with the given name. */
-    Collection withName(String newName) {
-        return new Collection(id, newName, dimension, metric, store);
+    /** Returns whether the name or an alias has the given {@link Names#hash}. */
+    boolean hasName(long nameHash) {
+        return Arrays.binarySearch(nameHashes, nameHash) >= 0;
     }
 }

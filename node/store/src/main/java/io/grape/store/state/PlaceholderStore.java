@@ -1,7 +1,6 @@
 package io.grape.store.state;
 
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
@@ -19,7 +18,7 @@ public final class PlaceholderStore implements CollectionStore {
     private PlaceholderStore() {}
 
     /** Returns the singleton. Usable as a {@link StoreFactory}. */
-    public static CollectionStore create(int collectionId, int dimension, Metric metric) {
+    public static CollectionStore create(int collectionId, List<Column> columns) {
         return INSTANCE;
     }
 

@@ -17,14 +17,21 @@ public final class Rejections {
 
     /** Rejects a request for a collection that does not exist. */
     public static ErrorCode unknownCollection(RequestView request) {
-        return request.reject(
-                ErrorCode.UNKNOWN_COLLECTION,
-                "no collection has id " + request.collectionId()
-                        + "; it may have been dropped, so look it up by name again or create it");
+        return request.reject(ErrorCode.UNKNOWN_COLLECTION, unknownCollectionMessage(request.collectionId()));
+    }
+
+    static String unknownCollectionMessage(int id) {
+        return "no collection has id " + id + "; it may have been dropped, so look it up by name again or create it";
     }
 
     /** Rejects vectors whose dimension differs from the collection's. */
     public static ErrorCode dimensionMismatch(RequestView request, int dimension, Collection collection) {
+        if (collection.dimension() == 0) {
+            return request.reject(
+                    ErrorCode.UNKNOWN_VECTOR,
+                    "collection '" + collection.name()
+                            + "' has no dense default vector; use a query or update that names a vector");
+        }
         return request.reject(
                 ErrorCode.DIMENSION_MISMATCH,
                 "the request has vectors of " + dimension + " dimensions, but collection '" + collection.name()
@@ -76,15 +83,6 @@ public final class Rejections {
                 "sequence " + request.sequence() + " is more than " + Sequences.WINDOW
                         + " ahead of acknowledgedThrough " + request.acknowledgedThrough()
                         + "; wait for earlier writes and acknowledge them");
-    }
-
-    static ErrorCode invalidName(RequestView request, String name) {
-        String actual =
-                name.length() > Catalog.MAX_NAME_LENGTH ? "of " + name.length() + " characters" : "'" + name + "'";
-        return request.reject(
-                ErrorCode.INVALID_COLLECTION,
-                "invalid collection name " + actual + "; use 1 to " + Catalog.MAX_NAME_LENGTH
-                        + " characters from a-z, 0-9, _ and -");
     }
 
     /**

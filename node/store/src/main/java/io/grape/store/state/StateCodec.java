@@ -1,9 +1,9 @@
 package io.grape.store.state;
 
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.json.CatalogCodec;
+import io.grape.model.schema.CollectionDefinition;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
@@ -18,7 +18,7 @@ import org.agrona.ExpandableArrayBuffer;
  *      4     4  version           4
  *      8     8  catalogRevision   metadata log index of the last catalog change
  *     16     4  collections       number of collections
- *      +     *  collection        int id, int dimension, int metric (wire code), int nameBytes, UTF-8 name
+ *      +     *  collection        int length, JSON definition (see CatalogCodec)
  *      +     4  commandBytes      length of the next field
  *      +     *  commands          group-specific state, see GroupCommands
  *      +     *  clients           see DeduplicationTable
@@ -67,28 +67,19 @@ public final class StateCodec {
     }
 
     static byte[] encode(
-            int nextCollectionId,
-            long catalogRevision,
-            Catalog catalog,
-            byte[] commands,
-            DeduplicationTable clients,
-            long updatedBytes,
-            StateLimits limits) {
+            Catalog catalog, byte[] commands, DeduplicationTable clients, long updatedBytes, StateLimits limits) {
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(4096 + commands.length);
         List<Collection> collections = catalog.all();
-        int position = putInt(out, 0, nextCollectionId);
+        int position = putInt(out, 0, catalog.nextCollectionId());
         position = putInt(out, position, VERSION);
-        out.putLong(position, catalogRevision, ByteOrder.LITTLE_ENDIAN);
+        out.putLong(position, catalog.revision(), ByteOrder.LITTLE_ENDIAN);
         position += Long.BYTES;
         position = putInt(out, position, collections.size());
         for (Collection collection : collections) {
-            byte[] name = collection.name().getBytes(StandardCharsets.UTF_8);
-            position = putInt(out, position, collection.id());
-            position = putInt(out, position, collection.dimension());
-            position = putInt(out, position, collection.metric().value());
-            position = putInt(out, position, name.length);
-            out.putBytes(position, name);
-            position += name.length;
+            byte[] definition = collection.encodedDefinition();
+            position = putInt(out, position, definition.length);
+            out.putBytes(position, definition);
+            position += definition.length;
         }
         position = putInt(out, position, commands.length);
         out.putBytes(position, commands);
@@ -107,8 +98,8 @@ public final class StateCodec {
         return position + Integer.BYTES;
     }
 
-    /** Decodes the schemas and leaves the buffer positioned for {@link #decodeCommands}. */
-    static List<CollectionSchema> decodeCollections(ByteBuffer state) {
+    /** Decodes the definitions and leaves the buffer positioned for {@link #decodeCommands}. */
+    static List<CollectionDefinition> decodeCollections(ByteBuffer state) {
         state.order(ByteOrder.LITTLE_ENDIAN).position(VERSION_OFFSET);
         int version = state.getInt();
         if (version != VERSION && version != VERSION_WITHOUT_LIMITS) {
@@ -116,16 +107,13 @@ public final class StateCodec {
         }
         state.getLong();
         int count = state.getInt();
-        List<CollectionSchema> schemas = new ArrayList<>();
+        List<CollectionDefinition> definitions = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            int id = state.getInt();
-            int dimension = state.getInt();
-            Metric metric = Metric.get((short) state.getInt());
-            byte[] name = new byte[state.getInt()];
-            state.get(name);
-            schemas.add(new CollectionSchema(id, new String(name, StandardCharsets.UTF_8), dimension, metric));
+            byte[] json = new byte[state.getInt()];
+            state.get(json);
+            definitions.add(CatalogCodec.decodeDefinition(json));
         }
-        return schemas;
+        return definitions;
     }
 
     /** Reads the group-specific state and leaves the buffer positioned at the deduplication table. */

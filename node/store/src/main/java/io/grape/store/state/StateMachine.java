@@ -5,17 +5,17 @@ import io.grape.codecs.Operation;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
-import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.SetCatalogDecoder;
 import io.grape.codecs.sbe.SetLimitsDecoder;
 import io.grape.codecs.sbe.TimeAdvanceDecoder;
+import io.grape.model.schema.CollectionDefinition;
 import io.grape.platform.HotPath;
 import io.grape.raft.pipeline.EntryApplier;
+import io.grape.vectors.model.Column;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -46,10 +46,6 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     private volatile StateLimits limits;
     /** Seqlock version: odd while an entry is being applied, otherwise twice the applied index. */
     private volatile long version;
-
-    private volatile int nextCollectionId = 1;
-    /** Metadata log index of the last catalog change applied by this group. */
-    private volatile long catalogRevision;
 
     /** The state before the unfinished entry, which is what readers see. Null if no entry is unfinished. */
     private volatile @Nullable StateSample visibleSample;
@@ -128,19 +124,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
 
     /** Returns the metadata log index of the last catalog change applied by this group. Thread-safe. */
     public long catalogRevision() {
-        return catalogRevision;
-    }
-
-    /**
-     * Returns the catalog for propagation to data groups. Thread-safe: in the metadata group, a concurrent change is
-     * included entirely or not at all, and the contents are never older than the revision.
-     */
-    public CatalogEntry catalogEntry() {
-        // Read the fields in the reverse of the order in which they are written.
-        long revision = catalogRevision;
-        List<CollectionSchema> schemas =
-                catalog.all().stream().map(CollectionSchema::of).toList();
-        return new CatalogEntry(revision, nextCollectionId, schemas);
+        return catalog.revision();
     }
 
     /** Returns the number of clients in the deduplication table. Thread-safe. */
@@ -150,14 +134,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
 
     /** Serializes the state held outside the collection stores. Apply thread only. */
     public byte[] save() {
-        return StateCodec.encode(
-                nextCollectionId,
-                catalogRevision,
-                catalog,
-                commands.save(),
-                deduplicator.clients(),
-                updatedBytes.get(),
-                limits);
+        return StateCodec.encode(catalog, commands.save(), deduplicator.clients(), updatedBytes.get(), limits);
     }
 
     /**
@@ -170,10 +147,12 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
      */
     public void load(long appliedIndex, byte[] state, IntFunction<CollectionStore> storesById) {
         ByteBuffer bytes = ByteBuffer.wrap(state);
-        Catalog next = Catalog.EMPTY;
-        for (CollectionSchema schema : StateCodec.decodeCollections(bytes)) {
-            next = next.with(schema.withStore(storesById.apply(schema.id())));
-        }
+        Catalog next = new Catalog(
+                StateCodec.catalogRevision(state),
+                StateCodec.nextCollectionId(state),
+                StateCodec.decodeCollections(bytes).stream()
+                        .map(definition -> new Collection(definition, storesById.apply(definition.id())))
+                        .toList());
         List<Collection> replaced = catalog.all();
         replaced.forEach(collection -> disposal.beforeDiscard(collection.store()));
         version = 2 * appliedIndex - 1;
@@ -183,9 +162,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         deduplicator.load(bytes);
         updatedBytes.set(bytes.getLong());
         setLimits(StateCodec.decodeLimits(bytes));
-        nextCollectionId = StateCodec.nextCollectionId(state);
         catalog = next;
-        catalogRevision = StateCodec.catalogRevision(state);
         version = 2 * appliedIndex;
         replaced.forEach(collection -> disposal.discard(collection.store()));
         commands.onLoaded();
@@ -261,7 +238,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         int templateId = header.wrap(payload, offset).templateId();
         switch (templateId) {
             case TimeAdvanceDecoder.TEMPLATE_ID -> onTimeAdvance(payload, offset);
-            case SetCatalogDecoder.TEMPLATE_ID -> onSetCatalog(CatalogEntry.decode(payload, offset));
+            case SetCatalogDecoder.TEMPLATE_ID -> setCatalog(CatalogEntry.decode(payload, offset));
             case SetLimitsDecoder.TEMPLATE_ID -> setLimits(StateLimits.decode(payload, offset));
             default -> applyGroupCommand(templateId, payload, offset, length);
         }
@@ -292,62 +269,43 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         return versionChecker;
     }
 
-    /** Adds a collection as part of the entry being applied, and returns its id. */
-    int createCollection(String name, int dimension, Metric metric) {
-        int id = nextCollectionId;
-        nextCollectionId = id + 1;
-        catalog = catalog.with(new Collection(id, name, dimension, metric, stores.create(id, dimension, metric)));
-        catalogRevision = index;
-        return id;
-    }
-
-    /** Removes a collection as part of the entry being applied. */
-    void dropCollection(Collection collection) {
-        discard(collection, catalog.without(collection));
-        catalogRevision = index;
-    }
-
-    /** Renames a collection as part of the entry being applied. */
-    void renameCollection(Collection collection, String name) {
-        catalog = catalog.without(collection).with(collection.withName(name));
-        catalogRevision = index;
-    }
-
     /**
      * Replaces a collection's store with one that holds the same points, and discards the old store. Call on the
      * apply thread between entries.
      */
     public void replaceStore(Collection collection, CollectionStore store) {
-        discard(collection, catalog.with(CollectionSchema.of(collection).withStore(store)));
+        publish(catalog.withStore(collection.id(), store), List.of(collection));
     }
 
-    private void discard(Collection collection, Catalog next) {
-        disposal.beforeDiscard(collection.store());
+    private void publish(Catalog next, List<Collection> discarded) {
+        discarded.forEach(collection -> disposal.beforeDiscard(collection.store()));
         catalog = next;
-        disposal.discard(collection.store());
+        discarded.forEach(collection -> disposal.discard(collection.store()));
     }
 
-    /** Creates, renames and drops a data group's collections to match a newer catalog revision. */
-    private void onSetCatalog(CatalogEntry update) {
-        if (update.revision() <= catalogRevision) {
+    /** Creates, alters and drops collections to match a newer catalog revision. Readers see one step. */
+    void setCatalog(CatalogEntry update) {
+        if (update.revision() <= catalog.revision()) {
             return;
         }
-        Set<Integer> liveIds = new HashSet<>();
-        update.collections().forEach(schema -> liveIds.add(schema.id()));
-        for (Collection collection : catalog.all()) {
-            if (!liveIds.contains(collection.id())) {
-                discard(collection, catalog.without(collection));
+        List<Collection> collections = new ArrayList<>();
+        update.unchanged()
+                .forEach(id -> collections.add(Objects.requireNonNull(catalog.byId(id), "unchanged collection")));
+        for (CollectionDefinition definition : update.changed()) {
+            Collection existing = catalog.byId(definition.id());
+            List<Column> columns = WireConversions.columns(definition.schema());
+            if (existing != null && !existing.columns().equals(columns)) {
+                existing.store().setColumns(columns);
             }
+            collections.add(new Collection(
+                    definition, existing != null ? existing.store() : stores.create(definition.id(), columns)));
         }
-        Catalog next = catalog.withNamesFrom(update.collections());
-        for (CollectionSchema schema : update.collections()) {
-            if (next.byId(schema.id()) == null) {
-                next = next.with(schema.withStore(stores.create(schema.id(), schema.dimension(), schema.metric())));
-            }
-        }
-        catalog = next;
-        nextCollectionId = update.nextCollectionId();
-        catalogRevision = update.revision();
+        Catalog next = new Catalog(update.revision(), update.nextCollectionId(), collections);
+        publish(
+                next,
+                catalog.all().stream()
+                        .filter(old -> next.byId(old.id()) == null)
+                        .toList());
     }
 
     /** Lowering a limit does not remove existing clients or collections. */
@@ -398,8 +356,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     }
 
     private void sampleAt(long seqlockVersion, StateSample sample) {
-        long hash =
-                commands.hash() * 31 + catalogRevision * 0xBF58_476D_1CE4_E5B9L + limits.hash() + updatedBytes.get();
+        long hash = commands.hash() * 31 + limits.hash() + updatedBytes.get();
         sample.set(seqlockVersion / 2, catalog.hash() + deduplicator.clients().hash() + hash, catalog.points());
     }
 

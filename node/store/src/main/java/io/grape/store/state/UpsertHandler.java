@@ -10,6 +10,7 @@ import io.grape.store.config.NodeLimits;
 import io.grape.store.request.UpsertView;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorValidator;
+import java.util.Objects;
 import org.agrona.DirectBuffer;
 
 /** Inserts or replaces a batch of points atomically. */
@@ -26,7 +27,7 @@ final class UpsertHandler implements WriteHandler {
         if (collection == null) {
             return Rejections.unknownCollection(request);
         }
-        if (upsert.dimension() != collection.dimension()) {
+        if (collection.dimension() == 0 || upsert.dimension() != collection.dimension()) {
             return Rejections.dimensionMismatch(request, upsert.dimension(), collection);
         }
         if (!upsert.isConsistent()) {
@@ -128,7 +129,7 @@ final class UpsertHandler implements WriteHandler {
             int payloadLength = upsert.payloadLength(i);
             long version = commands.versionOf(collection.id(), upsert.idHigh(i), upsert.idLow(i), index);
             store.put(row.reset(upsert.idHigh(i), upsert.idLow(i), version)
-                    .putDense(collection.defaultColumn(), message, upsert.vectorOffset(i))
+                    .putDense(Objects.requireNonNull(collection.defaultColumn()), message, upsert.vectorOffset(i))
                     .putPayload(message, payloadOffset, payloadLength));
             payloadOffset += payloadLength;
         }

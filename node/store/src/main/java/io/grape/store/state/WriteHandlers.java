@@ -13,9 +13,11 @@ final class WriteHandlers {
                 .add(Operation.UPSERT, new UpsertHandler())
                 .add(Operation.UPDATE, new UpdateHandler())
                 .add(Operation.DELETE, new DeleteHandler())
-                .add(Operation.CREATE_COLLECTION, new CreateCollectionHandler())
-                .add(Operation.DROP_COLLECTION, new DropCollectionHandler())
-                .add(Operation.RENAME_COLLECTION, new RenameCollectionHandler())
+                .add(Operation.CREATE_COLLECTION, new CatalogHandler())
+                .add(Operation.DROP_COLLECTION, new CatalogHandler())
+                .add(Operation.RENAME_COLLECTION, new CatalogHandler())
+                .add(Operation.ALTER_COLLECTION, new CatalogHandler())
+                .add(Operation.UPDATE_ALIASES, new CatalogHandler())
                 .add(Operation.CHANGE_NODE, new ChangeNodeHandler())
                 .build();
     }

@@ -25,7 +25,6 @@ import io.grape.store.state.MappedStore;
 import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StateSample;
-import io.grape.store.state.WireConversions;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.model.Column;
@@ -79,9 +78,9 @@ final class CheckpointReplica implements AutoCloseable {
         Path directory = replicaConfig.directory();
         journal = openJournal(nodeId, replicaConfig);
         StateMachine state = new StateMachine(
-                (id, dimension, metric) -> new MappedStore(PointStore.open(storeConfig(
+                (id, columns) -> new MappedStore(PointStore.open(storeConfig(
                         directory.resolve("collections").resolve(Integer.toString(id)),
-                        List.of(Column.dense(0, dimension, WireConversions.metric(metric))),
+                        columns,
                         replicaConfig.segmentRows()))),
                 new NoOpReplies(),
                 100,

@@ -4,16 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.sbe.EntryType;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.store.request.Requests;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
-import io.grape.store.state.WireConversions;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.Searcher;
-import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.nio.file.Path;
@@ -55,10 +53,8 @@ class CompactionSchedulerTest {
     void fillStoreWithDeletedRows() {
         Path collections = home.resolve("collections");
         machine = new StateMachine(
-                (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                        collections.resolve(Integer.toString(id)),
-                        List.of(Column.dense(0, dimension, WireConversions.metric(metric))),
-                        BUDGET_BYTES))),
+                (id, columns) -> new MappedStore(PointStore.open(
+                        PointStoreConfig.of(collections.resolve(Integer.toString(id)), columns, BUDGET_BYTES))),
                 new CheckpointReplica.NoOpReplies(),
                 10,
                 10);

@@ -4,21 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.Metric;
 import io.grape.shards.ShardTable;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.request.Requests;
 import io.grape.store.state.CatalogEntry;
-import io.grape.store.state.CollectionSchema;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StoreFactory;
-import io.grape.store.state.WireConversions;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.model.Column;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,10 +57,8 @@ class GroupDigestsTest {
 
         Replica(String name) {
             owned.setCheckListener(digests);
-            StoreFactory stores = (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                    directory.resolve(name + id),
-                    List.of(Column.dense(0, dimension, WireConversions.metric(metric))),
-                    1L << 30)));
+            StoreFactory stores = (id, columns) -> new MappedStore(
+                    PointStore.open(PointStoreConfig.of(directory.resolve(name + id), columns, 1L << 30)));
             machine = new StateMachine(stores, new NoOpReplies(), 100, 10, owned);
         }
 
@@ -104,7 +100,7 @@ class GroupDigestsTest {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         append(
                 buffer,
-                new CatalogEntry(7, 2, List.of(new CollectionSchema(1, "points", 2, Metric.DOT))).encode(buffer));
+                new CatalogEntry(7, 2, List.of(CollectionDefinition.of(1, "points", 2, Metric.DOT))).encode(buffer));
         for (long id = 0; id < POINTS; id++) {
             if (isOwned(id)) {
                 upsert(id, id);

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.Metric;
 import io.grape.shards.ShardHash;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.request.Requests;
 import io.grape.store.state.CatalogEntry;
 import io.grape.store.state.Collection;
-import io.grape.store.state.CollectionSchema;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
@@ -65,17 +65,17 @@ class ShardRowCounterTest {
     @BeforeEach
     void start() {
         machine = new StateMachine(
-                (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                        directory.resolve("s" + id),
-                        List.of(Column.dense(0, dimension, WireConversions.metric(metric))),
-                        1L << 30))),
+                (id, columns) -> new MappedStore(
+                        PointStore.open(PointStoreConfig.of(directory.resolve("s" + id), columns, 1L << 30))),
                 new NoOpReplies(),
                 100,
                 10,
                 new OwnedShards(1, InitialShardTable.of(SHARDS, 1, List.of(0))));
         counter = new ShardRowCounter(SHARDS, machine::catalog, machine.quarantine());
         setCatalog(
-                7, new CollectionSchema(1, "points", 2, Metric.DOT), new CollectionSchema(2, "others", 2, Metric.DOT));
+                7,
+                CollectionDefinition.of(1, "points", 2, Metric.DOT),
+                CollectionDefinition.of(2, "others", 2, Metric.DOT));
     }
 
     @AfterEach
@@ -88,7 +88,7 @@ class ShardRowCounterTest {
         machine.apply(++index, EntryType.COMMAND.value(), entry, 0, length);
     }
 
-    private void setCatalog(long revision, CollectionSchema... schemas) {
+    private void setCatalog(long revision, CollectionDefinition... schemas) {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         apply(buffer, new CatalogEntry(revision, 3, List.of(schemas)).encode(buffer));
     }

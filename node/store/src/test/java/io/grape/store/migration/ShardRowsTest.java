@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.Metric;
 import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.RowDigest;
 import io.grape.shards.table.InitialShardTable;
@@ -12,16 +13,13 @@ import io.grape.store.digest.ShardRowCounter;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.state.Catalog;
 import io.grape.store.state.CatalogEntry;
-import io.grape.store.state.CollectionSchema;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.Quarantine;
 import io.grape.store.state.Replies;
 import io.grape.store.state.StateMachine;
-import io.grape.store.state.WireConversions;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.model.Column;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -53,14 +51,13 @@ class ShardRowsTest {
 
     private StateMachine machine() {
         StateMachine machine = new StateMachine(
-                (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                        directory, List.of(Column.dense(0, dimension, WireConversions.metric(metric))), 1L << 28))),
+                (id, columns) -> new MappedStore(PointStore.open(PointStoreConfig.of(directory, columns, 1L << 28))),
                 new NoOpReplies(),
                 1,
                 1,
                 new OwnedShards(1, InitialShardTable.of(1 << SHARD_BITS, 1, List.of(0))));
         ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
-        int length = new CatalogEntry(1, 2, List.of(new CollectionSchema(1, "points", 2, Metric.DOT))).encode(entry);
+        int length = new CatalogEntry(1, 2, List.of(CollectionDefinition.of(1, "points", 2, Metric.DOT))).encode(entry);
         machine.apply(1, EntryType.COMMAND.value(), entry, 0, length);
         return machine;
     }

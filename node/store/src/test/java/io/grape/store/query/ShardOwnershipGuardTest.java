@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.shards.ShardCoverage;
 import io.grape.shards.ShardTable;
@@ -27,7 +27,7 @@ class ShardOwnershipGuardTest {
 
     private final List<ErrorCode> results = new ArrayList<>();
     private final OwnedShards owned = new OwnedShards(1, TABLE);
-    private final StateMachine state = machine((id, dimension, metric) -> new CloseHookStore(this::search), owned);
+    private final StateMachine state = machine((id, columns) -> new CloseHookStore(this::search), owned);
     private final HostedGroup group = new HostedGroup(1, state, () -> 1, new GroupStatus());
 
     private static StateMachine machine(StoreFactory stores, OwnedShards owned) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.shards.ShardRouter;
 import io.grape.shards.table.InitialShardTable;
@@ -25,8 +25,7 @@ import org.junit.jupiter.api.Test;
 class StoreReaderCacheTest {
     private static final int GROUP = HostedGroups.METADATA;
 
-    private final StateMachine state =
-            new StateMachine((id, dimension, metric) -> new EmptyStore(), new NoOpReplies(), 9, 9);
+    private final StateMachine state = new StateMachine((id, columns) -> new EmptyStore(), new NoOpReplies(), 9, 9);
     private final HostedGroups groups = new HostedGroups(
             List.of(new HostedGroup(GROUP, state, () -> 1, new GroupStatus())),
             new ShardRouter(InitialShardTable.of(16, 1, List.of(0))));

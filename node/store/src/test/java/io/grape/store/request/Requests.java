@@ -1,15 +1,17 @@
 package io.grape.store.request;
 
+import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
 import io.grape.codecs.sbe.DeleteEncoder;
 import io.grape.codecs.sbe.DropCollectionEncoder;
-import io.grape.codecs.sbe.ElementType;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.TimeAdvanceEncoder;
 import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.model.json.CatalogCodec;
 import io.grape.model.json.UpdateBatches;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Metric;
 import io.grape.model.update.Update;
 import io.grape.store.state.StateLimits;
 import java.nio.ByteOrder;
@@ -55,11 +57,10 @@ public final class Requests {
                 .clientId(client)
                 .sequence(sequence)
                 .acknowledgedThrough(0)
-                .dimension(dimension)
-                .metric(metric)
-                .elementType(ElementType.FLOAT32)
+                .mustBeNew(BooleanType.FALSE)
                 .knownIndex(knownIndex)
-                .name(name);
+                .name(name)
+                .schema(CatalogCodec.encodeSchema(CollectionSchema.of(dimension, metric)));
         length = MessageHeaderEncoder.ENCODED_LENGTH + create.encodedLength();
         return this;
     }

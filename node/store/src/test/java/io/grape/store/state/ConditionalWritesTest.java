@@ -3,8 +3,8 @@ package io.grape.store.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.DeleteEncoder;
-import io.grape.codecs.sbe.Metric;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.model.schema.Metric;
 import io.grape.store.request.Requests;
 import io.grape.store.request.UpsertView;
 import java.nio.ByteOrder;

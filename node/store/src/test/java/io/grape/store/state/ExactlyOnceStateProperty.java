@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.platform.testing.SeededTest;
 import io.grape.store.request.Requests;
 import java.util.ArrayList;
@@ -97,7 +97,7 @@ class ExactlyOnceStateProperty {
     }
 
     private static StateMachine machine(Replies replies) {
-        StoreFactory emptyStores = (id, dimension, metric) -> new EmptyStore();
+        StoreFactory emptyStores = (id, columns) -> new EmptyStore();
         return new StateMachine(emptyStores, replies, MAX_CLIENTS, 1);
     }
 

@@ -2,7 +2,7 @@ package io.grape.store.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.store.request.Requests;
 import java.nio.file.Path;
 import java.util.Arrays;

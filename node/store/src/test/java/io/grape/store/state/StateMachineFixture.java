@@ -5,7 +5,6 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.store.request.Requests;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.model.Column;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,10 +32,8 @@ final class StateMachineFixture implements AutoCloseable {
                 replies.add(correlation + ": point " + point + " has " + currentVersion);
             }
         };
-        StoreFactory stores = (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                directory.resolve("collection" + id),
-                List.of(Column.dense(0, dimension, WireConversions.metric(metric))),
-                1L << 30)));
+        StoreFactory stores = (id, columns) -> new MappedStore(
+                PointStore.open(PointStoreConfig.of(directory.resolve("collection" + id), columns, 1L << 30)));
         machine = new StateMachine(stores, recorder, maxClients, 4);
     }
 

@@ -7,11 +7,10 @@ import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GetEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.codecs.sbe.Metric;
+import io.grape.model.schema.Metric;
 import io.grape.store.request.Requests;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
-import io.grape.vectors.model.Column;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,10 +54,8 @@ class StateMachineTest {
                 log.add(correlation + ": " + code);
             }
         };
-        StoreFactory stores = (id, dimension, metric) -> new MappedStore(PointStore.open(PointStoreConfig.of(
-                directory.resolve(name + id),
-                List.of(Column.dense(0, dimension, WireConversions.metric(metric))),
-                1L << 30)));
+        StoreFactory stores = (id, columns) ->
+                new MappedStore(PointStore.open(PointStoreConfig.of(directory.resolve(name + id), columns, 1L << 30)));
         return new StateMachine(stores, recorder, 100, MAX_COLLECTIONS);
     }
 

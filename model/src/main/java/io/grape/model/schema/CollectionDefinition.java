@@ -1,0 +1,49 @@
+package io.grape.model.schema;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A collection's entry in the catalog.
+ *
+ * @param id id assigned by the cluster; never reused, and unaffected by a rename
+ * @param name name, unique among collections and aliases
+ * @param aliases the aliases that point at the collection, sorted
+ * @param schema the current schema
+ * @param revision metadata log index of the last change to this definition
+ */
+public record CollectionDefinition(int id, String name, List<String> aliases, CollectionSchema schema, long revision) {
+    public CollectionDefinition {
+        Names.checkCollection(name);
+        aliases = aliases.stream().sorted().toList();
+    }
+
+    /** Returns the first revision of a collection that has only a dense default vector. */
+    public static CollectionDefinition of(int id, String name, int dimension, Metric metric) {
+        return new CollectionDefinition(
+                id, name, List.of(), CollectionSchema.of(dimension, metric).version(1), 1);
+    }
+    /** Returns the name, followed by the aliases. */
+    public List<String> names() {
+        return Stream.concat(Stream.of(name), aliases.stream()).toList();
+    }
+    /** Returns a copy with the given name. */
+    public CollectionDefinition name(String name) {
+        return new CollectionDefinition(id, name, aliases, schema, revision);
+    }
+
+    /** Returns a copy with the given aliases. */
+    public CollectionDefinition aliases(List<String> aliases) {
+        return new CollectionDefinition(id, name, aliases, schema, revision);
+    }
+
+    /** Returns a copy with the given schema. */
+    public CollectionDefinition schema(CollectionSchema schema) {
+        return new CollectionDefinition(id, name, aliases, schema, revision);
+    }
+
+    /** Returns a copy with the given revision. */
+    public CollectionDefinition revision(long revision) {
+        return new CollectionDefinition(id, name, aliases, schema, revision);
+    }
+}

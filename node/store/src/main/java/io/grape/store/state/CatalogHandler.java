@@ -1,0 +1,110 @@
+package io.grape.store.state;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.RequestView;
+import io.grape.codecs.sbe.AlterCollectionDecoder;
+import io.grape.codecs.sbe.BooleanType;
+import io.grape.codecs.sbe.CreateCollectionDecoder;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.RenameCollectionDecoder;
+import io.grape.codecs.sbe.UpdateAliasesDecoder;
+import io.grape.model.ModelException;
+import io.grape.model.Vector;
+import io.grape.model.json.CatalogCodec;
+import io.grape.model.json.SchemaCodec;
+import io.grape.model.json.Trees;
+import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Names;
+import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.VectorSpec;
+import java.util.List;
+
+/**
+ * Handles the requests that change the catalog. Anything that depends on the catalog is checked only when the entry is
+ * applied, so that a retry of a successful request receives its recorded outcome.
+ */
+final class CatalogHandler implements WriteHandler {
+    /** A decoded request. */
+    private interface Edit {
+        void applyTo(CatalogEditor editor);
+    }
+
+    @Override
+    public ErrorCode validate(RequestView request, StateMachine state, WriteLimits limits) {
+        try {
+            CatalogEditor.checkSize("the catalog change", request.length(), CatalogEditor.MAX_DEFINITION_BYTES);
+            decode(request, limits.node().maxDimension());
+            return ErrorCode.OK;
+        } catch (GrapeException invalid) {
+            return reject(request, invalid);
+        }
+    }
+
+    @Override
+    public void apply(RequestView request, long index, StateMachine state, WriteDeduplicator outcome) {
+        CatalogEditor editor =
+                new CatalogEditor(state.catalog(), index, state.limits().maxCollections());
+        CatalogEntry entry;
+        try {
+            // The configured maximum may differ between replicas, so only the leader checks it.
+            decode(request, Vector.MAX_DIMENSION).applyTo(editor);
+            entry = editor.finish();
+        } catch (GrapeException rejected) {
+            outcome.finishRejected(reject(request, rejected));
+            return;
+        }
+        if (entry != null) {
+            state.setCatalog(entry);
+        }
+        outcome.finish(editor.result());
+        outcome.effects().record(index, entry != null);
+    }
+
+    private static Edit decode(RequestView request, int maxDimension) {
+        int id = request.collectionId();
+        return switch (request.operation()) {
+            case CREATE_COLLECTION -> {
+                CreateCollectionDecoder create = request.decode(new CreateCollectionDecoder());
+                String name = create.name();
+                Names.checkCollection(name);
+                CollectionSchema schema = SchemaCodec.decode(Trees.fromJson(create.schema()));
+                schema.columns().forEach(column -> checkDimension(column.spec(), maxDimension));
+                yield editor -> editor.create(name, schema, create.mustBeNew() == BooleanType.TRUE);
+            }
+            case DROP_COLLECTION -> editor -> editor.drop(id);
+            case RENAME_COLLECTION -> {
+                String name = request.decode(new RenameCollectionDecoder()).name();
+                Names.checkCollection(name);
+                yield editor -> editor.rename(id, name);
+            }
+            case ALTER_COLLECTION -> {
+                List<SchemaChange> changes = CatalogCodec.decodeChanges(
+                        request.decode(new AlterCollectionDecoder()).changes());
+                for (SchemaChange change : changes) {
+                    if (change instanceof SchemaChange.AddVector add) {
+                        checkDimension(add.spec(), maxDimension);
+                    }
+                }
+                yield editor -> editor.alter(id, changes);
+            }
+            case UPDATE_ALIASES -> {
+                List<AliasAction> actions = SchemaCodec.decodeAliasActions(Trees.fromJson(
+                        request.decode(new UpdateAliasesDecoder()).actions()));
+                yield editor -> editor.updateAliases(actions);
+            }
+            default -> throw new IllegalArgumentException(request.operation() + " does not change the catalog");
+        };
+    }
+
+    private static void checkDimension(VectorSpec spec, int maxDimension) {
+        if (spec.dimension() > maxDimension) {
+            throw ModelException.invalid("dimension is " + spec.dimension() + ", but must be between 1 and "
+                    + maxDimension + " (limits.max-dimension); use vectors with a dimension in that range");
+        }
+    }
+
+    private static ErrorCode reject(RequestView request, GrapeException cause) {
+        return request.reject(cause.code(), String.valueOf(cause.getMessage()));
+    }
+}
