@@ -207,6 +207,17 @@ public final class CollectionClient {
     }
 
     /**
+     * Counts the points that have a value of the indexed type in a field. While the index is being built, the count may
+     * cover only the points indexed so far.
+     *
+     * @param path path of the field
+     * @return the total across all groups, or 0 if the field has no index
+     */
+    public long indexedPoints(String path) {
+        return read(call -> call.coordinator().indexedPoints(path));
+    }
+
+    /**
      * Counts the points per value of a field, exactly.
      *
      * @param request the field, the filter and the number of values

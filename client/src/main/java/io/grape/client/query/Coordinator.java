@@ -1,5 +1,6 @@
 package io.grape.client.query;
 
+import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.DistanceMatrix;
@@ -106,7 +107,16 @@ public final class Coordinator {
 
     /** Returns the number of matching points. */
     public long count(Filter filter) {
-        return send(new Stage.Count(filter), StageResult.Count.class).stream()
+        return sum(new Stage.Count(filter));
+    }
+
+    /** Returns the number of points in the payload index on a field. */
+    public long indexedPoints(String path) {
+        return sum(new Stage.IndexedPoints(PayloadPath.parse(path)));
+    }
+
+    private long sum(Stage stage) {
+        return send(stage, StageResult.Count.class).stream()
                 .mapToLong(StageResult.Count::points)
                 .sum();
     }

@@ -60,6 +60,9 @@ public sealed interface Stage {
     /** Counts the matching points. */
     record Count(Filter filter) implements Stage {}
 
+    /** Counts the points in the payload index on a field. Answered by {@link StageResult.Count}. */
+    record IndexedPoints(PayloadPath key) implements Stage {}
+
     /**
      * Counts the points per value of a field.
      *

@@ -36,6 +36,8 @@ public final class StageCodec {
             switch (stage) {
                 case Stage.Points points -> encodePoints(points, node.put("stage", "points"));
                 case Stage.Count count -> node.put("stage", "count").set("filter", FilterCodec.encode(count.filter()));
+                case Stage.IndexedPoints indexed ->
+                    node.put("stage", "indexed_points").put("key", indexed.key().toString());
                 case Stage.Facet facet ->
                     node.put("stage", "facet")
                             .set("request", ReadCodec.encodeFacet(facet.request()))
@@ -96,13 +98,15 @@ public final class StageCodec {
                                 : null);
             case "count" ->
                 new Stage.Count(node.hasNonNull("filter") ? FilterCodec.decode(node.get("filter")) : Filter.all());
+            case "indexed_points" ->
+                new Stage.IndexedPoints(PayloadPath.parse(node.required("key").asString()));
             case "facet" ->
                 new Stage.Facet(
                         ReadCodec.decodeFacet(node.required("request")),
                         node.hasNonNull("after") ? StageResultCodec.decodeKey(node.get("after")) : null);
             default ->
                 throw ModelException.malformed(
-                        "stage is " + Checks.quote(kind) + ", but must be points, count or facet");
+                        "stage is " + Checks.quote(kind) + ", but must be points, count, indexed_points or facet");
         };
     }
 

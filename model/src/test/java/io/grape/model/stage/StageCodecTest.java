@@ -34,6 +34,7 @@ class StageCodecTest {
                     QueryRequest.sample(), List.of(Map.of(UUID_ID, 0.5f)), null, -7, PayloadPath.parse("a[].b"), null),
             new Stage.Count(Filter.field("year").lt(5)),
             new Stage.Count(Filter.all()),
+            new Stage.IndexedPoints(Filter.field("a[].b").path()),
             new Stage.Facet(FacetRequest.of("tag"), 5L),
             new Stage.Facet(FacetRequest.of("tag"), null));
     private static final StageHit HIT = new StageHit(

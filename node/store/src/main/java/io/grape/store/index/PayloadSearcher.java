@@ -108,10 +108,10 @@ public final class PayloadSearcher implements AutoCloseable {
 
     /**
      * Counts the live points that have a value of the indexed type. While indexing is far behind, the count covers only
-     * the points indexed so far. The schema must have an index on the path.
+     * the points indexed so far. It is 0 if the schema has no index on the path.
      */
     public long indexedPoints(PayloadPath path) {
-        return read(() -> FieldScan.countRows(view, path));
+        return view.schema().indexes().containsKey(path) ? read(() -> FieldScan.countRows(view, path)) : 0;
     }
 
     /** Releases the index files. Selections remain valid until the store view ends. */

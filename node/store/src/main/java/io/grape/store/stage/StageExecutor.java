@@ -47,6 +47,8 @@ public final class StageExecutor {
                                         .select(count.filter())
                                         .rows()
                                         .getLongCardinality());
+            case Stage.IndexedPoints indexed ->
+                new StageResult.Count(context.searcher().indexedPoints(indexed.key()));
             case Stage.Facet facet -> facet(facet);
         };
     }

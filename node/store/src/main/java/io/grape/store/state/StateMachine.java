@@ -162,7 +162,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         deduplicator.load(bytes);
         updatedBytes.set(bytes.getLong());
         setLimits(StateCodec.decodeLimits(bytes));
-        catalog = next;
+        install(next);
         version = 2 * appliedIndex;
         replaced.forEach(collection -> disposal.discard(collection.store()));
         commands.onLoaded();
@@ -279,7 +279,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
 
     private void publish(Catalog next, List<Collection> discarded) {
         discarded.forEach(collection -> disposal.beforeDiscard(collection.store()));
-        catalog = next;
+        install(next);
         discarded.forEach(collection -> disposal.discard(collection.store()));
     }
 
@@ -306,6 +306,11 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
                 catalog.all().stream()
                         .filter(old -> next.byId(old.id()) == null)
                         .toList());
+    }
+
+    private void install(Catalog next) {
+        next.all().forEach(collection -> collection.store().payloadIndex().define(collection.schema()));
+        catalog = next;
     }
 
     /** Lowering a limit does not remove existing clients or collections. */

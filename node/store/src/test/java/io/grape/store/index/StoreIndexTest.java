@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -139,6 +140,31 @@ class StoreIndexTest {
         fixture.nowNs += TimeUnit.SECONDS.toNanos(1);
         fixture.task.run();
         assertIndexed();
+    }
+
+    @Test
+    void readersAreUnaffectedByConcurrentWritesFlushesAndMerges() {
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+            for (int round = 0; round < 30; round++) {
+                append(round * 100, round * 100 + 200);
+                fixture.nowNs += TimeUnit.SECONDS.toNanos(2);
+                fixture.task.run();
+            }
+        });
+        try {
+            for (int i = 0; !writer.isDone(); i++) {
+                Filter filter = Filter.field("n").lt(i % POINTS);
+                assertThat(fixture.search(searcher -> searcher.select(filter).rows())
+                                .getCardinality())
+                        .isEqualTo(i % POINTS);
+                assertThat(fixture.search(searcher -> searcher.select(TAGGED).rows())
+                                .getCardinality())
+                        .isEqualTo(1000);
+            }
+        } finally {
+            writer.join();
+        }
+        assertThat(fixture.index.pendingRows()).isZero();
     }
 
     @Test

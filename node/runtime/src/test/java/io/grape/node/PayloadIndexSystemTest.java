@@ -1,0 +1,134 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.client.CollectionClient;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.QueryResult;
+import io.grape.model.Point;
+import io.grape.model.Vector;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.IndexType;
+import io.grape.model.schema.VectorSpec;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
+import io.grape.model.where.WhereParser;
+import io.grape.node.config.CheckpointSettings;
+import io.grape.store.testing.Wait;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that every replica builds and uses its payload index, however it obtained its store. */
+class PayloadIndexSystemTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final CheckpointSettings CHECKPOINTS = new CheckpointSettings(100, 1024, 300, 20, 256);
+    private static final QueryRequest QUERY =
+            QueryRequest.text("wolves").using("words").where(WhereParser.parse("year between 10 and 16"));
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void indexIsBuiltOnlineAndUsedAfterRestart() {
+        try (TestNodes nodes = new TestNodes(directory, CHECKPOINTS)) {
+            nodes.startAll();
+            try (GrapeClient client = nodes.connect(TIMEOUT)) {
+                CollectionClient films = create(client);
+                assertThat(films.indexedPoints("year")).isEqualTo(99);
+                assertThat(films.indexedPoints("other")).isZero();
+            }
+            nodes.stop(3);
+            nodes.start(3);
+            awaitIndexedAnswer(nodes, 3);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void indexFollowsSnapshotInstallationCompactionAndDrop() {
+        try (TestNodes nodes = new TestNodes(directory, CHECKPOINTS)) {
+            nodes.startAll();
+            try (GrapeClient client = nodes.connect(TIMEOUT)) {
+                CollectionClient films = create(client);
+                nodes.stop(3);
+                for (int round = 0; round < 500; round++) {
+                    films.upsert(points(50, 100));
+                }
+                Wait.until(
+                        "compaction",
+                        TIMEOUT,
+                        () -> indexedStores(nodes).stream().allMatch(name -> name.contains("~")));
+                awaitIndexedAnswer(nodes, 1);
+                nodes.start(3);
+                Wait.until(
+                        "a snapshot",
+                        TIMEOUT,
+                        () -> nodes.node(3).checkpointCounters(1).installed() > 0);
+                awaitIndexedAnswer(nodes, 3);
+                assertThat(indexedStores(nodes)).hasSize(1);
+                client.dropCollection("films");
+                Wait.until(
+                        "the files to be deleted",
+                        TIMEOUT,
+                        () -> indexedStores(nodes).isEmpty());
+            }
+        }
+    }
+
+    private static CollectionClient create(GrapeClient client) {
+        CollectionClient films = client.on(
+                client.createCollection("films", CollectionSchema.empty().withVector("words", VectorSpec.bm25())));
+        films.upsert(points(0, 100));
+        films.createIndex("year", IndexType.INTEGER);
+        Wait.until("the index", TIMEOUT, () -> films.describe().unindexedPayloads() == 0);
+        assertThat(films.query(QUERY).explain()).contains("year");
+        films.update(Update.setPayload(Selector.where(WhereParser.parse("year = 12")), Map.of("year", "unknown")));
+        return films;
+    }
+
+    private static List<Point> points(int from, int to) {
+        return IntStream.range(from, to)
+                .mapToObj(id -> Point.of(id)
+                        .vector("words", Vector.text(id % 2 == 0 ? "Wolves" : "Sheep"))
+                        .payload(Map.of("year", id)))
+                .toList();
+    }
+
+    private static void awaitIndexedAnswer(TestNodes nodes, int nodeId) {
+        try (GrapeClient client = nodes.connectTo(nodeId)) {
+            Wait.until(
+                    "the collection",
+                    TIMEOUT,
+                    () -> !client.node(nodeId).listCollections().isEmpty());
+            CollectionClient films =
+                    client.on(client.node(nodeId).listCollections().getFirst()).withConsistency(Consistency.LOCAL);
+            Wait.until("an indexed answer from node " + nodeId, TIMEOUT, () -> {
+                QueryResult result = films.query(QUERY);
+                return result.explain().contains("year")
+                        && result.hits().stream()
+                                .map(hit -> hit.id().number())
+                                .toList()
+                                .equals(List.of(10L, 14L, 16L));
+            });
+        }
+    }
+
+    /** Returns the names of node 1's stores that have an index. */
+    private static List<String> indexedStores(TestNodes nodes) {
+        return Arrays.stream(
+                        nodes.directoryOf(1).resolve("collections/1").toFile().listFiles())
+                .filter(store -> new File(store, "payload-index").exists())
+                .map(File::getName)
+                .toList();
+    }
+}
