@@ -3,6 +3,7 @@ package io.grape.vectors;
 import io.grape.vectors.graph.GraphInserter;
 import io.grape.vectors.graph.GraphMaintenance;
 import io.grape.vectors.graph.VectorGraph;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.segment.ReaderPins;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,8 @@ public final class GraphIndexer implements AutoCloseable {
     private final ReaderPins.Pin pin;
     private final GraphInserter inserter;
     private final @Nullable GraphMaintenance maintenance;
+    private final Row scratch = new Row();
+    private int verifiedRows;
 
     /** Opens a graph and creates its indexer. Holds a reader pin so that the store cannot be unmapped meanwhile. */
     static GraphIndexer open(PointStore store, Supplier<StoreGraph> opener) {
@@ -76,6 +79,7 @@ public final class GraphIndexer implements AutoCloseable {
         store.enter(pin);
         try {
             if (maintenance != null) {
+                verifyAhead((long) limit + QUANTIZE_BATCH_ROWS);
                 storeGraph.unindexedCodes().doWork(graph.indexedAcquire(), QUANTIZE_BATCH_ROWS);
             }
             int workCount = 0;
@@ -89,6 +93,15 @@ public final class GraphIndexer implements AutoCloseable {
             return maintenance == null ? workCount : workCount + maintenance.doWork(limit);
         } finally {
             pin.leave();
+        }
+    }
+
+    /** Verifies the next rows to be inserted, because a damaged vector would also distort the edges of others. */
+    private void verifyAhead(long rows) {
+        int indexedRows = graph.indexedAcquire();
+        int end = (int) Math.min(store.rowCount(), indexedRows + rows);
+        for (verifiedRows = Math.max(verifiedRows, indexedRows); verifiedRows < end; verifiedRows++) {
+            storeGraph.rows().verify(verifiedRows, scratch);
         }
     }
 
@@ -129,7 +142,7 @@ public final class GraphIndexer implements AutoCloseable {
      * crash. Thread-safe.
      */
     public long backlog() {
-        return Math.max(0, store.rows().rowCount() - graph.indexedAcquire())
+        return Math.max(0, store.rowCount() - graph.indexedAcquire())
                 + graph.unreachableAcquire().count();
     }
 

@@ -116,7 +116,7 @@ public final class Searcher implements Hits, AutoCloseable {
     @HotPath
     private void collect(DenseVectors vectors, int k, SearchParameters parameters) {
         ExactScorer scorer = exactScorer(vectors);
-        GraphQuery graph = parameters.isExact() ? null : graphQuery(vectors);
+        GraphQuery graph = parameters.isExact() ? null : graphQuery();
         scorer.begin(parameters);
         try {
             if (graph == null || graph.begin() == 0) {
@@ -166,10 +166,10 @@ public final class Searcher implements Hits, AutoCloseable {
         return exactScorer;
     }
 
-    private @Nullable GraphQuery graphQuery(DenseVectors vectors) {
+    private @Nullable GraphQuery graphQuery() {
         StoreGraph graph = graphQuery == null ? store.graph(column.id()) : null;
         if (graph != null) {
-            graphQuery = new GraphQuery(graph, new StoreRows(store.rows(), column, vectors));
+            graphQuery = new GraphQuery(graph, graph.rows());
         }
         return graphQuery;
     }

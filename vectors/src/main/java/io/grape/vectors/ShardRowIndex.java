@@ -70,7 +70,8 @@ public final class ShardRowIndex {
         store.enter(pin);
         try {
             RecordTable records = store.rows().files().rows();
-            int end = (int) Math.min(store.rowCount(), (long) coveredRows + maxRows);
+            int end = (int)
+                    Math.min(records.countUpTo(StoreFiles.SEQUENCE, store.sequence()), (long) coveredRows + maxRows);
             for (int row = coveredRows; row < end; row++) {
                 long record = records.verify(row);
                 prepend(

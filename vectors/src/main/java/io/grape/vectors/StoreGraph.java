@@ -4,9 +4,10 @@ import io.grape.vectors.graph.VectorGraph;
 import io.grape.vectors.unindexed.UnindexedCodes;
 
 /**
- * The index structures of a store.
+ * The index structures of a dense column.
  *
  * @param graph graph over the indexed rows
  * @param unindexedCodes quantized codes of the unindexed rows
+ * @param rows the vectors of the column
  */
-record StoreGraph(VectorGraph graph, UnindexedCodes unindexedCodes) {}
+record StoreGraph(VectorGraph graph, UnindexedCodes unindexedCodes, StoreRows rows) {}

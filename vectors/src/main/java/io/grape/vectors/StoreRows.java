@@ -5,6 +5,7 @@ import io.grape.platform.HotPath;
 import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.model.RowHash;
 import io.grape.vectors.segment.DenseVectors;
 import io.grape.vectors.segment.RecordTable;
@@ -116,5 +117,10 @@ final class StoreRows implements RowVectors {
                 records.get(row, StoreFiles.ID_LOW),
                 createdAt(row),
                 vectors.has(row) ? vectors.checksum(row) : 0);
+    }
+
+    /** Verifies the record and the vector of a row. */
+    void verify(int row, Row scratch) {
+        vectors.read(row, table.readId(row, LATEST, scratch));
     }
 }

@@ -1,5 +1,6 @@
 package io.grape.store;
 
+import io.grape.store.state.MappedStore;
 import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.config.IndexSettings;
 import io.grape.store.state.CollectionStore;
@@ -38,8 +39,8 @@ class CollectionStoresTest {
                 IndexSettings.defaults(),
                 new WorkloadMonitor())) {
             stores.startBackgroundTasks(startupTask::join);
-            try (CollectionStore _ = stores.open(path, section)) {
-                Wait.until("the id map", Duration.ofMinutes(1), () -> Files.exists(path.resolve("ids-0")));
+            try (CollectionStore store = stores.open(path, section)) {
+                Wait.until("the id map", Duration.ofMinutes(1), () -> ((MappedStore) store).points().stats().idMapEntries() > 0);
             } finally {
                 startupTask.complete(null);
             }

@@ -54,7 +54,7 @@ class ScrubberTest {
         @Override
         public long scrub(long maxBytes) {
             if (isCorrupt) {
-                throw new VectorsException(Reason.CORRUPT_FILE, "file segment-3 is corrupt");
+                throw new VectorsException(Reason.CORRUPT_FILE, "file segment-0-3 is corrupt");
             }
             long bytes = Math.min(maxBytes, 10 * MIB - position);
             position = bytes == 0 ? 0 : position + bytes;

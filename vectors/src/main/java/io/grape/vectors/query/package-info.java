@@ -1,7 +1,7 @@
 /**
- * Search options: candidate list size, deadline and filters.
+ * The interfaces through which a store is read: {@link StoreView}, search options, filters and results.
  *
- * <p>The caller populates these reusable objects and a searcher reads them. They are not thread-safe. This package
+ * <p>They are not thread-safe. This package
  * does not depend on the store.
  */
 @NullMarked

@@ -102,7 +102,7 @@ public final class DenseVectors {
 
     /** Verifies a row's vector, if it has one, and adds it to a row with the id of its point. */
     @HotPath
-    void read(int row, Row target) {
+    public void read(int row, Row target) {
         if (!has(row)) {
             return;
         }

@@ -95,6 +95,11 @@ final class MappedArray {
         }
     }
 
+    /** Records that disk blocks for a total number of entries were allocated before the files were opened. */
+    void assumeAllocated(long entries) {
+        allocatedBytes = entries * width;
+    }
+
     private void allocatePage(int pageBytes) {
         long bytesPerFile = (long) width << shift;
         int index = (int) (allocatedBytes / bytesPerFile);

@@ -348,7 +348,7 @@ public final class RowTable implements AutoCloseable {
     @HotPath
     public void delete(int row, long sequence) {
         RecordTable deletions = files.deletions();
-        deletions.array().allocate(deletions.count() + 1L, false);
+
         subtractPayload(row);
         for (StoredColumn column : files.columns()) {
             DenseVectors dense = column.dense();

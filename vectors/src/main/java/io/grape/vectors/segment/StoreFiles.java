@@ -78,6 +78,7 @@ public final class StoreFiles implements AutoCloseable {
             SegmentFiles rowFiles = open(SegmentLayout.ofRows(sizes), counts.rows());
             rows = new RecordTable(array(rowFiles, 0, counts.rows()));
             deletions = new RecordTable(array(rowFiles, 1, counts.deletions()));
+            deletions.array().assumeAllocated(counts.rows());
             revisions = new RecordTable(
                     array(open(SegmentLayout.ofRevisions(sizes), counts.revisions()), 0, counts.revisions()));
             blobs = new BlobLog(array(open(SegmentLayout.ofBlobs(sizes), counts.blobWords()), 0, counts.blobWords()));

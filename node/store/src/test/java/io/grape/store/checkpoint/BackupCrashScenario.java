@@ -157,7 +157,7 @@ class BackupCrashScenario {
                     assertThat(LocalBackup.verify(backup)).isEqualTo(summaries);
                     assertThat(file.getFileName().toString())
                             .as("byte %d", position)
-                            .matches("(segment|payload)-.*");
+                            .matches("(segment|rows|payload)-.*");
                 } catch (GrapeException ex) {
                     assertThat(ex.code()).isIn(ErrorCode.DATA_CORRUPT, ErrorCode.DATA_FORMAT_UNSUPPORTED);
                     assertThat(ex).hasMessageContaining(file.getFileName().toString());

@@ -107,13 +107,6 @@ class CorruptionRepairScenario {
         }
     }
 
-    private static void deleteIdMapCleanMarkers(Path node) throws IOException {
-        try (Stream<Path> paths = Files.walk(node)) {
-            for (Path marker : paths.filter(path -> path.endsWith("ids.clean")).toList()) {
-                Files.delete(marker);
-            }
-        }
-    }
 
     private static void flipBit(Path file, long position) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -234,14 +227,13 @@ class CorruptionRepairScenario {
                 new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(300, 50), 16_384)) {
             int corruptNode = compactedFollower(cluster);
             cluster.kill(corruptNode);
-            // Corrupt a row id and force the id map to be rebuilt from it, as after a crash.
-            flipBit(newest(cluster.directory(corruptNode).resolve("collections"), "segment-0-0"), 64 + 16 + 8);
-            deleteIdMapCleanMarkers(cluster.directory(corruptNode));
+            // Corrupt a row id, from which the id map is rebuilt.
+            flipBit(newest(cluster.directory(corruptNode).resolve("collections"), "rows-0"), 64 + 48);
             CheckpointReplica failing = cluster.start(corruptNode);
             assertThat(failing.appliedIndex())
                     .as("the corruption is not detected yet")
                     .isPositive();
-            assertFailure(cluster, "segment-0-0", () -> {
+            assertFailure(cluster, "rows-0", () -> {
                 if (verifyInBackground) {
                     failing.checkpoints().verifyInBackground();
                 } else {
@@ -296,9 +288,9 @@ class CorruptionRepairScenario {
                     "a checkpoint and a compaction",
                     () -> leader.checkpoints().counters().lastIndex() == leader.appliedIndex()
                             && leader.log().firstIndex() > before + 1);
-            flipBit(newest(cluster.directory(leader.nodeId()).resolve("collections"), "segment-0-0"), 64 + 16 + 8);
+            flipBit(newest(cluster.directory(leader.nodeId()).resolve("collections"), "rows-0"), 64 + 48);
             cluster.start(laggingNode);
-            assertFailure(cluster, "segment-0-0", () -> {});
+            assertFailure(cluster, "rows-0", () -> {});
             cluster.kill(leader.nodeId());
             cluster.runUntil("another leader", cluster::hasLeader);
             cluster.start(leader.nodeId());

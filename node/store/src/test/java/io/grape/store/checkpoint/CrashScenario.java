@@ -122,9 +122,9 @@ class CrashScenario {
         Path collections = directory.resolve("n1").resolve("collections");
         StoreSection section = decoded.stores().get(0);
         new BlockChecksums().verify(section, collections, () -> true);
-        for (String name : List.of("segment-0-0", "payload-0")) {
+        for (String name : List.of("segment-0-0", "rows-0", "payload-0")) {
             Path file = collections.resolve("1").resolve(name);
-            // The id of the second row, or the second payload.
+            // A byte that is in use in each kind of file.
             flipBit(file, 64 + 16 + 8);
             assertThatThrownBy(() -> new BlockChecksums().verify(section, collections, () -> true))
                     .isInstanceOf(FaultException.class)

@@ -3,6 +3,7 @@ package io.grape.cli.ingest.format;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.ModelException;
 import io.grape.model.Payloads;
+import io.grape.vectors.model.Column;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InputRow {
     /** Largest dimension of any collection. Further elements are not stored. */
-    static final int MAX_DIMENSION = 4096;
+    static final int MAX_DIMENSION = Column.MAX_DIMENSION;
 
     private long number;
     private long line;

@@ -150,11 +150,11 @@ class TextFormatsTest {
 
     @Test
     void countsButDoesNotStoreExcessDimensions() throws IOException {
-        Path file = file("wide.jsonl", "[" + "1,".repeat(5000) + "1]\n[1]\n");
+        Path file = file("wide.jsonl", "[" + "1,".repeat(70_000) + "1]\n[1]\n");
         try (RowSource source = InputFormat.JSONL.open(file, ReadOptions.DEFAULTS)) {
             InputRow row = new InputRow();
             source.next(row);
-            assertThat(row.dimension()).isEqualTo(5001);
+            assertThat(row.dimension()).isEqualTo(70_001);
             assertThat(row.vector()).hasSize(InputRow.MAX_DIMENSION);
         }
         assertThat(InputFormat.JSONL.dimension(file, ReadOptions.DEFAULTS)).isEqualTo(1);
