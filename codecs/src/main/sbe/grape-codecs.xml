@@ -458,6 +458,7 @@
         <field name="collectionId" id="10" type="int32" description="Collection id"/>
         <field name="vectorPoints" id="11" type="int32" description="Number of points that carry vectors, for indexing back-pressure"/>
         <field name="isDiskLimit" id="12" type="BooleanType" description="Set by the leader: whether storageLimit comes from free disk space instead of a budget"/>
+        <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
         <data name="shards" id="13" type="varDataEncoding" description="Bit set of the target shards, lowest bit first; the group must own them all"/>
         <data name="operations" id="14" type="varDataEncoding" description="CBOR array of operations"/>
     </sbe:message>
@@ -855,6 +856,7 @@
         <field name="groupId" id="5" type="int32" description="Target group; may be null if there is one data group"/>
         <field name="consistency" id="6" type="Consistency" description="Consistency level"/>
         <field name="timeoutMs" id="8" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
+        <field name="nameHash" id="30" type="int64" description="Hash of a name or alias that the collection must still have; 0 = any"/>
         <data name="body" id="7" type="varDataEncoding" description="CBOR array of stages; see docs/design/queries.md"/>
     </sbe:message>
     <sbe:message name="QueryReply" id="236" sinceVersion="3" description="Returns the results of Query">

@@ -1,5 +1,7 @@
 package io.grape.client;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.AliasAction;
@@ -21,6 +23,7 @@ import java.util.function.Predicate;
  */
 final class CatalogClient {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
+private static final int MAX_BINDINGS = 4096;
 
     /** Collections at the metadata group's revision, and the lowest revision of any group. */
     record Listing(List<CollectionInfo> collections, long revision, long minRevision) {}
@@ -28,6 +31,7 @@ final class CatalogClient {
     private final GrapeClient client;
     private final RequestRouter router;
     private final long timeoutNs;
+private final Map<String, CollectionBinding> bindings = new ConcurrentHashMap<>();
 
     CatalogClient(GrapeClient client, RequestRouter router, long timeoutNs) {
         this.client = client;
@@ -35,7 +39,18 @@ final class CatalogClient {
         this.timeoutNs = timeoutNs;
     }
 
-    List<CollectionInfo> list() {
+    /** Returns the binding that all views of a name share. */
+CollectionBinding bind(String name) {
+CollectionBinding binding = bindings.get(name);
+if (binding == null) {
+binding = new CollectionBinding(client, name, get(name));
+if (bindings.size() >= MAX_BINDINGS) { bindings.clear(); }
+bindings.put(name, binding);
+}
+return binding;
+}
+
+List<CollectionInfo> list() {
         return fetch("").collections();
     }
 

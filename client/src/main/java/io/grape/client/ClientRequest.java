@@ -130,10 +130,10 @@ final class ClientRequest {
         return finishEncoding(delete.limit()).inCollection(collection).asBatch(ids.length, maxBatchPoints);
     }
 
-    ClientRequest update(CollectionInfo collection, UpdateSplitter.Part part) {
+    ClientRequest update(CollectionInfo collection, long nameHash, UpdateSplitter.Part part) {
         byte[] shards = part.shards.toByteArray();
         byte[] operations = UpdateBatches.join(part.encoded);
-        var encoder = new UpdateEncoder().wrapAndApplyHeader(buffer, 0, header);
+        var encoder = new UpdateEncoder().wrapAndApplyHeader(buffer, 0, header).nameHash(nameHash);
         encoder.storageLimit(0).isDiskLimit(BooleanType.FALSE).vectorPoints(part.vectorPoints());
         encoder.putShards(shards, 0, shards.length).putOperations(operations, 0, operations.length);
         return finishEncoding(encoder.limit()).inCollection(collection);
@@ -185,8 +185,8 @@ final class ClientRequest {
         return finishEncoding(offset).inCollection(collection).asBatch(queries.length, maxQueries);
     }
 
-    ClientRequest query(CollectionInfo collection, byte[] stages) {
-        var encoder = new QueryEncoder().wrapAndApplyHeader(buffer, 0, header);
+    ClientRequest query(CollectionInfo collection, long nameHash, byte[] stages) {
+        var encoder = new QueryEncoder().wrapAndApplyHeader(buffer, 0, header).nameHash(nameHash);
         encoder.putBody(stages, 0, stages.length);
         return finishEncoding(encoder.limit()).inCollection(collection);
     }

@@ -42,26 +42,26 @@ import java.util.stream.Stream;
 public final class CollectionClient {
     private final GrapeClient client;
     private final RequestRouter router;
-    private final CollectionInfo collection;
+    private final CollectionBinding binding;
     private final Consistency readConsistency;
 
-    CollectionClient(GrapeClient client, RequestRouter router, CollectionInfo collection) {
+    CollectionClient(GrapeClient client, RequestRouter router, CollectionBinding binding) {
         this.client = client;
         this.router = router;
-        this.collection = Objects.requireNonNull(collection, "collection");
+        this.binding = binding;
         this.readConsistency = Consistency.LINEARIZABLE;
     }
 
     private CollectionClient(CollectionClient shared, RequestRouter router, Consistency readConsistency) {
         this.client = shared.client;
         this.router = router;
-        this.collection = shared.collection;
+        this.binding = shared.binding;
         this.readConsistency = readConsistency;
     }
 
-    /** Returns the collection description that this view was created with. */
+    /** Returns the collection as last looked up, without a request; see {@link #describe}. */
     public CollectionInfo collection() {
-        return collection;
+        return binding.cached();
     }
 
     /**
@@ -250,8 +250,8 @@ public final class CollectionClient {
 
     private <T> T read(Function<QueryCall, T> operation) {
         client.checkNotPollingThread();
-        return operation.apply(
-                new QueryCall(client, router, collection, readConsistency, System.nanoTime() + router.timeoutNs()));
+        long deadlineNs = System.nanoTime() + router.timeoutNs();
+return binding.read(collection -> operation.apply(new QueryCall(client, router, collection, binding.nameHash(), readConsistency, deadlineNs)), deadlineNs);
     }
 
     private <T> CompletableFuture<T> readAsync(Supplier<T> read) {
@@ -327,7 +327,7 @@ public final class CollectionClient {
      */
     public CompletableFuture<List<SearchResult>> searchBatchAsync(
             float[][] queries, int k, SearchOptions options, Consistency consistency) {
-        ClientRequest request = router.request().searchBatch(collection, queries, k, options);
+        ClientRequest request = router.request().searchBatch(binding.resolve(), queries, k, options);
         return router.call(request.withConsistency(consistency), ReplyDecoder::searchBatch);
     }
 
@@ -353,7 +353,7 @@ public final class CollectionClient {
      * @return a future for the points, in request order
      */
     public CompletableFuture<GetResult> getAsync(PointIds ids, boolean withVectors, Consistency consistency) {
-        ClientRequest request = router.request().get(collection, ids.high(), ids.low(), withVectors);
+        ClientRequest request = router.request().get(binding.resolve(), ids.high(), ids.low(), withVectors);
         return router.call(request.withConsistency(consistency), ReplyDecoder::get);
     }
 
@@ -376,12 +376,11 @@ public final class CollectionClient {
      * @return a future that completes when the write is committed
      */
     public CompletableFuture<WriteResult> deleteAsync(PointIds ids) {
-        return router.call(router.request().delete(collection, ids.high(), ids.low(), null), ReplyDecoder::write);
+        return router.call(router.request().delete(binding.resolve(), ids.high(), ids.low(), null), ReplyDecoder::write);
     }
 
     /**
-     * Renames the collection, keeping its id and points. The name is the only property of a collection that can be
-     * changed.
+     * Renames the collection, keeping its id and points. A view opened by the old name no longer finds it.
      *
      * @param name 1 to 128 characters from {@code a-z}, {@code 0-9}, {@code _} and {@code -}
      * @return the updated description
@@ -389,12 +388,12 @@ public final class CollectionClient {
      *     is invalid, or {@code UNKNOWN_COLLECTION} if the collection has been dropped
      */
     public CollectionInfo rename(String name) {
-        return client.catalog().rename(collection, name);
+        return binding.remember(client.catalog().rename(binding.resolve(), name));
     }
 
     /** Fetches the current schema, point count and indexing progress. */
     public CollectionInfo describe() {
-        return client.catalog().refresh(collection);
+        return binding.refresh();
     }
 
     /** Adds a named vector, which existing points lack; see {@link #alter}. */
@@ -440,7 +439,7 @@ public final class CollectionClient {
      *     change does not fit the schema; nothing is then changed
      */
     public CollectionInfo alter(List<SchemaChange> changes) {
-        return client.catalog().alter(collection, changes);
+        return binding.remember(client.catalog().alter(binding.resolve(), changes));
     }
 
     /** Inserts points, or replaces them whole; see {@link #update(List)}. */
@@ -484,6 +483,6 @@ public final class CollectionClient {
      * payloads before the future completes. Cancelling it does not undo the parts that were sent.
      */
     public CompletableFuture<UpdateResult> updateAsync(List<? extends Update> operations) {
-        return router.update(collection, List.copyOf(operations));
+        return binding.update(router, List.copyOf(operations));
     }
 }

@@ -31,6 +31,7 @@ final class QueryCall implements StageTransport {
     private final GrapeClient client;
     private final RequestRouter router;
     private final CollectionInfo collection;
+private final long nameHash;
     private final Consistency consistency;
     private final long deadlineNs;
     private final Map<Integer, Position> firstPositions = new TreeMap<>();
@@ -39,12 +40,13 @@ final class QueryCall implements StageTransport {
     QueryCall(
             GrapeClient client,
             RequestRouter router,
-            CollectionInfo collection,
+            CollectionInfo collection, long nameHash,
             Consistency consistency,
             long deadlineNs) {
         this.client = client;
         this.router = router;
         this.collection = collection;
+this.nameHash = nameHash;
         this.consistency = consistency;
         this.deadlineNs = deadlineNs;
     }
@@ -85,7 +87,7 @@ final class QueryCall implements StageTransport {
     public Map<Integer, List<StageResult>> send(List<Stage> stages) {
         checkDeadline();
         ClientRequest request =
-                router.request().query(collection, StageCodec.encode(stages)).withConsistency(consistency);
+                router.request().query(collection, nameHash, StageCodec.encode(stages)).withConsistency(consistency);
         CompletableFuture<Map<Position, ByteBuffer>> reply =
                 router.withTimeout(deadlineNs - System.nanoTime()).call(request, QueryCall::bodies);
         Map<Position, ByteBuffer> bodies;
@@ -122,7 +124,7 @@ final class QueryCall implements StageTransport {
     @Override
     public StageTransport to(String name) {
         CollectionInfo other = client.collection(name);
-        return other.id() == collection.id() ? this : new QueryCall(client, router, other, consistency, deadlineNs);
+        return other.id() == collection.id() ? this : new QueryCall(client, router, other, CollectionBinding.BY_ID, consistency, deadlineNs);
     }
 
     @Override

@@ -107,8 +107,8 @@ final class RequestRouter {
     }
 
     /** Validates and sends general write operations. Requires a router that may wait. */
-    CompletableFuture<UpdateResult> update(CollectionInfo collection, List<Update> operations) {
-        return new UpdateCall(core, this, collection, timeoutNs).start(operations);
+    CompletableFuture<UpdateResult> update(CollectionInfo collection, long nameHash, List<Update> operations) {
+        return new UpdateCall(core, this, collection, nameHash, timeoutNs).start(operations);
     }
 
     /** Sends a write with a caller-assigned sequence number. Such a write is never split. */

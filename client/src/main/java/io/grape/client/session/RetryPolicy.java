@@ -88,12 +88,12 @@ final class RetryPolicy {
                     VALIDATION_FAILED,
                     BAD_REQUEST,
                     UNKNOWN_VECTOR,
-                    STALE_CATALOG,
+                    
                     BATCH_TOO_LARGE,
                     EMPTY_BATCH,
                     PAYLOAD_TOO_LARGE -> true;
             // The state machine records this outcome, so every attempt receives the same one.
-            case VERSION_MISMATCH, UNKNOWN_POINT, PAYLOAD_CONFLICT -> true;
+            case VERSION_MISMATCH, STALE_CATALOG, UNKNOWN_POINT, PAYLOAD_CONFLICT -> true;
             default -> false;
         };
     }

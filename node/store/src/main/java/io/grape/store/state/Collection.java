@@ -68,8 +68,7 @@ public final class Collection {
         return defaultColumn == null ? 0 : defaultColumn.dimension();
     }
 
-    /** Returns whether the name or an alias has the given {@link Names#hash}. */
-    boolean hasName(long nameHash) {
-        return Arrays.binarySearch(nameHashes, nameHash) >= 0;
+    /** Returns whether a request's {@link Names#hash} is 0 or is that of this collection's name or one of its aliases. */
+public boolean matchesName(long nameHash) { return nameHash == 0 || Arrays.binarySearch(nameHashes, nameHash) >= 0;
     }
 }

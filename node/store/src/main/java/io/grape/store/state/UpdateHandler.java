@@ -68,7 +68,9 @@ final class UpdateHandler implements WriteHandler {
             outcome.finishOwnershipError(ownership);
             return;
         }
-        byte[] body = new byte[decoder.operationsLength()];
+        // Checked here and not before the append, so that a retry of an applied update gets its recorded outcome.
+if (!collection.matchesName(decoder.nameHash())) { outcome.finishRejected(ErrorCode.STALE_CATALOG); return; }
+byte[] body = new byte[decoder.operationsLength()];
         decoder.getOperations(body, 0, body.length);
         CompiledBatch batch;
         try {
