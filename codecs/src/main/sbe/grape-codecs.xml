@@ -395,7 +395,7 @@
         <field name="consistency" id="4" type="Consistency" description="Consistency level"/>
         <field name="groupId" id="5" type="int32" sinceVersion="3" description="Target group; null = the metadata group, which stores no points"/>
         <field name="timeoutMs" id="20" type="int32" sinceVersion="4" description="Time after which the node stops the read; 0 = 60 seconds"/>
-        <data name="name" id="6" type="varStringEncoding" sinceVersion="4" description="Name or alias of the one collection to list; empty = all"/>
+        <data name="name" id="6" type="varStringEncoding" sinceVersion="4" description="Name or alias of the one collection to list; empty = all; ignored by data groups"/>
     </sbe:message>
     <sbe:message name="Status" id="27" description="Reads the local status of a node and one of its replicas">
         <field name="sessionId" id="1" type="int64" description="Session id"/>

@@ -1,7 +1,5 @@
 package io.grape.client;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.AliasAction;
@@ -9,7 +7,9 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Names;
 import io.grape.model.schema.SchemaChange;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  */
 final class CatalogClient {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
-private static final int MAX_BINDINGS = 4096;
+    private static final int MAX_BINDINGS = 4096;
 
     /** Collections at the metadata group's revision, and the lowest revision of any group. */
     record Listing(List<CollectionInfo> collections, long revision, long minRevision) {}
@@ -31,7 +31,7 @@ private static final int MAX_BINDINGS = 4096;
     private final GrapeClient client;
     private final RequestRouter router;
     private final long timeoutNs;
-private final Map<String, CollectionBinding> bindings = new ConcurrentHashMap<>();
+    private final Map<String, CollectionBinding> bindings = new ConcurrentHashMap<>();
 
     CatalogClient(GrapeClient client, RequestRouter router, long timeoutNs) {
         this.client = client;
@@ -40,17 +40,19 @@ private final Map<String, CollectionBinding> bindings = new ConcurrentHashMap<>(
     }
 
     /** Returns the binding that all views of a name share. */
-CollectionBinding bind(String name) {
-CollectionBinding binding = bindings.get(name);
-if (binding == null) {
-binding = new CollectionBinding(client, name, get(name));
-if (bindings.size() >= MAX_BINDINGS) { bindings.clear(); }
-bindings.put(name, binding);
-}
-return binding;
-}
+    CollectionBinding bind(String name) {
+        CollectionBinding binding = bindings.get(name);
+        if (binding == null) {
+            binding = new CollectionBinding(client, name, get(name));
+            if (bindings.size() >= MAX_BINDINGS) {
+                bindings.clear();
+            }
+            bindings.put(name, binding);
+        }
+        return binding;
+    }
 
-List<CollectionInfo> list() {
+    List<CollectionInfo> list() {
         return fetch("").collections();
     }
 

@@ -251,7 +251,10 @@ public final class CollectionClient {
     private <T> T read(Function<QueryCall, T> operation) {
         client.checkNotPollingThread();
         long deadlineNs = System.nanoTime() + router.timeoutNs();
-return binding.read(collection -> operation.apply(new QueryCall(client, router, collection, binding.nameHash(), readConsistency, deadlineNs)), deadlineNs);
+        return binding.read(
+                collection -> operation.apply(
+                        new QueryCall(client, router, collection, binding.nameHash(), readConsistency, deadlineNs)),
+                deadlineNs);
     }
 
     private <T> CompletableFuture<T> readAsync(Supplier<T> read) {
@@ -376,7 +379,8 @@ return binding.read(collection -> operation.apply(new QueryCall(client, router, 
      * @return a future that completes when the write is committed
      */
     public CompletableFuture<WriteResult> deleteAsync(PointIds ids) {
-        return router.call(router.request().delete(binding.resolve(), ids.high(), ids.low(), null), ReplyDecoder::write);
+        return router.call(
+                router.request().delete(binding.resolve(), ids.high(), ids.low(), null), ReplyDecoder::write);
     }
 
     /**

@@ -381,19 +381,22 @@ public final class GrapeClient implements AutoCloseable {
      * @return a lightweight view that shares this client's resources
      */
     public CollectionClient on(CollectionInfo collection) {
-        return new CollectionClient(this, router, new CollectionBinding(this, null, collection)); }
+        return new CollectionClient(this, router, new CollectionBinding(this, null, collection));
+    }
 
-/**
- * Returns the API for whichever collection has a name or alias at the time of each call. The view follows alias
- * switches, recreation and schema changes by any client, and each call uses exactly one collection.
- *
- * <p>The first call for a name blocks to look it up. After that, this method, queries and updates need no lookup
- * until the name moves. Schema changes and the view's {@code get}, {@code delete} and {@code searchBatch} block
- * for a lookup each time; {@code retrieve}, {@code update} and {@code queryBatch} do the same work without one.
- *
- * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the lookup finds no collection
- */
-public CollectionClient on(String name) { return new CollectionClient(this, router, catalog.bind(name)); }
+    /**
+     * Returns the API for whichever collection has a name or alias at the time of each call. The view follows alias
+     * switches, recreation and schema changes by any client, and each call uses exactly one collection.
+     *
+     * <p>The first call for a name blocks to look it up. After that, this method, queries and updates need no lookup
+     * until the name moves. Schema changes and the view's {@code get}, {@code delete} and {@code searchBatch} block
+     * for a lookup each time; {@code retrieve}, {@code update} and {@code queryBatch} do the same work without one.
+     *
+     * @throws GrapeException with {@code UNKNOWN_COLLECTION} if the lookup finds no collection
+     */
+    public CollectionClient on(String name) {
+        return new CollectionClient(this, router, catalog.bind(name));
+    }
 
     /**
      * Creates a feed of the changes committed by one Raft group. To follow all points, create a feed for each of
@@ -537,9 +540,11 @@ public CollectionClient on(String name) { return new CollectionClient(this, rout
         return asyncReads;
     }
 
-    boolean isPollingThread() { return core.isPollingThread(); }
+    boolean isPollingThread() {
+        return core.isPollingThread();
+    }
 
-void checkNotPollingThread() {
+    void checkNotPollingThread() {
         if (core.isPollingThread()) {
             throw new IllegalStateException("a blocking call on the client's polling thread would deadlock; "
                     + "use the asynchronous method instead");

@@ -31,7 +31,7 @@ final class QueryCall implements StageTransport {
     private final GrapeClient client;
     private final RequestRouter router;
     private final CollectionInfo collection;
-private final long nameHash;
+    private final long nameHash;
     private final Consistency consistency;
     private final long deadlineNs;
     private final Map<Integer, Position> firstPositions = new TreeMap<>();
@@ -40,13 +40,14 @@ private final long nameHash;
     QueryCall(
             GrapeClient client,
             RequestRouter router,
-            CollectionInfo collection, long nameHash,
+            CollectionInfo collection,
+            long nameHash,
             Consistency consistency,
             long deadlineNs) {
         this.client = client;
         this.router = router;
         this.collection = collection;
-this.nameHash = nameHash;
+        this.nameHash = nameHash;
         this.consistency = consistency;
         this.deadlineNs = deadlineNs;
     }
@@ -86,8 +87,9 @@ this.nameHash = nameHash;
     @Override
     public Map<Integer, List<StageResult>> send(List<Stage> stages) {
         checkDeadline();
-        ClientRequest request =
-                router.request().query(collection, nameHash, StageCodec.encode(stages)).withConsistency(consistency);
+        ClientRequest request = router.request()
+                .query(collection, nameHash, StageCodec.encode(stages))
+                .withConsistency(consistency);
         CompletableFuture<Map<Position, ByteBuffer>> reply =
                 router.withTimeout(deadlineNs - System.nanoTime()).call(request, QueryCall::bodies);
         Map<Position, ByteBuffer> bodies;
@@ -124,7 +126,9 @@ this.nameHash = nameHash;
     @Override
     public StageTransport to(String name) {
         CollectionInfo other = client.collection(name);
-        return other.id() == collection.id() ? this : new QueryCall(client, router, other, CollectionBinding.BY_ID, consistency, deadlineNs);
+        return other.id() == collection.id()
+                ? this
+                : new QueryCall(client, router, other, CollectionBinding.BY_ID, consistency, deadlineNs);
     }
 
     @Override

@@ -43,17 +43,17 @@ final class UpdateCall {
     private final Queue<UpdateException.Part> outcomes = new ConcurrentLinkedQueue<>();
     private final AtomicReference<UpdateResult> total = new AtomicReference<>(UpdateResult.EMPTY);
     private final AtomicReference<@Nullable GrapeException> firstError = new AtomicReference<>();
-/** Lanes whose group rejected the name, waiting for the outcome of the other lanes. */
-private final Queue<Lane> staleLanes = new ConcurrentLinkedQueue<>();
-/** Cleared once a part is applied, because the rest of the update must then go to the same collection. */
-private volatile long nameHash;
+    /** Lanes whose group rejected the name, waiting for the outcome of the other lanes. */
+    private final Queue<Lane> staleLanes = new ConcurrentLinkedQueue<>();
+    /** Cleared once a part is applied, because the rest of the update must then go to the same collection. */
+    private volatile long nameHash;
 
     /** @param timeoutNs limit on the wait to send one part to its owner */
     UpdateCall(ClientCore core, RequestRouter router, CollectionInfo collection, long nameHash, long timeoutNs) {
         this.core = core;
         this.router = router;
         this.collection = collection;
-this.nameHash = nameHash;
+        this.nameHash = nameHash;
         this.timeoutNs = timeoutNs;
     }
 
@@ -79,23 +79,36 @@ this.nameHash = nameHash;
     }
 
     /**
- * An alias switch reaches the groups one by one. If any part was applied before it, the whole update precedes the
- * switch. Otherwise the update fails with {@code STALE_CATALOG} and without effect.
- */
-private void resumeStaleLanes() {
-if (nameHash != CollectionBinding.BY_ID) { firstError.compareAndSet(null, new GrapeException(ErrorCode.STALE_CATALOG, "the name no longer refers to collection '" + collection.name() + "'; nothing was written, so retry")); }
-List<Lane> lanes = List.copyOf(staleLanes);
-staleLanes.clear();
-activeLanes.addAndGet(lanes.size());
-for (Lane lane : lanes) { lane.deadlineNs = core.nanoTime() + timeoutNs; lane.sendNext(); }
-}
+     * An alias switch reaches the groups one by one. If any part was applied before it, the whole update precedes the
+     * switch. Otherwise the update fails with {@code STALE_CATALOG} and without effect.
+     */
+    private void resumeStaleLanes() {
+        if (nameHash != CollectionBinding.BY_ID) {
+            firstError.compareAndSet(
+                    null,
+                    new GrapeException(
+                            ErrorCode.STALE_CATALOG,
+                            "the name no longer refers to collection '" + collection.name()
+                                    + "'; nothing was written, so retry"));
+        }
+        List<Lane> lanes = List.copyOf(staleLanes);
+        staleLanes.clear();
+        activeLanes.addAndGet(lanes.size());
+        for (Lane lane : lanes) {
+            lane.deadlineNs = core.nanoTime() + timeoutNs;
+            lane.sendNext();
+        }
+    }
 
-private void endLane() {
+    private void endLane() {
         if (activeLanes.decrementAndGet() > 0) {
             return;
         }
-        if (!staleLanes.isEmpty()) { resumeStaleLanes(); return; }
-GrapeException error = firstError.get();
+        if (!staleLanes.isEmpty()) {
+            resumeStaleLanes();
+            return;
+        }
+        GrapeException error = firstError.get();
         UpdateResult result = Objects.requireNonNull(total.get());
         if (error == null) {
             future.complete(result);
@@ -124,7 +137,11 @@ GrapeException error = firstError.get();
             }
             try {
                 core.yieldToRetries();
-                router.send(router.request().update(collection, nameHash, parts.element()).toGroup(group), this);
+                router.send(
+                        router.request()
+                                .update(collection, nameHash, parts.element())
+                                .toGroup(group),
+                        this);
             } catch (GrapeException notSent) {
                 // The polling thread cannot wait for a request slot.
                 if (notSent.code() == ErrorCode.BACK_PRESSURE && core.isPollingThread() && hasTime()) {
@@ -152,7 +169,7 @@ GrapeException error = firstError.get();
                     new UpdateResult(reply.changed(), reply.inserted(), reply.replaced(), positions),
                     UpdateResult::plus);
             nameHash = CollectionBinding.BY_ID;
-completePart(UpdateException.Status.APPLIED, null);
+            completePart(UpdateException.Status.APPLIED, null);
             deadlineNs = core.nanoTime() + timeoutNs;
             sendNext();
         }
@@ -163,7 +180,12 @@ completePart(UpdateException.Status.APPLIED, null);
         }
 
         @Override
-        public void onError(ErrorCode code, String message) { if (code == ErrorCode.STALE_CATALOG) { staleLanes.add(this); endLane(); return; }
+        public void onError(ErrorCode code, String message) {
+            if (code == ErrorCode.STALE_CATALOG) {
+                staleLanes.add(this);
+                endLane();
+                return;
+            }
             if (code != ErrorCode.NOT_OWNER || !hasTime()) {
                 fail(new GrapeException(code, message));
                 return;

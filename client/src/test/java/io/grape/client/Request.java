@@ -1,6 +1,7 @@
 package io.grape.client;
 
 import io.grape.codecs.FrameValidator;
+import io.grape.codecs.sbe.AlterCollectionDecoder;
 import io.grape.codecs.sbe.ChangeNodeDecoder;
 import io.grape.codecs.sbe.CreateCollectionDecoder;
 import io.grape.codecs.sbe.DeleteDecoder;
@@ -8,6 +9,7 @@ import io.grape.codecs.sbe.DropCollectionDecoder;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
+import io.grape.codecs.sbe.UpdateAliasesDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
@@ -56,6 +58,8 @@ public record Request(
                 || templateId == CreateCollectionDecoder.TEMPLATE_ID
                 || templateId == DropCollectionDecoder.TEMPLATE_ID
                 || templateId == RenameCollectionDecoder.TEMPLATE_ID
+                || templateId == AlterCollectionDecoder.TEMPLATE_ID
+                || templateId == UpdateAliasesDecoder.TEMPLATE_ID
                 || templateId == ChangeNodeDecoder.TEMPLATE_ID;
     }
 

@@ -9,7 +9,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.grape.client.UpdateException.Part;
 import io.grape.client.UpdateException.Status;
 import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.CollectionsReplyEncoder;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ListCollectionsDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpdateDecoder;
@@ -18,6 +20,7 @@ import io.grape.model.Point;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.model.json.UpdateBatches;
+import io.grape.model.schema.IndexType;
 import io.grape.model.update.Selector;
 import io.grape.model.update.Update;
 import io.grape.model.update.Updates;
@@ -28,6 +31,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -141,6 +145,70 @@ class UpdateScenario extends ClientFixture {
             assertThat(failure.parts().get(1).operations()).containsExactly(Update.upsert(points.get(1)));
             assertThat(failure.applied().inserted()).isEqualTo(2);
             assertThat(failure.hadNoEffect()).isFalse();
+        }
+    }
+
+    /** Opens "words", then moves that name to collection 8, which only the groups from {@code firstSwitched} know. */
+    private List<Integer> collectionsUpdatedDuringSwitch(int firstSwitched) {
+        AtomicInteger target = new AtomicInteger(7);
+        List<Integer> updated = new CopyOnWriteArrayList<>();
+        try (GrapeClient client = connect(config -> {})) {
+            cluster.script = (node, request) -> {
+                if (request.templateId() == ListCollectionsDecoder.TEMPLATE_ID) {
+                    node.reply(
+                            request,
+                            ReplyFrames.collections(
+                                    request.sessionId(), request.correlationId(), Map.of(target.get(), "words")));
+                    return;
+                }
+                var update = new UpdateDecoder().wrapAndApplyHeader(request.buffer(), 0, new MessageHeaderDecoder());
+                if (update.nameHash() != 0 && update.collectionId() == 7 && update.groupId() >= firstSwitched) {
+                    node.reject(request, ErrorCode.STALE_CATALOG, -1, -1);
+                } else {
+                    updated.add(update.collectionId());
+                    accept(node, request);
+                }
+            };
+            assertThat(client.on("words").collection().id()).isEqualTo(7);
+            target.set(8);
+            client.on("words").update(INCREMENT_ALL);
+        }
+        assertThat(applied).extracting(Received::group).containsExactlyInAnyOrder(1, 2);
+        return updated;
+    }
+
+    @Test
+    void updateThatBeganBeforeASwitchFinishesInTheOldCollection() {
+        assertThat(collectionsUpdatedDuringSwitch(2)).containsExactly(7, 7);
+    }
+
+    @Test
+    void updateThatEveryGroupRejectsMovesToTheNewCollection() {
+        assertThat(collectionsUpdatedDuringSwitch(1)).containsExactly(8, 8);
+    }
+
+    @Test
+    void schemaChangeReturnsOnlyWhenEveryGroupHasIt() {
+        AtomicInteger listings = new AtomicInteger();
+        try (GrapeClient client = connect(config -> {})) {
+            cluster.script = (node, request) -> {
+                if (request.templateId() != ListCollectionsDecoder.TEMPLATE_ID) {
+                    node.acknowledge(request);
+                    return;
+                }
+                byte[] frame =
+                        ReplyFrames.collections(request.sessionId(), request.correlationId(), Map.of(7, "words"));
+                // One of the three groups lags during the first two rounds.
+                int count = listings.incrementAndGet();
+                new CollectionsReplyEncoder()
+                        .wrap(new UnsafeBuffer(frame), MessageHeaderEncoder.ENCODED_LENGTH)
+                        .revision(5)
+                        .minRevision(count == 3 || count == 6 ? 4 : 5);
+                node.reply(request, frame);
+            };
+            assertThat(client.on(WORDS).createIndex("n", IndexType.INTEGER).points())
+                    .isEqualTo(10);
+            assertThat(listings).hasValue(9);
         }
     }
 

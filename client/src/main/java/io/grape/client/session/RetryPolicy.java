@@ -88,7 +88,6 @@ final class RetryPolicy {
                     VALIDATION_FAILED,
                     BAD_REQUEST,
                     UNKNOWN_VECTOR,
-                    
                     BATCH_TOO_LARGE,
                     EMPTY_BATCH,
                     PAYLOAD_TOO_LARGE -> true;

@@ -213,6 +213,7 @@ public final class ConformanceKit {
         toNode("count", "Counts the points in group 1 at index 9 or later.", buffer -> {
             QueryEncoder count = new QueryEncoder();
             count.wrapAndApplyHeader(buffer, 0, header)
+                    .nameHash(0)
                     .sessionId(SESSION)
                     .correlationId(6)
                     .minPosition(9)

@@ -159,6 +159,26 @@ class GraphSearchSystemTest {
         assertThat(client.search(points, query, 1, Consistency.LOCAL, SearchOptions.DEFAULT.withEf(4096))
                         .ef())
                 .isEqualTo(4096);
+
+        client.on(points).setDefaultEf(333);
+        assertThat(client.search(points, query, 1, Consistency.LINEARIZABLE).ef())
+                .isEqualTo(333);
+        assertThat(client.on(points)
+                        .searchBatch(new float[][] {query}, 1, Consistency.LINEARIZABLE)
+                        .getFirst()
+                        .ef())
+                .isEqualTo(333);
+        assertThat(client.on(points)
+                        .query(QueryRequest.nearest(query))
+                        .plans()
+                        .getFirst()
+                        .plan()
+                        .ef())
+                .isEqualTo(333);
+        assertThat(client.search(points, query, 1, Consistency.LOCAL, SearchOptions.EXACT)
+                        .exact())
+                .isTrue();
+        client.on(points).setDefaultEf(0);
     }
 
     private static void assertInvalidOptionsRejected(GrapeClient client, CollectionInfo points) {

@@ -13,7 +13,6 @@ import io.grape.store.state.MappedStore;
 import io.grape.store.state.ResponseSender;
 import io.grape.vectors.query.WorkMeter;
 import java.util.List;
-import java.util.stream.Stream;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Lists the collections in a group's catalog, with the number of points that the group holds for each. */
@@ -32,7 +31,10 @@ final class ListCollectionsHandler implements ReadHandler {
         Catalog catalog = group.state().catalog();
         String name = request.decode(new ListCollectionsDecoder()).name();
         Collection named = catalog.byName(name);
-List<Collection> all = named != null ? List.of(named) : name.isEmpty() ? catalog.all() : List.of();
+        boolean isMetadata = group.groupId() == HostedGroups.METADATA;
+        // During a change, a data group may resolve the name differently, so it reports all of its counts.
+        List<Collection> all =
+                name.isEmpty() || !isMetadata ? catalog.all() : named == null ? List.of() : List.of(named);
         ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
         CollectionsReplyEncoder collections = new CollectionsReplyEncoder()
                 .wrapAndApplyHeader(reply, 0, new MessageHeaderEncoder())
@@ -50,7 +52,7 @@ List<Collection> all = named != null ? List.of(named) : name.isEmpty() ? catalog
                     .points(collection.store().size())
                     .unindexedVectors(collection.store() instanceof MappedStore mapped ? mapped.unindexedRows() : 0)
                     .unindexedPayloads(collection.store().payloadIndex().pendingRows())
-                    .putDefinition(definition, 0, group.groupId() == HostedGroups.METADATA ? definition.length : 0);
+                    .putDefinition(definition, 0, isMetadata ? definition.length : 0);
         }
         replies.send(request.sessionId(), reply, collections.limit());
         return ErrorCode.OK;

@@ -53,8 +53,10 @@ final class QueryHandler implements ReadHandler {
         if (collection == null) {
             return context.missingCollectionError(request, group);
         }
-        if (!collection.matchesName(query.nameHash())) { return ErrorCode.STALE_CATALOG; }
-long index = group.appliedIndex().getAsLong();
+        if (!collection.matchesName(query.nameHash())) {
+            return ErrorCode.STALE_CATALOG;
+        }
+        long index = group.appliedIndex().getAsLong();
         StoreView view = views.get(group.groupId(), collection).begin();
         List<StageResult> results;
         try {

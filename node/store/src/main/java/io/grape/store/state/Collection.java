@@ -69,6 +69,7 @@ public final class Collection {
     }
 
     /** Returns whether a request's {@link Names#hash} is 0 or is that of this collection's name or one of its aliases. */
-public boolean matchesName(long nameHash) { return nameHash == 0 || Arrays.binarySearch(nameHashes, nameHash) >= 0;
+    public boolean matchesName(long nameHash) {
+        return nameHash == 0 || Arrays.binarySearch(nameHashes, nameHash) >= 0;
     }
 }

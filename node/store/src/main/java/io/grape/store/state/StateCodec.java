@@ -12,10 +12,10 @@ import org.agrona.ExpandableArrayBuffer;
  * Serializes the replicated state that is held outside the collection stores.
  *
  * <pre>
- * State v4, little-endian; v3 lacks the limits field
+ * State v5, little-endian
  * offset  size  field             meaning
  *      0     4  nextCollectionId  id to assign to the next collection
- *      4     4  version           4
+ *      4     4  version           5
  *      8     8  catalogRevision   metadata log index of the last catalog change
  *     16     4  collections       number of collections
  *      +     *  collection        int length, JSON definition (see CatalogCodec)
@@ -29,8 +29,7 @@ import org.agrona.ExpandableArrayBuffer;
  * <p>The encoding is deterministic. This class is stateless.
  */
 public final class StateCodec {
-    private static final int VERSION = 4;
-    private static final int VERSION_WITHOUT_LIMITS = 3;
+    private static final int VERSION = 5;
     private static final int VERSION_OFFSET = Integer.BYTES;
 
     private static final int REVISION_OFFSET = 2 * Integer.BYTES;
@@ -102,7 +101,7 @@ public final class StateCodec {
     static List<CollectionDefinition> decodeCollections(ByteBuffer state) {
         state.order(ByteOrder.LITTLE_ENDIAN).position(VERSION_OFFSET);
         int version = state.getInt();
-        if (version != VERSION && version != VERSION_WITHOUT_LIMITS) {
+        if (version != VERSION) {
             throw new IllegalArgumentException("unsupported state format version " + version + ", expected " + VERSION);
         }
         state.getLong();
@@ -125,8 +124,6 @@ public final class StateCodec {
 
     /** Decodes the limits that follow the deduplication table. */
     static StateLimits decodeLimits(ByteBuffer state) {
-        return state.getInt(VERSION_OFFSET) == VERSION_WITHOUT_LIMITS
-                ? StateLimits.INITIAL
-                : new StateLimits(state.getInt(), state.getInt());
+        return new StateLimits(state.getInt(), state.getInt());
     }
 }

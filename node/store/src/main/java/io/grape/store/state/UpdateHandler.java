@@ -69,8 +69,11 @@ final class UpdateHandler implements WriteHandler {
             return;
         }
         // Checked here and not before the append, so that a retry of an applied update gets its recorded outcome.
-if (!collection.matchesName(decoder.nameHash())) { outcome.finishRejected(ErrorCode.STALE_CATALOG); return; }
-byte[] body = new byte[decoder.operationsLength()];
+        if (!collection.matchesName(decoder.nameHash())) {
+            outcome.finishRejected(ErrorCode.STALE_CATALOG);
+            return;
+        }
+        byte[] body = new byte[decoder.operationsLength()];
         decoder.getOperations(body, 0, body.length);
         CompiledBatch batch;
         try {

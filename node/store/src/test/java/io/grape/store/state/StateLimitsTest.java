@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grape.model.schema.Metric;
 import io.grape.store.request.Requests;
 import java.nio.file.Path;
-import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,19 +49,6 @@ class StateLimitsTest {
             create(second, 1);
             create(second, 2);
             assertThat(second.machine.clientCount()).isOne();
-        }
-    }
-
-    @Test
-    void version3StateLoadsWithInitialLimits() {
-        try (StateMachineFixture state = new StateMachineFixture(directory, 10)) {
-            byte[] saved = state.machine.save();
-            byte[] older = Arrays.copyOf(saved, saved.length - 2 * Integer.BYTES);
-            older[Integer.BYTES] = 3;
-
-            state.machine.load(0, older, _ -> PlaceholderStore.INSTANCE);
-
-            assertThat(state.machine.limits()).isEqualTo(new StateLimits(4096, 64));
         }
     }
 }
