@@ -101,6 +101,19 @@ public record PointStoreConfig(
                 preallocator);
     }
 
+    /** Returns a copy with another budget and the same file sizes. */
+    public PointStoreConfig withBudget(long newBudgetBytes) {
+        return new PointStoreConfig(
+                directory,
+                columns,
+                segmentRows,
+                payloadExtentBytes,
+                newBudgetBytes,
+                initialIdEntries,
+                diskSpace,
+                preallocator);
+    }
+
     StoreManifest.Sizes sizes() {
         return new StoreManifest.Sizes(segmentRows, payloadExtentBytes);
     }

@@ -15,12 +15,14 @@ import io.grape.store.state.IndexingBackpressure;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.NodeBudget;
 import io.grape.store.state.Quarantine;
+import io.grape.store.state.StagingStores;
 import io.grape.store.state.StoreFactory;
 import io.grape.store.state.WorkloadMonitor;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.VectorsWarmup;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.VectorCollection;
+import io.grape.vectors.model.Column;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreManifest;
 import java.io.IOException;
@@ -55,6 +57,8 @@ import org.slf4j.LoggerFactory;
 public final class CollectionStores implements StoreOpener, AutoCloseable {
     private static final long STARTUP_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int CLOSE_TIMEOUT_SECONDS = 30;
+    private static final long TYPICAL_STAGING_BYTES = 256L << 20;
+    private static final long UNLIMITED_BYTES = 1L << 50;
     private static final Logger LOG = LoggerFactory.getLogger(CollectionStores.class);
 
     private final Path directory;
@@ -227,7 +231,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
             return register(
                     path,
                     VectorCollection.open(
-                            PointStoreConfig.of(path, columns, budgetBytes)
+                            config(path, collectionId, columns)
                                     .withDiskSpace(nodeBudget.disk())
                                     .withPreallocator(pageExecutor),
                             indexSettings.toConfig()));
@@ -242,6 +246,13 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     private Consumer<VectorsException> corruptionHandler(Path store) {
         return corruption -> Objects.requireNonNull(quarantines.get(store.getParent()), corruption::getMessage)
                 .enterIfCorrupt(corruption);
+    }
+
+    /** A staging store has no budget of its own: the leader rejects a copy that its collections could not hold. */
+    private PointStoreConfig config(Path path, int storeId, List<Column> columns) {
+        return StagingStores.isStaging(storeId)
+                ? PointStoreConfig.of(path, columns, TYPICAL_STAGING_BYTES).withBudget(UNLIMITED_BYTES)
+                : PointStoreConfig.of(path, columns, budgetBytes);
     }
 
     private CollectionStore register(Path path, VectorCollection collection) {
@@ -269,13 +280,13 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     @Override
     public CollectionStore open(Path path, StoreSection section) {
         StoreManifest.Sizes sizes = section.manifest().sizes();
-        PointStoreConfig defaults = PointStoreConfig.of(path, List.of(), budgetBytes);
+        PointStoreConfig defaults = config(path, section.collectionId(), List.of());
         PointStoreConfig config = new PointStoreConfig(
                 path,
                 List.of(),
                 sizes.segmentRows(),
                 sizes.extentBytes(),
-                budgetBytes,
+                defaults.budgetBytes(),
                 defaults.initialIdEntries(),
                 nodeBudget.disk(),
                 pageExecutor);

@@ -45,6 +45,22 @@ public final class ByteCursor {
         return this;
     }
 
+    /** Writes a 32-bit length followed by the bytes. */
+    public ByteCursor putBytes(byte[] bytes) {
+        putInt(bytes.length);
+        out.putBytes(position, bytes);
+        position += bytes.length;
+        return this;
+    }
+
+    /** Reads a value written by {@link #putBytes}. */
+    public byte[] getBytes() {
+        byte[] bytes = new byte[getCount(1)];
+        in.getBytes(position, bytes);
+        position += bytes.length;
+        return bytes;
+    }
+
     /** Returns a copy of the bytes written. */
     public byte[] toArray() {
         byte[] bytes = new byte[position];

@@ -14,6 +14,14 @@ public record ContentDigest(long rows, long high, long low) {
     /** Digest of the empty set. */
     public static final ContentDigest EMPTY = new ContentDigest(0, 0, 0);
 
+    /** Matches no set of rows. Verifying a staged copy against it rejects the copy, even if it is incomplete. */
+    public static final ContentDigest UNMATCHABLE = new ContentDigest(-1, 0, 0);
+
+    /** Returns the digest of the union with a disjoint set. */
+    public ContentDigest plus(ContentDigest other) {
+        return new ContentDigest(rows + other.rows, high + other.high, low + other.low);
+    }
+
     /** Appends the 24-byte encoding of this value. */
     public void encode(ByteCursor out) {
         out.putLong(rows).putLong(high).putLong(low);

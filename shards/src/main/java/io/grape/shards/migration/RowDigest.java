@@ -54,6 +54,13 @@ public final class RowDigest {
         return this;
     }
 
+    /** Hashes one numeric field of the current row. */
+    @HotPath
+    public RowDigest update(long value) {
+        mixWord(value);
+        return this;
+    }
+
     /** Adds the current row to the digest. */
     @HotPath
     public void add() {

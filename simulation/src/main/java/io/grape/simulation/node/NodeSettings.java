@@ -35,7 +35,7 @@ public record NodeSettings(
     private static final int LARGE_CLUSTER_SCALE = 64;
 
     /** Uses small chunks so that even a few rows need several, and a second copy round even if nothing changed. */
-    static final MigrationLimits MIGRATION_LIMITS = new MigrationLimits(1, 4, 64, 120, Long.MAX_VALUE);
+    static final MigrationLimits MIGRATION_LIMITS = new MigrationLimits(1, 4, 64, 120);
 
     /** Journal directory on a node's virtual disk. */
     public static final Path JOURNAL = Path.of("journal");

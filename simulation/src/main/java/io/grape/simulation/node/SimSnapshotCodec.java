@@ -1,6 +1,5 @@
 package io.grape.simulation.node;
 
-import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
@@ -21,16 +20,15 @@ final class SimSnapshotCodec {
         out.putBytes(Integer.BYTES, state);
         int offset = Integer.BYTES + state.length;
         // The metadata group has catalog entries but stores no points.
-        List<Collection> collections = stateMachine.catalog().all().stream()
-                .filter(collection -> !(collection.store() instanceof PlaceholderStore))
-                .toList();
-        out.putInt(offset, collections.size());
+        Map<Integer, CollectionStore> stores = stateMachine.storesById();
+        stores.values().removeIf(PlaceholderStore.class::isInstance);
+        out.putInt(offset, stores.size());
         offset += Integer.BYTES;
-        for (Collection collection : collections) {
-            if (!(collection.store() instanceof MemoryStore points)) {
-                throw new IllegalStateException("collection " + collection.id() + " does not use an in-memory store");
+        for (Map.Entry<Integer, CollectionStore> entry : stores.entrySet()) {
+            if (!(entry.getValue() instanceof MemoryStore points)) {
+                throw new IllegalStateException("collection " + entry.getKey() + " does not use an in-memory store");
             }
-            out.putInt(offset, collection.id());
+            out.putInt(offset, entry.getKey());
             offset = points.save(out, offset + Integer.BYTES);
         }
         byte[] bytes = new byte[offset];

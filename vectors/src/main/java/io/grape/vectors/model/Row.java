@@ -215,6 +215,11 @@ public final class Row {
         return this;
     }
 
+    /** Returns the ids of the columns that have a value, including {@link #PAYLOAD}, in no particular order. */
+    public int[] columnIds() {
+        return Arrays.copyOf(columnIds, count);
+    }
+
     /** Returns whether the row has a value for a column. */
     @HotPath
     public boolean has(int columnId) {

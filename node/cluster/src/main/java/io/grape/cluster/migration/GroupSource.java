@@ -5,7 +5,7 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.migration.ShardSource;
 import io.grape.store.state.Catalog;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Exposes a local replica as the source of a shard migration. */
 record GroupSource(HostedGroup group, OwnedShards shards) implements ShardSource {
@@ -20,7 +20,7 @@ record GroupSource(HostedGroup group, OwnedShards shards) implements ShardSource
     }
 
     @Override
-    public Map<Long, byte[]> sealedClients(int shard) {
-        return shards.sealedClients(shard);
+    public byte @Nullable [] sealedState(int shard) {
+        return shards.sealedState(shard);
     }
 }

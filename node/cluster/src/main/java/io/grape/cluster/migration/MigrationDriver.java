@@ -19,7 +19,7 @@ import io.grape.shards.migration.SourceView;
 import io.grape.shards.migration.group.ShardViews;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
-import io.grape.store.migration.StagedShards;
+import io.grape.store.group.OwnedShards;
 import io.grape.store.state.Collection;
 import io.grape.store.state.StateMachine;
 import java.util.HashMap;
@@ -53,8 +53,8 @@ public final class MigrationDriver implements PeriodicTask {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final int SHARDS_PER_INTERVAL = 8;
-
-    private static final ContentDigest UNMATCHABLE_DIGEST = new ContentDigest(-1, 0, 0);
+    /** More than the number of rows in the chunks that a copy round has in flight. */
+    private static final int MAX_UNAPPLIED_ROWS = 4096;
 
     private final HostedGroups groups;
     private final ClusterState cluster;
@@ -63,7 +63,7 @@ public final class MigrationDriver implements PeriodicTask {
     private final MigrationMeter meter;
     private final MigrationPeers peers;
     private final ShardCopier copies;
-    private final StagingBudget stagingBudget;
+
     private final CutoverBatcher cutoverBatcher = new CutoverBatcher(ProposedSteps.RETRY_INTERVAL_NS);
     private final Map<Integer, PendingMigrationRequest> pendingRequests = new HashMap<>();
     private final ProposedSteps proposedSteps = new ProposedSteps();
@@ -99,7 +99,7 @@ public final class MigrationDriver implements PeriodicTask {
         this.proposer = new MigrationProposer(proposer, network);
         this.peers = new MigrationPeers(groups, cluster, network);
         this.limits = limits;
-        this.stagingBudget = new StagingBudget(limits);
+
         this.meter = meter;
         int shards = groups.router().table().shardCount();
         this.copies = new ShardCopier(groups.nodeId(), this.proposer, meter, shards, limits.chunkBytes());
@@ -197,7 +197,7 @@ public final class MigrationDriver implements PeriodicTask {
                 proposedSteps.remove(entry.shard());
                 sealedShards.remove(entry.shard());
                 abortRequests.remove(entry.shard());
-                stagingBudget.release(entry.shard());
+
                 peers.remove(entry);
                 meter.seals().observe(entry.shard(), entry.migration().migrationId(), false, false, nowNs);
             }
@@ -254,11 +254,15 @@ public final class MigrationDriver implements PeriodicTask {
                 || destinationViews.destination().ownership().sealedFor() == id;
         meter.seals()
                 .observe(entry.shard(), id, blocksWrites, source.isLocalLeader() || destination.isLocalLeader(), nowNs);
-        boolean shouldAbort = abortRequests.get(entry.shard()) == id || isTooLarge(entry, destinationViews);
+        boolean shouldAbort = abortRequests.get(entry.shard()) == id;
         MigrationStep step = MigrationCoordinator.next(
                 entry, sourceViews.source(), destinationViews.destination(), limits, shouldAbort);
         if (step == MigrationStep.COPY && isSourceUnchanged(source, destinationViews)) {
             step = MigrationStep.SEAL;
+        }
+        if (step == MigrationStep.COPY && isOutOfCapacity(destination)) {
+            // Rejects the copy now, before it fills the disk.
+            step = MigrationStep.VERIFY;
         }
         if (blocksWrites && step != MigrationStep.ALARM) {
             cutoverBatcher.onSealed(entry.migration().source());
@@ -288,38 +292,6 @@ public final class MigrationDriver implements PeriodicTask {
         }
         copies.stop(entry.shard());
         return 0;
-    }
-
-    /**
-     * Requests an abort if the staged copy exceeds a heap limit. Every destination replica holds the copy on its
-     * heap, even after a restart. Only the metadata leader checks the limits, because only it can abort: another node
-     * with a smaller heap would stall the migration, possibly with the shard sealed.
-     */
-    private boolean isTooLarge(MigrationTable.Entry entry, ShardViews destinationViews) {
-        long id = entry.migration().migrationId();
-        if (!isLeaderOf(HostedGroups.METADATA)
-                || destinationViews.destination().ownership().staging() != id) {
-            stagingBudget.release(entry.shard());
-            return false;
-        }
-        int chunks = destinationViews.cursor().nextSequence();
-        long limitMib = limits.maxCopyBytes() >> 20;
-        String reason;
-        if (limits.isTooLarge(chunks)) {
-            reason = "the staged copy exceeds the heap limit of " + limitMib + " MiB; raise -Xmx on all nodes";
-        } else if (!stagingBudget.tryReserve(entry.shard(), chunks)) {
-            reason = "the staged copies exceed the total heap limit of " + StagingBudget.MAX_FULL_COPIES * limitMib
-                    + " MiB; migrate fewer shards at a time";
-        } else {
-            return false;
-        }
-        abortRequests.put(entry.shard(), id);
-        LOG.warn(
-                "Aborting migration: shard={} source={}: {}",
-                entry.shard(),
-                entry.migration().source(),
-                reason);
-        return true;
     }
 
     /**
@@ -429,20 +401,24 @@ public final class MigrationDriver implements PeriodicTask {
                     entry.migration().source(),
                     entry.migration().destination());
         }
-        return new SourceView(view.ownership(), view.hasOverflowed(), UNMATCHABLE_DIGEST, view.isPurgePending());
+        return new SourceView(view.ownership(), view.hasOverflowed(), ContentDigest.UNMATCHABLE, view.isPurgePending());
+    }
+
+    private static boolean isOutOfCapacity(ShardObservation destination) {
+        HostedGroup group = destination.localGroup();
+        return destination.isLocalLeader() && group != null && !hasCapacity(group.state(), 0);
     }
 
     /**
-     * Returns whether every collection could hold all incoming rows, since their split between collections is unknown
-     * here.
+     * Returns whether every collection can hold its staged rows.
      *
-     * @param shardRows row count of this shard, whose last chunk may not have been applied yet
+     * @param shardRows row count of the sealed shard, whose last chunks may not have been applied yet
      */
     private static boolean hasCapacity(StateMachine destination, long shardRows) {
-        long bytes = destination.commands().incomingBytes();
+        OwnedShards shards = (OwnedShards) destination.commands();
         for (Collection collection : destination.catalog().all()) {
-            long points = shardRows + StagedShards.maxPoints(bytes, collection.dimension());
-            if (points > 0 && collection.store().checkCapacity(points, bytes) != ErrorCode.OK) {
+            long points = shards.incomingRows(collection.id()) + Math.min(shardRows, MAX_UNAPPLIED_ROWS);
+            if (points > 0 && collection.store().checkCapacity(points, shards.incomingBytes()) != ErrorCode.OK) {
                 return false;
             }
         }

@@ -8,6 +8,8 @@ import io.grape.codecs.sbe.EntryType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupMigrationAction;
 import io.grape.model.schema.CollectionDefinition;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.VectorSpec;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.Statuses;
 import io.grape.shards.ShardRouter;
@@ -23,14 +25,20 @@ import io.grape.store.state.GroupCommands;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.Replies;
+import io.grape.store.state.StagingStores;
 import io.grape.store.state.StateMachine;
 import io.grape.store.state.StoreFactory;
 import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -40,6 +48,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the metadata group and two data groups on one node without Raft logs. Tests apply proposals explicitly. */
 class MigrationDriverTest {
@@ -48,8 +58,6 @@ class MigrationDriverTest {
     private static final int SHARD = 0;
 
     private static final int DIMENSION = 64;
-    /** About 7,000 points. */
-    private static final long MAX_COPY_BYTES = 2 << 20;
 
     private record Proposal(int groupId, UnsafeBuffer command) {}
 
@@ -64,11 +72,12 @@ class MigrationDriverTest {
             groups,
             cluster,
             this::propose,
-            MigrationLimits.DEFAULT.withMaxCopyBytes(MAX_COPY_BYTES),
+            MigrationLimits.DEFAULT,
             MigrationMeter.unlimited(),
             (nodeId, message, offset, length) -> false);
     private Runnable onAppliedIndexRead = () -> {};
     private IntFunction<StoreFactory> stores = groupId -> PlaceholderStore::create;
+    private Runnable betweenSlices = () -> {};
     private long nowNs = 1;
     private int pollsPerCommit = 1;
 
@@ -113,6 +122,10 @@ class MigrationDriverTest {
                             proposal.command(),
                             0,
                             proposal.command().capacity());
+            while (machines.get(proposal.groupId()).isApplying()) {
+                betweenSlices.run();
+                machines.get(proposal.groupId()).resume();
+            }
         }
     }
 
@@ -188,18 +201,78 @@ class MigrationDriverTest {
     }
 
     @Test
-    void abortsWhenStagedCopyExceedsHeapLimit(@TempDir Path directory) {
+    void stopsCopyingOnceDestinationLacksCapacity(@TempDir Path directory) {
         long[] maxStagedBytes = new long[1];
         onAppliedIndexRead = () -> maxStagedBytes[0] =
                 Math.max(maxStagedBytes[0], machines.get(2).commands().incomingBytes());
 
-        assertThat(ownerAfterMigration(directory, 15_000, 64L << 20)).isEqualTo(1);
-        assertThat(maxStagedBytes[0]).isBetween(MAX_COPY_BYTES, MAX_COPY_BYTES * 11 / 10);
+        assertThat(ownerAfterMigration(directory, 15_000, 2L << 20)).isEqualTo(1);
+        assertThat(maxStagedBytes[0]).isBetween(1L, 2L << 20);
     }
 
     @Test
-    void migratesShardJustBelowHeapLimit(@TempDir Path directory) {
-        assertThat(ownerAfterMigration(directory, 6_500, 64L << 20)).isEqualTo(2);
+    void cutoverRunsInSlicesThatReadersCannotSee(@TempDir Path directory) {
+        Set<List<Long>> sizes = new LinkedHashSet<>();
+        betweenSlices = () -> {
+            sizes.add(List.of(store(1).size(), store(2).size()));
+            assertThat(OwnedShards.isChanging(((OwnedShards) machines.get(2).commands()).ownershipVersion()))
+                    .isFalse();
+        };
+        assertThat(ownerAfterMigration(directory, 3_000, 64L << 20)).isEqualTo(2);
+        assertThat(sizes).containsExactly(List.of(3_000L, 0L), List.of(3_000L, 3_000L));
+    }
+
+    /** The column is dropped either during the copy, or just before the destination stores the rows. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void migratesRowLargerThanLogEntryWhileColumnIsDropped(boolean isAfterCommit, @TempDir Path directory) {
+        fill(directory, List.of(SHARD), 200, 64L << 20);
+        CollectionSchema schema = machines.get(1)
+                .catalog()
+                .byId(1)
+                .schema()
+                .withVector("tokens", VectorSpec.multi(1024, io.grape.model.schema.Metric.DOT));
+        setSchema(8, schema);
+        Column tokens = store(1).writerView().columns().getLast();
+        Row large = store(1).writerView()
+                .read(0, new Row())
+                .putMulti(tokens, new float[1024][1024])
+                .putPayload(new byte[5 << 20]);
+        store(1).put(large);
+        store(1).publish();
+        driver.request(SHARD, 2, MigrationRequester.Callback.NO_OP);
+        for (int i = 0;
+                i < COMMITS
+                        && (isAfterCommit
+                                ? router.table().groupOf(SHARD) == 1
+                                : machines.get(2).commands().incomingBytes() == 0);
+                i++) {
+            driver.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
+            commit();
+        }
+        assertThat(store(2).size()).isZero();
+        setSchema(9, schema.withoutVector(""));
+        run();
+
+        assertThat(migration().isFinished()).isTrue();
+        assertThat(store(2).size()).isEqualTo(200);
+        StoreView view = store(2).writerView();
+        assertThat(view.read(view.find(0, large.idLow()), new Row()).digest())
+                .isEqualTo(large.remove(schema.column("").id()).digest());
+        machines.forEach(StateMachine::close);
+    }
+
+    private void setSchema(long revision, CollectionSchema schema) {
+        var definition = new CollectionDefinition(1, "points", List.of(), schema, revision);
+        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        int length = new CatalogEntry(revision, 2, List.of(definition)).encode(buffer);
+        propose(1, buffer, length);
+        propose(2, buffer, length);
+        commit();
+    }
+
+    private CollectionStore store(int groupId) {
+        return machines.get(groupId).catalog().byId(1).store();
     }
 
     @Test
@@ -253,36 +326,30 @@ class MigrationDriverTest {
     }
 
     @Test
-    void migrationsOverStagingBudgetAbortAndSucceedOnRetry(@TempDir Path directory) {
+    void concurrentMigrationsShareStagingStoreAndReleaseIt(@TempDir Path directory) {
         List<Integer> shards = IntStream.range(0, router.table().shardCount())
                 .filter(shard -> router.table().groupOf(shard) == 1)
                 .limit(4)
                 .boxed()
                 .toList();
-        fill(directory, shards, 24_000, 64L << 20);
-        long[] maxStagedBytes = new long[1];
-        onAppliedIndexRead = () -> maxStagedBytes[0] =
-                Math.max(maxStagedBytes[0], machines.get(2).commands().incomingBytes());
-
-        for (int expectedRemaining : new int[] {4, 2}) {
-            List<Integer> remaining = shards.stream()
-                    .filter(shard -> router.table().groupOf(shard) == 1)
-                    .toList();
-            assertThat(remaining).hasSize(expectedRemaining);
-            remaining.forEach(shard -> driver.request(shard, 2, MigrationRequester.Callback.NO_OP));
-            run();
-        }
-
-        assertThat(maxStagedBytes[0]).isLessThan(StagingBudget.MAX_FULL_COPIES * MAX_COPY_BYTES * 12 / 10);
-        assertThat(machines.get(2).catalog().all().getFirst().store().size()).isEqualTo(24_000);
+        fill(directory, shards, 4_000, 64L << 20);
+        long hash = store(1).stateHash();
+        shards.forEach(shard -> driver.request(shard, 2, MigrationRequester.Callback.NO_OP));
+        run();
+        assertThat(store(2).stateHash()).isEqualTo(hash);
+        assertThat(store(1).size()).isZero();
+        assertThat(StagingStores.lastId(machines.get(2).save())).isEqualTo(-1);
+        assertThat(machines.get(2).storesById()).containsOnlyKeys(1);
         machines.forEach(StateMachine::close);
     }
 
     /** Inserts points into the given shards of group 1 and sets the store budget of group 2. */
     private void fill(Path directory, List<Integer> shards, int points, long budgetBytes) {
         long[] budgets = {0, 64L << 20, budgetBytes};
-        stores = groupId -> (id, columns) -> new MappedStore(
-                PointStore.open(PointStoreConfig.of(directory.resolve(groupId + "-" + id), columns, budgets[groupId])));
+        stores = groupId -> (id, columns) -> new MappedStore(PointStore.open(PointStoreConfig.of(
+                directory.resolve(groupId + "-" + id),
+                columns,
+                StagingStores.isStaging(id) ? 1L << 28 : budgets[groupId])));
         CatalogEntry catalog = new CatalogEntry(
                 7, 2, List.of(CollectionDefinition.of(1, "points", DIMENSION, io.grape.model.schema.Metric.DOT)));
         for (int groupId = 1; groupId <= 2; groupId++) {

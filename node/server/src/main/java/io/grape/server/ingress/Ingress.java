@@ -93,10 +93,9 @@ public record Ingress(
                 new RequestDispatcher.AdminHandlers(MigrationRequester.NONE, RebalanceRequestHandler.NONE, admin);
         if (groups.metadata().state().commands() instanceof ClusterState cluster) {
             tasks.add(new CatalogPropagator(groups, cluster, proposals));
-            MigrationLimits effectiveLimits =
-                    limits.withMaxCopyBytes(monitors.rebalance().maxInFlightBytes());
+
             MigrationDriver migrations =
-                    new MigrationDriver(groups, cluster, proposals, effectiveLimits, monitors.migrations(), network);
+                    new MigrationDriver(groups, cluster, proposals, limits, monitors.migrations(), network);
             tasks.add(migrations);
             migrationFrames = migrations::onPeerFrame;
             RebalanceController rebalance = new RebalanceController(

@@ -2,6 +2,7 @@ package io.grape.store.checkpoint;
 
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.store.state.StagingStores;
 import io.grape.store.state.StateCodec;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,7 +37,7 @@ final class CheckpointDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointDirectory.class);
     private static final String TEMPORARY_SUFFIX = ".next";
     private static final String CORRUPTION_MARKER_SUFFIX = ".damage";
-    private static final Pattern STORE_NAME = Pattern.compile("(\\d{1,9})(?:([@~])(\\d{1,18}))?");
+    private static final Pattern STORE_NAME = Pattern.compile("(-?\\d{1,9})(?:([@~])(\\d{1,18}))?");
 
     private final Path directory;
     private final Path collections;
@@ -306,6 +308,7 @@ final class CheckpointDirectory {
             return;
         }
         int nextCollectionId = StateCodec.nextCollectionId(current.state());
+        int lastStagingId = StagingStores.lastId(current.state());
         try {
             for (Path file : list(SUFFIX)) {
                 if (!file.equals(path(current.index()))) {
@@ -331,7 +334,8 @@ final class CheckpointDirectory {
             current.stores().forEach(store -> referenced.add(store.directoryName()));
             for (Path path : stores) {
                 String name = path.getFileName().toString();
-                if (!referenced.contains(name) && isObsolete(name, nextCollectionId, current.index())) {
+                if (!referenced.contains(name)
+                        && isObsolete(name, id -> id >= lastStagingId && id < nextCollectionId, current.index())) {
                     files.delete(path);
                 }
             }
@@ -341,13 +345,13 @@ final class CheckpointDirectory {
         }
     }
 
-    private static boolean isObsolete(String name, int nextCollectionId, long index) {
+    private static boolean isObsolete(String name, IntPredicate wasCreated, long index) {
         Matcher matcher = STORE_NAME.matcher(name);
         if (!matcher.matches()) {
             return false;
         }
         if (matcher.group(2) == null) {
-            return Integer.parseInt(matcher.group(1)) < nextCollectionId;
+            return wasCreated.test(Integer.parseInt(matcher.group(1)));
         }
         return matcher.group(2).equals("~") || Long.parseLong(matcher.group(3)) <= index;
     }
@@ -386,7 +390,7 @@ final class CheckpointDirectory {
             removeOrphanedMarkers();
             for (Path path : listStores()) {
                 String name = path.getFileName().toString();
-                if (!referenced.contains(name) && isObsolete(name, Integer.MAX_VALUE, index)) {
+                if (!referenced.contains(name) && isObsolete(name, id -> true, index)) {
                     files.delete(path);
                 }
             }

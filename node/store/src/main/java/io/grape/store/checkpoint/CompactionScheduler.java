@@ -1,6 +1,7 @@
 package io.grape.store.checkpoint;
 
 import io.grape.store.state.Collection;
+import io.grape.store.state.CollectionStore;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.StateMachine;
 import io.grape.vectors.PointStore;
@@ -96,8 +97,8 @@ final class CompactionScheduler {
         if (inProgress != null) {
             names.add(inProgress);
         }
-        for (Collection collection : machine.catalog().all()) {
-            if (collection.store() instanceof MappedStore mapped) {
+        for (CollectionStore store : machine.storesById().values()) {
+            if (store instanceof MappedStore mapped) {
                 names.add(mapped.directoryName());
             }
         }

@@ -1,6 +1,7 @@
 package io.grape.store.checkpoint;
 
 import io.grape.store.state.Collection;
+import io.grape.store.state.CollectionStore;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
@@ -8,6 +9,7 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.segment.StoreManifest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A group's state, captured between entries on the apply thread without file I/O.
@@ -25,17 +27,17 @@ public record StateCapture(
     /** Captures the current state. Apply thread only. */
     static StateCapture of(StateMachine machine, int groupId, long index, long term, byte[] membership) {
         List<StoreSection> sections = new ArrayList<>();
-        for (Collection collection : machine.catalog().all()) {
-            if (collection.store() instanceof PlaceholderStore) {
+        for (Map.Entry<Integer, CollectionStore> entry : machine.storesById().entrySet()) {
+            if (entry.getValue() instanceof PlaceholderStore) {
                 continue;
             }
-            if (!(collection.store() instanceof MappedStore mapped)) {
-                throw new IllegalStateException("collection " + collection.id() + " does not have a file-backed store");
+            if (!(entry.getValue() instanceof MappedStore mapped)) {
+                throw new IllegalStateException("collection " + entry.getKey() + " does not have a file-backed store");
             }
             PointStore store = mapped.points();
             StoreManifest manifest = store.captureManifest(index);
             sections.add(new StoreSection(
-                    collection.id(), StoreSection.installedAt(store.directory()), manifest, new int[0][]));
+                    entry.getKey(), StoreSection.installedAt(store.directory()), manifest, new int[0][]));
         }
         // Checkpoint the graphs too, to limit reindexing after a crash. They need not match this index exactly.
         requestIndexCheckpoints(machine);

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 /**
  * The part of a checkpoint manifest that describes one collection's store.
  *
- * @param collectionId collection id
+ * @param collectionId collection id, or the negative id of a staging store
  * @param installedAt origin of the store's directory: 0 if created locally, the snapshot index if installed from a
  *     snapshot, or the negated sequence number of the source store if created by compaction
  * @param manifest row counts, sequence number and files at the checkpoint

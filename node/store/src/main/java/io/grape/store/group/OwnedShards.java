@@ -13,19 +13,20 @@ import io.grape.shards.ShardHash;
 import io.grape.shards.ShardTable;
 import io.grape.shards.load.ShardCounters;
 import io.grape.shards.migration.MigrationGuards;
-import io.grape.shards.migration.RowDigest;
 import io.grape.shards.migration.group.ChangeConsumer;
 import io.grape.shards.migration.group.ChunkHeader;
 import io.grape.shards.migration.group.GroupShards;
 import io.grape.shards.migration.group.ShardAccess;
 import io.grape.shards.migration.group.ShardViews;
 import io.grape.store.digest.ConsistencyCheckListener;
+import io.grape.store.migration.SealedState;
+import io.grape.store.migration.ShardDigest;
 import io.grape.store.migration.ShardRows;
 import io.grape.store.migration.StagedShards;
+import io.grape.store.state.EntryTask;
 import io.grape.store.state.GroupCommands;
 import io.grape.store.state.GroupRows;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +35,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * ownership and applies migration commands. {@link OwnedShardsCodec} specifies the serialized form.
  *
  * <p>Only the apply thread modifies this object; any thread may read it. Ownership changes are published as immutable
- * snapshots. {@link #ownershipVersion} acts as a seqlock: it is odd while a shard's rows are being added or removed, so
+ * snapshots. {@link #ownershipVersion} acts as a seqlock: it is odd while a shard's rows are being published or hidden, so
  * that a search can detect an inconsistent read.
  */
 public final class OwnedShards implements GroupCommands {
@@ -65,7 +65,7 @@ public final class OwnedShards implements GroupCommands {
     private final StagedShards staged;
     private final GroupShards shards;
     private final AtomicReferenceArray<ShardViews> views;
-    private final Map<Integer, TreeMap<Long, byte[]>> sealedClients = new ConcurrentHashMap<>();
+    private final Map<Integer, byte[]> sealedStates = new ConcurrentHashMap<>();
     private final ImportChunkDecoder chunk = new ImportChunkDecoder();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final UnsafeBuffer chunkRows = new UnsafeBuffer(new byte[0]);
@@ -79,6 +79,7 @@ public final class OwnedShards implements GroupCommands {
     private @Nullable GroupRows rows;
     private volatile ReadableShards readableShards = ReadableShards.NONE;
     private volatile long ownershipVersion;
+    private @Nullable EntryTask task;
     private long chunksHash;
     private Set<Integer> migratedShards = Set.of();
     private ConsistencyCheckListener checkListener = ConsistencyCheckListener.NONE;
@@ -160,9 +161,9 @@ public final class OwnedShards implements GroupCommands {
         shards.forEachChangeAfter(shard, index, consumer);
     }
 
-    /** Returns the deduplication windows captured when the shard was sealed, by client id. Thread-safe. */
-    public Map<Long, byte[]> sealedClients(int shard) {
-        return sealedClients.getOrDefault(shard, new TreeMap<>());
+    /** Returns the encoded {@link SealedState} of a shard, or null if it is not sealed. Thread-safe. */
+    public byte @Nullable [] sealedState(int shard) {
+        return sealedStates.get(shard);
     }
 
     @Override
@@ -238,8 +239,8 @@ public final class OwnedShards implements GroupCommands {
         if (templateId == GroupMigrationCommandDecoder.TEMPLATE_ID) {
             Map<Integer, ShardMigrationCommand> commands = ShardMigrationCommand.read(payload, offset, length);
             hash.subtract(commands.keySet());
-            applyCommands(ShardMigrationCommand.action(payload, offset), commands, index);
-            publish(commands.keySet());
+            task = start(ShardMigrationCommand.action(payload, offset), commands, index)
+                    .thenRun(() -> publish(commands.keySet()));
             return true;
         }
         if (templateId == ImportChunkDecoder.TEMPLATE_ID) {
@@ -271,14 +272,24 @@ public final class OwnedShards implements GroupCommands {
         return migratedShards;
     }
 
-    private void applyCommands(GroupMigrationAction action, Map<Integer, ShardMigrationCommand> commands, long index) {
-        staged.setEntryIndex(index);
-        switch (action) {
+    @Override
+    public @Nullable EntryTask takeTask() {
+        EntryTask taken = task;
+        task = null;
+        return taken;
+    }
+
+    private EntryTask start(GroupMigrationAction action, Map<Integer, ShardMigrationCommand> commands, long index) {
+        return switch (action) {
             case SEAL -> seal(commands, index);
-            case OWN -> own(commands);
-            case DROP -> drop(commands, index);
-            default -> commands.forEach((shard, command) -> applyCommand(action, shard, command, index));
-        }
+            case OWN -> own(commands, index);
+            case DROP -> drop(commands);
+            default ->
+                () -> {
+                    commands.forEach((shard, command) -> applyCommand(action, shard, command, index));
+                    return true;
+                };
+        };
     }
 
     private void applyCommand(GroupMigrationAction action, int shard, ShardMigrationCommand command, long index) {
@@ -295,7 +306,7 @@ public final class OwnedShards implements GroupCommands {
             case PURGE -> shards.purge(shard, id);
             case CLEAN -> {
                 if (shards.abort(shard, id)) {
-                    sealedClients.remove(shard);
+                    sealedStates.remove(shard);
                 }
             }
             default ->
@@ -311,59 +322,59 @@ public final class OwnedShards implements GroupCommands {
         return bound;
     }
 
-    private void seal(Map<Integer, ShardMigrationCommand> commands, long index) {
-        TreeMap<Long, byte[]> clients = new TreeMap<>();
-        rows().forEachClient((clientId, window, length) -> {
-            byte[] bytes = new byte[length];
-            window.getBytes(0, bytes);
-            clients.put(clientId, bytes);
-        });
-        Map<Integer, RowDigest> digests = new HashMap<>();
-        commands.forEach((shard, command) -> digests.put(shard, new RowDigest()));
-        digests.keySet()
-                .removeIf(shard -> shards.access(shard)
-                        != ShardAccess
-                                .OWNED); // Already sealed shards were removed above, so a duplicate command scans no
-        // rows.
-        shardRows.digest(rows().catalog(), digests);
-        digests.forEach((shard, digest) -> {
-            StagedShards.addClients(clients, digest);
-            ShardMigrationCommand command = Objects.requireNonNull(commands.get(shard));
-            if (shards.seal(shard, command.migrationId(), index, digest.digest())) {
-                sealedClients.put(shard, clients);
-            }
-        });
-    }
-
-    private void own(Map<Integer, ShardMigrationCommand> commands) {
-        Map<Integer, Long> migrationIds = new HashMap<>();
-        commands.forEach((shard, command) -> migrationIds.put(shard, command.migrationId()));
-        beginChange();
-        // OWN is proposed only after the metadata group has committed the migration.
-        Set<Integer> owned = shards.takeOwnership(migrationIds, true);
-        migratedShards = owned;
-        owned.forEach(shard -> updateEpoch(shard, commands));
-        endChange();
-    }
-
-    /**
-     * Deletes migrated shards, which the destination has verified twice by now. Reads in progress still see the rows.
-     */
-    private void drop(Map<Integer, ShardMigrationCommand> commands, long index) {
-        BitSet dropped = new BitSet();
-        beginChange();
-        commands.forEach((shard, command) -> {
-            if (shards.drop(shard, command.migrationId(), command.otherGroup())) {
-                dropped.set(shard);
-                sealedClients.remove(shard);
-            }
-        });
-        migratedShards = dropped.stream().boxed().collect(Collectors.toSet());
-        dropped.stream().forEach(shard -> updateEpoch(shard, commands));
-        if (!migratedShards.isEmpty()) {
-            shardRows.delete(rows().catalog(), dropped, index);
+    private EntryTask seal(Map<Integer, ShardMigrationCommand> commands, long index) {
+        Map<Integer, ShardDigest> digests = new TreeMap<>();
+        // Excludes sealed shards, so that a duplicate command scans no rows.
+        commands.keySet().stream()
+                .filter(shard -> shards.access(shard) == ShardAccess.OWNED)
+                .forEach(shard -> digests.put(shard, new ShardDigest()));
+        if (digests.isEmpty()) {
+            return () -> true;
         }
-        endChange();
+        SealedState state = SealedState.of(rows());
+        byte[] encoded = state.encode();
+        return shardRows
+                .digest(rows().catalog(), digests)
+                .thenRun(() -> digests.forEach((shard, digest) -> {
+                    long migrationId =
+                            Objects.requireNonNull(commands.get(shard)).migrationId();
+                    if (shards.seal(shard, migrationId, index, state.digest(digest))) {
+                        sealedStates.put(shard, encoded);
+                    }
+                }));
+    }
+
+    /** OWN is proposed only after the metadata group has committed the migration. */
+    private EntryTask own(Map<Integer, ShardMigrationCommand> commands, long index) {
+        Map<Integer, Long> migrationIds = new TreeMap<>();
+        commands.forEach((shard, command) -> migrationIds.put(shard, command.migrationId()));
+        migrationIds.entrySet().removeIf(entry -> !shards.mayOwn(entry.getKey(), entry.getValue(), true));
+        return staged.install(migrationIds.keySet(), index).thenRun(() -> {
+            beginChange();
+            migratedShards = shards.takeOwnership(migrationIds, true);
+            migratedShards.forEach(shard -> updateEpoch(shard, commands));
+            endChange();
+        });
+    }
+
+    /** Deletes migrated shards, which the destination has verified twice by now. Reads see them until the last slice. */
+    private EntryTask drop(Map<Integer, ShardMigrationCommand> commands) {
+        Map<Integer, ShardMigrationCommand> dropped = new TreeMap<>(commands);
+        dropped.entrySet()
+                .removeIf(entry ->
+                        !shards.mayDrop(entry.getKey(), entry.getValue().migrationId()));
+        return shardRows.delete(rows().catalog(), dropped.keySet()).thenRun(() -> {
+            beginChange();
+            dropped.forEach((shard, command) -> {
+                shards.drop(shard, command.migrationId(), command.otherGroup());
+                sealedStates.remove(shard);
+                updateEpoch(shard, commands);
+            });
+            // Ownership ends first, so that a lookup cannot mistake a deleted row for an absent point.
+            rows().catalog().all().forEach(collection -> collection.store().publish());
+            migratedShards = Set.copyOf(dropped.keySet());
+            endChange();
+        });
     }
 
     private void updateEpoch(int shard, Map<Integer, ShardMigrationCommand> commands) {
@@ -391,6 +402,11 @@ public final class OwnedShards implements GroupCommands {
     @HotPath
     public long incomingBytes() {
         return staged.bytes();
+    }
+
+    /** Returns the number of staged points of a collection. Thread-safe. */
+    public long incomingRows(int collectionId) {
+        return staged.rowCount(collectionId);
     }
 
     private void onChunk() {
@@ -440,7 +456,7 @@ public final class OwnedShards implements GroupCommands {
     @Override
     public byte[] save() {
         return OwnedShardsCodec.encode(
-                new OwnedShardsCodec.State(epochs, chunksHash, shards.encode(), staged.encode(), sealedClients));
+                new OwnedShardsCodec.State(epochs, chunksHash, shards.encode(), staged.encode(), sealedStates));
     }
 
     /**
@@ -456,8 +472,8 @@ public final class OwnedShards implements GroupCommands {
         chunksHash = saved.chunksHash();
         shards.decode(new UnsafeBuffer(saved.shards()), 0, saved.shards().length);
         staged.decode(new UnsafeBuffer(saved.staged()), 0, saved.staged().length);
-        sealedClients.clear();
-        sealedClients.putAll(saved.sealedClients());
+        sealedStates.clear();
+        sealedStates.putAll(saved.sealedStates());
         publishAll();
     }
 

@@ -10,32 +10,26 @@ import org.agrona.ExpandableArrayBuffer;
  * Serializes the state of {@link OwnedShards}.
  *
  * <pre>
- * State v2, little-endian
+ * State v3, little-endian
  * offset  size  field       meaning
- *      0     4  version     2
+ *      0     4  version     3
  *      4     4  shardCount  S, a power of two
  *      8   8*S  epochs      last recorded epoch of each shard
  *      +     8  chunksHash  running hash of all applied chunks
  *      +   4+n  shards      length-prefixed GroupShards
  *      +   4+n  staged      length-prefixed StagedShards
- *      +     *  clients     int shardCount, then per shard: int shard, int clientCount,
- *                           then per client: long clientId, int length, window
+ *      +     *  sealed      int shardCount, then per shard: int shard, length-prefixed SealedState
  * </pre>
  */
 final class OwnedShardsCodec {
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     private OwnedShardsCodec() {}
 
     /** The fields of the serialized state. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record State(
-            long[] epochs,
-            long chunksHash,
-            byte[] shards,
-            byte[] staged,
-            Map<Integer, TreeMap<Long, byte[]>> sealedClients) {}
+    record State(long[] epochs, long chunksHash, byte[] shards, byte[] staged, Map<Integer, byte[]> sealedStates) {}
 
     static byte[] encode(State saved) {
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(
@@ -48,14 +42,10 @@ final class OwnedShardsCodec {
         position = putLong(out, position, saved.chunksHash());
         position = putBytes(out, position, saved.shards());
         position = putBytes(out, position, saved.staged());
-        position = putInt(out, position, saved.sealedClients().size());
-        for (Map.Entry<Integer, TreeMap<Long, byte[]>> shard : new TreeMap<>(saved.sealedClients()).entrySet()) {
+        position = putInt(out, position, saved.sealedStates().size());
+        for (Map.Entry<Integer, byte[]> shard : new TreeMap<>(saved.sealedStates()).entrySet()) {
             position = putInt(out, position, shard.getKey());
-            position = putInt(out, position, shard.getValue().size());
-            for (Map.Entry<Long, byte[]> client : shard.getValue().entrySet()) {
-                position = putLong(out, position, client.getKey());
-                position = putBytes(out, position, client.getValue());
-            }
+            position = putBytes(out, position, shard.getValue());
         }
         byte[] bytes = new byte[position];
         out.getBytes(0, bytes);
@@ -78,15 +68,9 @@ final class OwnedShardsCodec {
         long chunksHash = in.getLong();
         byte[] shards = getBytes(in);
         byte[] staged = getBytes(in);
-        Map<Integer, TreeMap<Long, byte[]>> sealed = new TreeMap<>();
+        Map<Integer, byte[]> sealed = new TreeMap<>();
         for (int shardsLeft = in.getInt(); shardsLeft > 0; shardsLeft--) {
-            int shard = in.getInt();
-            TreeMap<Long, byte[]> clients = new TreeMap<>();
-            for (int clientsLeft = in.getInt(); clientsLeft > 0; clientsLeft--) {
-                long clientId = in.getLong();
-                clients.put(clientId, getBytes(in));
-            }
-            sealed.put(shard, clients);
+            sealed.put(in.getInt(), getBytes(in));
         }
         return new State(epochs, chunksHash, shards, staged, sealed);
     }

@@ -1,23 +1,23 @@
 package io.grape.store.migration;
 
+import io.grape.vectors.model.Row;
 import java.nio.ByteOrder;
+import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Encodes and decodes the consecutive entries of a migration chunk.
+ * Encodes the entries of a copy round as one byte stream, which is cut into chunks. An entry may span chunks, so a row
+ * can be larger than a log entry.
  *
  * <pre>
- * Entry v1, little-endian
+ * Entry v2, little-endian
  * offset  size  field         meaning
- *      0     4  kind          0 row, 1 deleted point, 2 client
- *      4     4  collectionId  0 for a client
- *      8     8  idHigh        high bits of the point id; 0 for a client
- *     16     8  idLow         low bits of the point id, or the client id
- *     24     8  version       row version
- *     32     4  vectorBytes   vector length; 0 unless the entry is a row
- *     36     4  payloadBytes  length of the payload or deduplication window
- *     40     +  vector, then payload or window
+ *      0     4  length        size of the body
+ *      4     4  kind          0 row, 1 deleted point, 2 sealed state
+ *      8     4  collectionId  0 for the sealed state
+ *     12     *  body          an encoded Row, without values for a deleted point; or a SealedState
  * </pre>
  *
  * <p>Not thread-safe.
@@ -25,88 +25,72 @@ import org.agrona.ExpandableArrayBuffer;
 final class ChunkRows {
     static final int ROW = 0;
     static final int DELETED = 1;
-    static final int CLIENT = 2;
-
-    static final int HEADER_BYTES = 40;
+    static final int SEALED_STATE = 2;
+    static final int HEADER_BYTES = 12;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     /** Grows on demand, because most rounds after the first carry at most one row. */
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
 
-    private int length;
+    private int start;
+    private int end;
     private int count;
 
-    /** Receives decoded entries. The vector and payload start at the given position in the buffer. */
-    @FunctionalInterface
-    interface Consumer {
-        void onEntry(Entry entry, DirectBuffer buffer, int position);
+    record Header(int length, int kind, int collectionId) {
+        static Header of(DirectBuffer bytes) {
+            return new Header(bytes.getInt(0, ORDER), bytes.getInt(4, ORDER), bytes.getInt(8, ORDER));
+        }
     }
 
-    /** The entry header, which precedes the vector and payload. */
-    record Entry(
-            int kind, int collectionId, long idHigh, long idLow, long version, int vectorBytes, int payloadBytes) {}
-
-    void clear() {
-        length = 0;
-        count = 0;
-    }
-
+    /** Returns the number of unsent bytes. */
     int length() {
-        return length;
+        return end - start;
     }
 
+    /** Returns the number of rows and deletions added since the last {@link #consume}. */
     int count() {
         return count;
     }
 
-    DirectBuffer buffer() {
-        return buffer;
-    }
-
-    void put(Entry entry, DirectBuffer vector, DirectBuffer payload) {
-        buffer.putInt(length, entry.kind(), ORDER);
-        buffer.putInt(length + 4, entry.collectionId(), ORDER);
-        buffer.putLong(length + 8, entry.idHigh(), ORDER);
-        buffer.putLong(length + 16, entry.idLow(), ORDER);
-        buffer.putLong(length + 24, entry.version(), ORDER);
-        buffer.putInt(length + 32, entry.vectorBytes(), ORDER);
-        buffer.putInt(length + 36, entry.payloadBytes(), ORDER);
-        int position = length + HEADER_BYTES;
-        buffer.putBytes(position, vector, 0, entry.vectorBytes());
-        position += entry.vectorBytes();
-        buffer.putBytes(position, payload, 0, entry.payloadBytes());
-        length = position + entry.payloadBytes();
+    void put(int kind, int collectionId, Row row) {
+        putHeader(row.encodedLength(), kind, collectionId);
+        end += row.encode(buffer, end);
         count++;
     }
 
-    /**
-     * Passes each entry to the consumer.
-     *
-     * @throws IllegalArgumentException if an entry extends past the end of the chunk
-     */
-    static void forEach(DirectBuffer rows, int offset, int length, Consumer consumer) {
-        int position = offset;
-        int end = offset + length;
-        while (position < end) {
-            if (end - position < HEADER_BYTES) {
-                throw new IllegalArgumentException("chunk of " + length + " bytes ends inside an entry header");
-            }
-            Entry entry = new Entry(
-                    rows.getInt(position, ORDER),
-                    rows.getInt(position + 4, ORDER),
-                    rows.getLong(position + 8, ORDER),
-                    rows.getLong(position + 16, ORDER),
-                    rows.getLong(position + 24, ORDER),
-                    rows.getInt(position + 32, ORDER),
-                    rows.getInt(position + 36, ORDER));
-            position += HEADER_BYTES;
-            long dataBytes = (long) entry.vectorBytes() + entry.payloadBytes();
-            if (entry.vectorBytes() < 0 || entry.payloadBytes() < 0 || dataBytes > end - position) {
-                throw new IllegalArgumentException("entry of " + dataBytes + " bytes does not fit in the remaining "
-                        + (end - position) + " bytes of the chunk");
-            }
-            consumer.onEntry(entry, rows, position);
-            position += (int) dataBytes;
+    void putSealedState(byte[] state) {
+        putHeader(state.length, SEALED_STATE, 0);
+        buffer.putBytes(end, state);
+        end += state.length;
+    }
+
+    private void putHeader(int length, int kind, int collectionId) {
+        if (start > 0) {
+            System.arraycopy(buffer.byteArray(), start, buffer.byteArray(), 0, length());
+            end -= start;
+            start = 0;
         }
+        buffer.putInt(end, length, ORDER);
+        buffer.putInt(end + 4, kind, ORDER);
+        buffer.putInt(end + 8, collectionId, ORDER);
+        end += HEADER_BYTES;
+    }
+
+    /** Returns the first unsent bytes. */
+    DirectBuffer peek(int length) {
+        return new UnsafeBuffer(buffer.byteArray(), start, length);
+    }
+
+    /** Returns the CRC32C of the first unsent bytes. */
+    int crc(int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(buffer.byteArray(), start, length);
+        return (int) crc.getValue();
+    }
+
+    /** Removes bytes that have been sent. */
+    void consume(int length) {
+        start += length;
+        count = 0;
     }
 }

@@ -4,24 +4,21 @@ import io.grape.shards.migration.group.ChunkCursor;
 import io.grape.shards.migration.group.ChunkHeader;
 import io.grape.store.state.Collection;
 import io.grape.vectors.PointReader;
+import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.zip.CRC32C;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one attempt of a migration copy round. Reads a shard's rows and sends them in chunks, with a bounded number in
  * flight.
  *
  * <p>The first round scans every point. Each round then sends the current value, or a tombstone, of every point
- * changed after the round's start index. The round that ends at the seal also sends the deduplication windows. The
+ * changed after the round's start index. The round that ends at the seal also sends the {@link SealedState}. The
  * last chunk carries an end flag.
  *
  * <p>Confined to the proposing thread. Each step visits a bounded number of rows.
@@ -35,7 +32,6 @@ public final class CopyRoundSender implements AutoCloseable {
     private static final int READ_COST = 32;
 
     private static final int MAX_CHUNKS_IN_FLIGHT = 4;
-    private static final UnsafeBuffer EMPTY_BUFFER = new UnsafeBuffer(new byte[0]);
 
     private final ShardSource source;
     private final ShardRows shardRows;
@@ -46,7 +42,7 @@ public final class CopyRoundSender implements AutoCloseable {
     private final Map<Integer, PointReader> readers = new HashMap<>();
     private final ArrayDeque<Collection> pendingCollections = new ArrayDeque<>();
     private final ArrayDeque<ChangedPoint> changedPoints = new ArrayDeque<>();
-    private @Nullable Iterator<Map.Entry<Long, byte[]>> clients;
+
     private boolean changesRead;
     private boolean exhausted;
     private boolean finished;
@@ -113,7 +109,8 @@ public final class CopyRoundSender implements AutoCloseable {
         if (!exhausted && chunk.length() < chunkBytes) {
             return 1;
         }
-        int length = chunk.length();
+        int length = Math.min(chunk.length(), 2 * chunkBytes);
+        boolean isLast = exhausted && length == chunk.length();
         ChunkHeader header = new ChunkHeader(
                 plan.migrationId(),
                 plan.shard(),
@@ -122,22 +119,14 @@ public final class CopyRoundSender implements AutoCloseable {
                 plan.attempt(),
                 chunkNumber,
                 chunk.count(),
-                exhausted,
-                crc(length));
-        if (target.offer(header, chunk.buffer(), length)) {
+                isLast,
+                chunk.crc(length));
+        if (target.offer(header, chunk.peek(length), length)) {
             chunkNumber++;
-            finished = exhausted;
-            chunk.clear();
+            finished = isLast;
+            chunk.consume(length);
         }
         return 1;
-    }
-
-    private int crc(int length) {
-        byte[] bytes = new byte[length];
-        chunk.buffer().getBytes(0, bytes);
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 
     private void fill() {
@@ -155,15 +144,14 @@ public final class CopyRoundSender implements AutoCloseable {
                         plan.from(),
                         (collectionId, idHigh, idLow) ->
                                 changedPoints.add(new ChangedPoint(collectionId, idHigh, idLow)));
-                clients = plan.isSealed()
-                        ? source.sealedClients(plan.shard()).entrySet().iterator()
-                        : null;
+
             } else if (!changedPoints.isEmpty()) {
                 putChanged(changedPoints.remove());
-            } else if (clients != null && clients.hasNext()) {
-                Map.Entry<Long, byte[]> client = clients.next();
-                StagedShards.putClient(chunk, client.getKey(), client.getValue());
             } else {
+                byte[] sealedState = plan.isSealed() ? source.sealedState(plan.shard()) : null;
+                if (sealedState != null) {
+                    chunk.putSealedState(sealedState);
+                }
                 exhausted = true;
                 return;
             }
@@ -181,7 +169,7 @@ public final class CopyRoundSender implements AutoCloseable {
         switch (reader.next(ROWS_PER_POLL, shardRows.filter(plan.shard(), collection.id()))) {
             case END -> pendingCollections.remove();
             case POINT -> {
-                putRow(collection, reader, reader.idHigh(), reader.idLow());
+                chunk.put(ChunkRows.ROW, collection.id(), reader.row());
                 return READ_COST;
             }
             case PAUSE -> {}
@@ -197,31 +185,10 @@ public final class CopyRoundSender implements AutoCloseable {
         PointReader reader = readers.computeIfAbsent(
                 collection.id(), id -> collection.store().newReader());
         if (reader.get(point.idHigh(), point.idLow())) {
-            putRow(collection, reader, point.idHigh(), point.idLow());
+            chunk.put(ChunkRows.ROW, collection.id(), reader.row());
         } else {
-            chunk.put(
-                    new ChunkRows.Entry(
-                            ChunkRows.DELETED, point.collectionId(), point.idHigh(), point.idLow(), 0, 0, 0),
-                    EMPTY_BUFFER,
-                    EMPTY_BUFFER);
+            chunk.put(ChunkRows.DELETED, collection.id(), new Row().reset(point.idHigh(), point.idLow(), 0));
         }
-    }
-
-    private void putRow(Collection collection, PointReader reader, long idHigh, long idLow) {
-        chunk.put(
-                new ChunkRows.Entry(
-                        ChunkRows.ROW,
-                        collection.id(),
-                        idHigh,
-                        idLow,
-                        reader.version(),
-                        collection.dimension() * Float.BYTES,
-                        reader.row().length(-1)),
-                new UnsafeBuffer(
-                        reader.row().buffer(),
-                        reader.row().offset(0),
-                        reader.row().length(0)),
-                new UnsafeBuffer(reader.row().payload()));
     }
 
     @Override

@@ -1,17 +1,20 @@
 package io.grape.store.migration;
 
 import io.grape.shards.ShardHash;
-import io.grape.shards.migration.RowDigest;
 import io.grape.store.state.Catalog;
 import io.grape.store.state.Collection;
+import io.grape.store.state.EntryTask;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.PointReader.IdFilter;
-import io.grape.vectors.PointReader.IterationResult;
+import io.grape.vectors.model.Row;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /**
  * Finds, digests and deletes the rows of selected shards in a group's stores. Uses each store's shard-to-row index
@@ -25,55 +28,40 @@ public final class ShardRows {
         this.shardBits = shardBits;
     }
 
-    /** Adds the rows of each shard in the map to that shard's digest. */
-    public void digest(Catalog catalog, Map<Integer, RowDigest> digests) {
-        if (digests.isEmpty()) {
-            return;
-        }
+    /** Returns a task that adds the published rows of each shard in the map to that shard's digest. */
+    public EntryTask digest(Catalog catalog, Map<Integer, ShardDigest> digests) {
+        return scan(catalog, digests.keySet(), collection -> reader -> {
+            Row row = reader.row();
+            Objects.requireNonNull(digests.get(shardOf(collection.id(), row.idHigh(), row.idLow())))
+                    .add(collection.id(), row);
+            return row.encodedLength();
+        });
+    }
+
+    /** Returns a task that deletes the rows of the given shards. The caller publishes the stores. */
+    public EntryTask delete(Catalog catalog, Set<Integer> shards) {
+        return scan(catalog, shards, collection -> reader -> {
+            collection.store().delete(reader.idHigh(), reader.idLow());
+            return reader.row().encodedLength();
+        });
+    }
+
+    private EntryTask scan(
+            Catalog catalog, Set<Integer> shardIds, Function<Collection, ToIntFunction<PointReader>> visitors) {
         BitSet shards = new BitSet();
-        digests.keySet().forEach(shards::set);
-        for (Collection collection : catalog.all()) {
-            try (PointReader reader = collection.store().newReader()) {
-                int vectorBytes = collection.dimension() * Float.BYTES;
-                IdFilter shardFilter = filter(shards, collection.id());
-                reader.rewindTo(shards);
-                while (next(reader, shardFilter)) {
-                    int shard = shardOf(collection.id(), reader.idHigh(), reader.idLow());
-                    Objects.requireNonNull(digests.get(shard))
-                            .beginRow(collection.id(), reader.idHigh(), reader.idLow(), reader.version())
-                            .update(reader.row().buffer(), reader.row().offset(0), vectorBytes)
-                            .update(
-                                    reader.row().buffer(),
-                                    reader.row().offset(-1),
-                                    reader.row().length(-1))
-                            .add();
-                }
-            }
+        shardIds.forEach(shards::set);
+        List<StoreScan.Source> sources = new ArrayList<>();
+        for (Collection collection : shards.isEmpty() ? List.<Collection>of() : catalog.all()) {
+            sources.add(new StoreScan.Source(
+                    () -> open(collection, shards), filter(shards, collection.id()), visitors.apply(collection)));
         }
+        return new StoreScan(sources);
     }
 
-    /** Deletes the rows of the given shards. Reads in progress still see them. */
-    public void delete(Catalog catalog, BitSet shards, long index) {
-        for (Collection collection : catalog.all()) {
-            List<long[]> ids = new ArrayList<>();
-            try (PointReader reader = collection.store().newReader()) {
-                IdFilter shardFilter = filter(shards, collection.id());
-                reader.rewindTo(shards);
-                while (next(reader, shardFilter)) {
-                    ids.add(new long[] {reader.idHigh(), reader.idLow()});
-                }
-            }
-            ids.forEach(id -> collection.store().delete(id[0], id[1]));
-            collection.store().publish();
-        }
-    }
-
-    private static boolean next(PointReader reader, IdFilter shardFilter) {
-        IterationResult visit = reader.next(Integer.MAX_VALUE, shardFilter);
-        while (visit == IterationResult.PAUSE) {
-            visit = reader.next(Integer.MAX_VALUE, shardFilter);
-        }
-        return visit == IterationResult.POINT;
+    private static PointReader open(Collection collection, BitSet shards) {
+        PointReader reader = collection.store().newReader();
+        reader.rewindTo(shards);
+        return reader;
     }
 
     /** Returns a filter that accepts a collection's points in the given shard. */

@@ -2,7 +2,7 @@ package io.grape.store.migration;
 
 import io.grape.shards.migration.group.ChangeConsumer;
 import io.grape.store.state.Catalog;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Gives copy rounds read access to the local replica of the source group. Thread-safe. */
 public interface ShardSource {
@@ -12,6 +12,6 @@ public interface ShardSource {
     /** Visits the shard's points that changed after the given index. */
     void forEachChangeAfter(int shard, long index, ChangeConsumer consumer);
 
-    /** Returns the deduplication windows captured when the shard was sealed, or an empty map if it is not sealed. */
-    Map<Long, byte[]> sealedClients(int shard);
+    /** Returns the encoded {@link SealedState} of a shard, or null if it is not sealed. */
+    byte @Nullable [] sealedState(int shard);
 }

@@ -8,6 +8,9 @@ public interface GroupRows {
     /** Returns the collections as of the last applied entry. */
     Catalog catalog();
 
+    /** Returns the stores for incoming shards. */
+    StagingStores staging();
+
     /** Visits each client's encoded deduplication window, by ascending client id. */
     void forEachClient(ClientConsumer consumer);
 

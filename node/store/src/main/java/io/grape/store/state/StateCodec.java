@@ -24,6 +24,7 @@ import org.agrona.ExpandableArrayBuffer;
  *      +     *  clients           see DeduplicationTable
  *      +     8  updatedBytes      see StorageAllowance
  *      +     8  limits            int maxClients, int maxCollections
+ *      +     *  staging           appended by StagingStores
  * </pre>
  *
  * <p>The encoding is deterministic. This class is stateless.

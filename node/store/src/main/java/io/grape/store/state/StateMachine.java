@@ -15,7 +15,9 @@ import io.grape.vectors.model.Column;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -33,6 +35,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     private final ExpectedVersionChecker versionChecker = new ExpectedVersionChecker();
     private final StoreFactory stores;
     private final GroupCommands commands;
+    private final StagingStores staging;
     private final Quarantine quarantine = new Quarantine();
     private final VersionHistory versions;
     private final MigrationEventRecorder migrationEvents = new MigrationEventRecorder();
@@ -75,7 +78,8 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         this.stores = stores;
         this.deduplicator = new WriteDeduplicator(new DeduplicationTable(maxClients), replies);
         this.limits = new StateLimits(maxClients, maxCollections);
-        commands.bind(new StateRows(this::catalog, deduplicator));
+        this.staging = new StagingStores(stores, () -> disposal);
+        commands.bind(new StateRows(this::catalog, deduplicator, staging));
     }
 
     /** Sets how dropped and replaced stores are closed. Call before the apply thread starts. */
@@ -91,6 +95,13 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     /** Returns the corruption status, which is not replicated. Thread-safe. */
     public Quarantine quarantine() {
         return quarantine;
+    }
+
+    /** Returns the stores of the collections and the {@link StagingStores}, by ascending id. Thread-safe. */
+    public Map<Integer, CollectionStore> storesById() {
+        Map<Integer, CollectionStore> all = new TreeMap<>(staging.all());
+        catalog.all().forEach(collection -> all.put(collection.id(), collection.store()));
+        return all;
     }
 
     /** Returns the limits as of the last applied entry. Thread-safe. */
@@ -134,7 +145,8 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
 
     /** Serializes the state held outside the collection stores. Apply thread only. */
     public byte[] save() {
-        return StateCodec.encode(catalog, commands.save(), deduplicator.clients(), updatedBytes.get(), limits);
+        return staging.appendTo(
+                StateCodec.encode(catalog, commands.save(), deduplicator.clients(), updatedBytes.get(), limits));
     }
 
     /**
@@ -143,7 +155,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
      *
      * @param appliedIndex last log index included in the state
      * @param state output of {@link #save}
-     * @param storesById returns the open store for each collection id in the state
+     * @param storesById returns the open store for each store id in the state
      */
     public void load(long appliedIndex, byte[] state, IntFunction<CollectionStore> storesById) {
         ByteBuffer bytes = ByteBuffer.wrap(state);
@@ -157,6 +169,7 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
         replaced.forEach(collection -> disposal.beforeDiscard(collection.store()));
         version = 2 * appliedIndex - 1;
         deduplicator.effects().reset(appliedIndex);
+        staging.load(state, storesById);
         commands.load(StateCodec.decodeCommands(bytes));
         IntStream.range(0, commands.shardCount()).forEach(shard -> versions.record(shard, appliedIndex));
         deduplicator.load(bytes);
@@ -368,6 +381,6 @@ public final class StateMachine implements EntryApplier, AutoCloseable {
     /** Closes the stores. The apply agent must have stopped. */
     @Override
     public void close() {
-        catalog.all().forEach(collection -> collection.store().close());
+        storesById().values().forEach(CollectionStore::close);
     }
 }

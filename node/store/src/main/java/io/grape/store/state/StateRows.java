@@ -8,8 +8,10 @@ import java.util.function.Supplier;
  *
  * @param currentCatalog supplies the catalog as of the last applied entry
  * @param deduplicator the group's deduplication state
+ * @param staging the stores for incoming shards
  */
-record StateRows(Supplier<Catalog> currentCatalog, WriteDeduplicator deduplicator) implements GroupRows {
+record StateRows(Supplier<Catalog> currentCatalog, WriteDeduplicator deduplicator, StagingStores staging)
+        implements GroupRows {
     @Override
     public Catalog catalog() {
         return currentCatalog.get();

@@ -7,13 +7,13 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
 import io.grape.shards.migration.ContentDigest;
-import io.grape.shards.migration.RowDigest;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.digest.ShardRowCounter;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.state.Catalog;
 import io.grape.store.state.CatalogEntry;
 import io.grape.store.state.CollectionStore;
+import io.grape.store.state.EntryTask;
 import io.grape.store.state.MappedStore;
 import io.grape.store.state.Quarantine;
 import io.grape.store.state.Replies;
@@ -22,10 +22,10 @@ import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -70,13 +70,15 @@ class ShardRowsTest {
     }
 
     private Map<Integer, ContentDigest> digest(Catalog catalog, int... shards) {
-        Map<Integer, RowDigest> digests = new HashMap<>();
+        Map<Integer, ShardDigest> digests = new HashMap<>();
         for (int shard : shards) {
-            digests.put(shard, new RowDigest());
+            digests.put(shard, new ShardDigest());
         }
-        shardRows.digest(catalog, digests);
+        run(shardRows.digest(catalog, digests));
         Map<Integer, ContentDigest> results = new HashMap<>();
-        digests.forEach((shard, rows) -> results.put(shard, rows.digest()));
+        digests.forEach((shard, rows) -> results.put(
+                shard,
+                ShardDigest.partsOf(catalog).stream().map(rows::get).reduce(ContentDigest.EMPTY, ContentDigest::plus)));
         return results;
     }
 
@@ -99,13 +101,19 @@ class ShardRowsTest {
             counter.doWork(POINTS, 0);
             assertThat(digest(catalog, 3, 7, 11)).as("all rows are indexed").isEqualTo(before);
 
-            BitSet dropped = new BitSet();
-            dropped.set(7);
-            shardRows.delete(catalog, dropped, 2);
+            run(shardRows.delete(catalog, Set.of(7)));
+            store.publish();
             assertThat(digest(catalog, 7).get(7)).isEqualTo(ContentDigest.EMPTY);
             assertThat(digest(catalog, 3).get(3)).isEqualTo(before.get(3));
             assertThat(store.size()).isEqualTo(POINTS - before.get(7).rows());
             counter.close();
         }
+    }
+
+    private static void run(EntryTask task) {
+        boolean isFinished;
+        do {
+            isFinished = task.runSlice();
+        } while (!isFinished);
     }
 }

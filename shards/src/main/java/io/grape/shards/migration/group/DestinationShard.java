@@ -87,6 +87,7 @@ final class DestinationShard {
             attempt = chunk.attempt();
             roundEndIndex = chunk.toIndex();
             roundRows = 0;
+            staging.beginAttempt(chunk.shard(), chunk.migrationId());
         }
         staging.applyChunk(chunk.shard(), chunk.migrationId(), rows, offset, length);
         nextSequence = chunk.sequence() + 1;
@@ -122,7 +123,9 @@ final class DestinationShard {
             ContentDigest sealedDigest,
             Supplier<ContentDigest> stagedDigest,
             MigrationGuards guards) {
-        if (verification == Verification.PENDING && ownership.isReady(migrationId, sealedIndex, guards)) {
+        if (verification == Verification.PENDING && sealedDigest.equals(ContentDigest.UNMATCHABLE)) {
+            verification = Verification.DIFFERENT;
+        } else if (verification == Verification.PENDING && ownership.isReady(migrationId, sealedIndex, guards)) {
             digest = stagedDigest.get();
             verification = digest.equals(sealedDigest) ? Verification.EQUAL : Verification.DIFFERENT;
         }

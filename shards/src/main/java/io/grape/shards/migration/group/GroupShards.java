@@ -182,6 +182,12 @@ public final class GroupShards {
         return updateOwnership(shard, source.ownership());
     }
 
+    /** Returns whether {@link #drop} would apply. */
+    public boolean mayDrop(int shard, long migrationId) {
+        SourceShard source = sources.get(shard);
+        return source != null && !source.ownership().drop(migrationId, guards).equals(source.ownership());
+    }
+
     /** Step 12: the source discards its remaining state for the migration. */
     public boolean purge(int shard, long migrationId) {
         SourceShard source = sources.get(shard);
@@ -250,8 +256,7 @@ public final class GroupShards {
     public Set<Integer> takeOwnership(Map<Integer, Long> migrationIds, boolean migrationCommitted) {
         Map<Integer, Long> acquired = new TreeMap<>();
         migrationIds.forEach((shard, migrationId) -> {
-            DestinationShard destination = destinations.get(shard);
-            if (destination != null && destination.mayOwn(migrationId, migrationCommitted, guards)) {
+            if (mayOwn(shard, migrationId, migrationCommitted)) {
                 staging.publish(shard, migrationId);
                 acquired.put(shard, migrationId);
             }
@@ -265,6 +270,12 @@ public final class GroupShards {
             updateOwnership(shard, destination.ownership());
         });
         return acquired.keySet();
+    }
+
+    /** Returns whether {@link #takeOwnership} would acquire the shard. */
+    public boolean mayOwn(int shard, long migrationId, boolean migrationCommitted) {
+        DestinationShard destination = destinations.get(shard);
+        return destination != null && destination.mayOwn(migrationId, migrationCommitted, guards);
     }
 
     /** Step 11: the destination starts accepting writes, provided the source has released the shard. */

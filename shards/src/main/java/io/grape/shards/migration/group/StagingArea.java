@@ -12,6 +12,9 @@ public interface StagingArea {
     /** Prepares empty storage for a shard, discarding rows left by an earlier migration. */
     void begin(int shard, long migrationId);
 
+    /** Precedes the first chunk of an attempt. Discards any row that an interrupted attempt left incomplete. */
+    default void beginAttempt(int shard, long migrationId) {}
+
     /**
      * Applies a chunk's upserts and deletions. Must tolerate a replay of this or an earlier chunk of the same round.
      */
