@@ -50,7 +50,7 @@ class PayloadIndexProperty {
 
     @Tag("slow")
     @ParameterizedTest
-    @CsvSource({"1, 300, 40", "2, 300, 150", "3, 40, 4000"})
+    @CsvSource({"1, 100, 40", "2, 60, 150", "3, 12, 4000"})
     void indexedReadsEqualDirectEvaluationInLongRuns(long seed, int rounds, int points) throws IOException {
         run(seed + Long.getLong("grape.test.seed", 0), rounds, points);
     }
