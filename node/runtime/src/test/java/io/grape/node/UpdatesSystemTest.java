@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import static io.grape.model.filter.Filter.field;
 import static io.grape.model.update.Selector.ids;
 import static io.grape.model.update.Selector.where;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +16,8 @@ import io.grape.codecs.MessageLimits;
 import io.grape.model.Payloads;
 import io.grape.model.Point;
 import io.grape.model.filter.Filter;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.IndexType;
 import io.grape.model.schema.Metric;
 import io.grape.model.update.Update;
 import io.grape.node.config.CheckpointSettings;
@@ -27,6 +30,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +50,21 @@ class UpdatesSystemTest {
     static void stop() {
         client.close();
         nodes.close();
+    }
+
+    @Test
+    void filterSelectsTheSamePointsWhileItsIndexCatchesUp() {
+        CollectionClient indexed = client.on(
+                client.createCollection("indexed", CollectionSchema.empty().withIndex("n", IndexType.INTEGER)));
+        indexed.upsert(LongStream.range(0, 200)
+                .mapToObj(id -> Point.of(id).payload(Map.of("n", id)))
+                .toList());
+
+        for (int round = 0; round < 20; round++) {
+            assertThat(indexed.update(Update.increment(where(field("n").lt(100)), "n", 1))
+                            .changed())
+                    .isEqualTo(100 - round);
+        }
     }
 
     @Test
@@ -76,6 +95,7 @@ class UpdatesSystemTest {
     }
 
     @Test
+    @Tag("slow")
     void incrementsAreAppliedExactlyOnceAcrossLeaderChanges() {
         CollectionInfo info = client.createCollection("counters", 1, Metric.DOT);
         CollectionClient counters = client.on(info);

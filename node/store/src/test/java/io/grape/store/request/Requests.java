@@ -50,6 +50,10 @@ public final class Requests {
     }
 
     public Requests create(long client, long sequence, String name, int dimension, Metric metric) {
+        return create(client, sequence, name, CollectionSchema.of(dimension, metric));
+    }
+
+    public Requests create(long client, long sequence, String name, CollectionSchema schema) {
         CreateCollectionEncoder create = new CreateCollectionEncoder();
         create.wrapAndApplyHeader(buffer, 0, header)
                 .sessionId(SESSION)
@@ -60,7 +64,7 @@ public final class Requests {
                 .mustBeNew(BooleanType.FALSE)
                 .knownIndex(knownIndex)
                 .name(name)
-                .schema(CatalogCodec.encodeSchema(CollectionSchema.of(dimension, metric)));
+                .schema(CatalogCodec.encodeSchema(schema));
         length = MessageHeaderEncoder.ENCODED_LENGTH + create.encodedLength();
         return this;
     }
