@@ -3,6 +3,9 @@ package io.grape.cli.demo;
 import io.grape.client.CollectionInfo;
 import io.grape.client.NodeClient;
 import io.grape.client.StoredPoint;
+import io.grape.vectors.model.Column;
+import io.grape.vectors.model.Metric;
+import io.grape.vectors.model.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -61,7 +64,13 @@ public final class WriteVerifier {
     private boolean matchesExpected(long id, StoredPoint point) {
         int word = (int) (id % words.count());
         return point.id() == id
-                && Arrays.equals(point.vector(), words.vector(word))
+                && Arrays.equals(point.vector(), normalized(words.vector(word)))
                 && Arrays.equals(point.payload(), words.payload(word));
+    }
+
+    /** Returns a vector as a cosine collection stores it. */
+    private static float[] normalized(float[] vector) {
+        Column column = Column.dense(0, vector.length, Metric.COSINE);
+        return new Row().putDense(column, vector).dense(column);
     }
 }

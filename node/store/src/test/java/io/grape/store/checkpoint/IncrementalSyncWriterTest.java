@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that snapshots and backups keep the amount of unsynced data small. */
 class IncrementalSyncWriterTest {
-    /** Large enough for each column to have its own blocks. */
+    /** Large enough for each array to have its own blocks. */
     private static final int SEGMENT_ROWS = 1 << 17;
 
     private final FullDisk disk = new FullDisk(Long.MAX_VALUE);
@@ -98,7 +98,9 @@ class IncrementalSyncWriterTest {
         int follower = leader.nodeId() % 3 + 1;
         cluster.kill(follower);
         long before = leader.log().lastIndex();
-        cluster.write(1, 0, 210);
+        // Overwriting points adds a block of deletions.
+        cluster.write(1, 0, 10);
+        cluster.write(1, 0, 200);
         cluster.runUntil("a compaction", () -> leader.log().firstIndex() > before + 1);
         cluster.files(disk);
         return cluster.start(follower);
