@@ -181,10 +181,10 @@
             <validValue name="VERSION_MISMATCH" description="A point does not have the expected version; nothing was written">71</validValue>
             <validValue name="INVALID_EF" description="ef is negative or exceeds the limit">72</validValue>
             <validValue name="COMPACTED" description="The requested log position is no longer retained">74</validValue>
-            <validValue name="MEMORY_LIMIT" description="The node's memory budget for vectors is exhausted">80</validValue>
-            <validValue name="STORAGE_FULL" description="Not enough disk space for the write">81</validValue>
             <validValue name="UNKNOWN_POINT" description="A listed point does not exist">85</validValue>
             <validValue name="PAYLOAD_CONFLICT" description="A stored value cannot be incremented or appended to">86</validValue>
+            <validValue name="MEMORY_LIMIT" description="The node's memory budget for vectors is exhausted">80</validValue>
+            <validValue name="STORAGE_FULL" description="Not enough disk space for the write">81</validValue>
             <validValue name="PORT_IN_USE" description="A listen address is already in use">100</validValue>
             <validValue name="DATA_OWNED_BY_OTHER_NODE" description="The data directory belongs to another node id or cluster">101</validValue>
             <validValue name="DATA_FORMAT_UNSUPPORTED" description="The data directory has a newer format">102</validValue>

@@ -151,7 +151,7 @@ class ChangeFeedScenario extends ClientFixture {
             cluster.script = (node, request) -> node.reply(
                     request, GroupFrames.changes(request, 3, 4, 3, List.of(GroupFrames.count(request, 1, 1, 1))));
             assertThatThrownBy(() -> feed.poll(Duration.ZERO))
-                    .hasMessageContaining("unknown change template 131")
+                    .hasMessageContaining("unknown change template 236")
                     .isInstanceOfSatisfying(
                             GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.MALFORMED_MESSAGE));
             assertThat(feed.next()).isEqualTo(new Position(1, 3));

@@ -18,11 +18,11 @@ class ClientJvmTest extends ClientFixture {
     /** Sends enough requests for the transport to check whether it can use native socket calls. */
     private static final String APPLICATION = """
             import io.grape.client.*;
-            import io.grape.codecs.sbe.*;
+            import io.grape.model.schema.*;
 
             class Application {
                 public static void main(String[] args) {
-                    var words = new CollectionInfo(7, "words", 2, Metric.COSINE, ElementType.FLOAT32, 0);
+                    var words = new CollectionInfo(CollectionDefinition.of(7, "words", 2, Metric.COSINE), 0, 0, 0);
                     try (var client = GrapeClient.connect(ClientConfig.builder().endpoint(args[0]).build())) {
                         for (int id = 0; id < 300; id++) {
                             client.upsert(words, new PointBatch(2).add(id, new float[] {1, 2}));

@@ -227,7 +227,9 @@ final class IngestCommand implements Callable<Integer> {
             Names.checkCollection(collection);
         } catch (ModelException invalid) {
             throw new ParameterException(
-                    spec.commandLine(), "invalid collection name: " + invalid.getMessage(), invalid);
+                    spec.commandLine(),
+                    "invalid collection name '" + collection + "': " + invalid.getMessage(),
+                    invalid);
         }
         if (runOptions.resume && runOptions.restart) {
             throw new GrapeException(
