@@ -194,12 +194,12 @@ final class GraphQuery implements AutoCloseable {
     private boolean traverseMatches(int k, int ef, double nodesPerMatch, RoaringBitmap matches, RowCollector out) {
         int probeEf = (int) (SearchPlanner.ACORN_PROBE_MATCHES * nodesPerMatch);
         searcher.search(probeEf, 1, meter);
-        if (searcher.endedInRemoteCluster() || !hasEligible(1, probeEf, out)) {
+        if (searcher.isUncertain() || !hasEligible(1, probeEf, out)) {
             return false;
         }
         effectiveEf = ef;
         float density = searcher.searchMatches(ef, k, toBits(matches), meter);
-        return density * nodesPerMatch < DENSITY_TOLERANCE && searcher.count() == ef && hasEligible(k, ef, out);
+        return density * nodesPerMatch < DENSITY_TOLERANCE && searcher.count() == ef && !searcher.isUncertain() && hasEligible(k, ef, out);
     }
 
     /** Converts the indexed matches to a plain bit set, because ACORN tests hundreds of rows per expansion. */

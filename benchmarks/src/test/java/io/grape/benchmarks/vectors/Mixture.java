@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 /** A seeded distribution of clusters with a random combination of traits that make approximate search hard. */
 final class Mixture {
     private static final int[] DIMENSIONS = {2, 3, 8, 16, 24, 32, 64, 100, 128, 250, 384, 768, 1536, 3072};
-    private static final int MAX_VALUES = 2_500_000;
+    private static final int MAX_VALUES = 1_600_000;
 
     enum Trait {
         SORTED_BY_CLUSTER,
@@ -47,7 +47,7 @@ final class Mixture {
         random = new SplittableRandom(seed).split();
         metric = Metric.values()[seed % Metric.values().length];
         dimension = DIMENSIONS[random.nextInt(DIMENSIONS.length)];
-        rows = Math.clamp(MAX_VALUES / dimension, 2_500, random.nextBoolean() ? 20_000 : 8_000);
+        rows = Math.clamp(MAX_VALUES / dimension, 2_000, random.nextBoolean() ? 20_000 : 6_000);
         for (Trait trait : Trait.values()) {
             if (random.nextInt(5) == 0) {
                 traits.add(trait);

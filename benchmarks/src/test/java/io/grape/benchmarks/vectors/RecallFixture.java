@@ -1,5 +1,8 @@
 package io.grape.benchmarks.vectors;
 
+import java.util.SplittableRandom;
+import io.grape.vectors.query.RowFilter;
+import org.roaringbitmap.RoaringBitmap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.GraphIndexer;
@@ -103,6 +106,29 @@ final class RecallFixture implements AutoCloseable {
         }
         return new Result(hits / (K * queries.size()), visited / queries.size());
     }
+
+/**
+     * Returns the recall among a random share of the points other than the query's nearest. Requires that ids equal row
+     * numbers.
+     */
+double filteredRecall(List<float[]> queries, double share, int excluded) {
+RoaringBitmap sample = new RoaringBitmap();
+SplittableRandom random = new SplittableRandom(1);
+IntStream.range(0, points.size()).filter(row -> random.nextDouble() < share).forEach(sample::add);
+double hits = 0;
+try (Searcher searcher = store.newSearcher()) {
+for (float[] query : queries) {
+RoaringBitmap matches = sample.clone();
+IntStream.range(0, searcher.search(buffer(query), 0, excluded)).forEach(i -> matches.remove((int) searcher.idLow(i)));
+SearchParameters parameters = new SearchParameters().filter(RowFilter.of(matches));
+searcher.search(buffer(query), 0, K, parameters.exact(true));
+float limit = searcher.score(K - 1);
+assertThat(searcher.search(buffer(query), 0, K, parameters.exact(false))).isEqualTo(K);
+hits += IntStream.range(0, K).filter(i -> metric.largerIsNearer() ? searcher.score(i) >= limit : searcher.score(i) <= limit).count();
+}
+}
+return hits / (K * queries.size());
+}
 
     /** Returns the recall of a new full-precision Lucene HNSW graph of the live points, with M=16 and ef=64. */
     double luceneRecall(List<float[]> queries) throws IOException {

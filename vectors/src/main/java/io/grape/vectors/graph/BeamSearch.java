@@ -108,7 +108,7 @@ final class BeamSearch {
                 2 * bound, ef * Math.clamp((int) Math.sqrt(bound) / 8, MIN_SAMPLES_PER_EF, MAX_SAMPLES_PER_EF));
         int sampled = 0;
         while (sampled < maxSamples) {
-            remote = isRemoteCluster(0) || isRemoteCluster(Math.min(anchorRank, beam.count()) - 3);
+            remote = hasRemoteResults();
             if (!remote) {
                 break;
             }
@@ -176,8 +176,15 @@ final class BeamSearch {
         }
         int near = ef / 8;
         float far = beam.distance(ef - 1);
-        return far - beam.distance(near) > MIN_SPREAD_STANDARD_ERRORS * error(near, far);
+        // The spread of a short beam is often small by chance.
+        float minSpread = ef < MAX_DEGREE ? MIN_SPREAD_STANDARD_ERRORS / 2 : MIN_SPREAD_STANDARD_ERRORS;
+        return far - beam.distance(near) > minSpread * error(near, far);
     }
+
+@HotPath
+private boolean hasRemoteResults() {
+return isRemoteCluster(0) || isRemoteCluster(Math.min(anchorRank, beam.count()) - 3);
+}
 
     /** Returns whether three consecutive candidates are much closer to each other than to the query. */
     @HotPath
@@ -230,6 +237,7 @@ final class BeamSearch {
             }
             offerCandidates(beam.threshold());
         }
+        remote = hasRemoteResults();
         return (float) matchingEdges / Math.max(1, edges);
     }
 
@@ -445,10 +453,10 @@ final class BeamSearch {
         return exact ? 0 : scorer.codes().error(beam.node(position), distance);
     }
 
-    /** Returns whether the last search ended in a cluster that does not contain the query. */
+    /** Returns whether the last search ended in a remote cluster or with estimates that are too close to rank. */
     @HotPath
-    boolean endedInRemoteCluster() {
-        return remote;
+    boolean isUncertain() {
+        return remote || (!exact && !estimatesSeparateCandidates());
     }
 
     /** Returns the number of nodes scored by all searches so far. */

@@ -147,10 +147,10 @@ public final class GraphSearcher implements AutoCloseable {
         return search.beam().nearestDroppedCopy() < estimate(i);
     }
 
-    /** Returns whether the results are in a cluster that does not contain the query, which makes them less certain. */
+    /** Returns whether the results are in a cluster that does not contain the query, or are too close to rank. */
     @HotPath
-    public boolean endedInRemoteCluster() {
-        return search.endedInRemoteCluster();
+    public boolean isUncertain() {
+        return search.isUncertain();
     }
 
     /** Returns the number of nodes scored by all searches so far. */
