@@ -199,7 +199,10 @@ final class GraphQuery implements AutoCloseable {
         }
         effectiveEf = ef;
         float density = searcher.searchMatches(ef, k, toBits(matches), meter);
-        return density * nodesPerMatch < DENSITY_TOLERANCE && searcher.count() == ef && !searcher.isUncertain() && hasEligible(k, ef, out);
+        return density * nodesPerMatch < DENSITY_TOLERANCE
+                && searcher.count() == ef
+                && !searcher.isUncertain()
+                && hasEligible(k, ef, out);
     }
 
     /** Converts the indexed matches to a plain bit set, because ACORN tests hundreds of rows per expansion. */

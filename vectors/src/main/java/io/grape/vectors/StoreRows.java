@@ -1,6 +1,5 @@
 package io.grape.vectors;
 
-import io.grape.platform.AddressSpace;
 import io.grape.platform.HotPath;
 import io.grape.vectors.graph.RowVectors;
 import io.grape.vectors.model.Column;
@@ -11,7 +10,6 @@ import io.grape.vectors.segment.DenseVectors;
 import io.grape.vectors.segment.RecordTable;
 import io.grape.vectors.segment.RowTable;
 import io.grape.vectors.segment.StoreFiles;
-import java.lang.foreign.ValueLayout;
 
 /** Gives a graph access to the published rows of one dense column. Usable by any thread that holds a reader pin. */
 final class StoreRows implements RowVectors {
@@ -53,21 +51,6 @@ final class StoreRows implements RowVectors {
     @Override
     public long prefetch(int row) {
         return row < vectors.firstRow() ? 0 : vectors.prefetch(row) + table.deletedAt(row);
-    }
-
-    @HotPath
-    @Override
-    public float scale(int row) {
-        if (column.metric() != Metric.COSINE || column.isNormalized()) {
-            return 1;
-        }
-        long address = address(row);
-        long squaredNorm = 0;
-        for (int i = 0; i < column.dimension(); i++) {
-            long value = Byte.toUnsignedLong(AddressSpace.ALL.get(ValueLayout.JAVA_BYTE, address + i));
-            squaredNorm += value * value;
-        }
-        return squaredNorm == 0 ? 0 : (float) (1 / Math.sqrt((double) squaredNorm));
     }
 
     @HotPath

@@ -67,9 +67,7 @@ final class Mixture {
 
     float[] nextRow(int row) {
         if (has(Trait.PLACEHOLDERS) && random.nextInt(10) < 3) {
-            float[] placeholder = new float[dimension];
-            placeholder[0] = metric == Metric.COSINE ? 1 : 0;
-            return placeholder;
+            return new float[dimension];
         }
         return has(Trait.DUPLICATES) && random.nextBoolean()
                 ? originals[random.nextInt(originals.length)]

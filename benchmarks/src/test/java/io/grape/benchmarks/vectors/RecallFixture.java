@@ -1,8 +1,5 @@
 package io.grape.benchmarks.vectors;
 
-import java.util.SplittableRandom;
-import io.grape.vectors.query.RowFilter;
-import org.roaringbitmap.RoaringBitmap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.vectors.GraphIndexer;
@@ -12,6 +9,7 @@ import io.grape.vectors.Searcher;
 import io.grape.vectors.graph.GraphConfig;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
+import io.grape.vectors.query.RowFilter;
 import io.grape.vectors.query.SearchParameters;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,15 +17,18 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.apache.lucene.index.VectorSimilarityFunction;
 import org.apache.lucene.search.TopKnnCollector;
+import org.apache.lucene.util.VectorUtil;
 import org.apache.lucene.util.hnsw.HnswGraph;
 import org.apache.lucene.util.hnsw.HnswGraphBuilder;
 import org.apache.lucene.util.hnsw.HnswGraphSearcher;
 import org.apache.lucene.util.hnsw.RandomVectorScorerSupplier;
 import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
+import org.roaringbitmap.RoaringBitmap;
 
 /** A store with default settings, and its recall@10 against exact search. Equal distances count as hits. */
 final class RecallFixture implements AutoCloseable {
@@ -93,54 +94,54 @@ final class RecallFixture implements AutoCloseable {
         long visited = 0;
         try (Searcher searcher = store.newSearcher()) {
             for (float[] query : queries) {
-                double limit = kthDistance(searcher, query);
+                double limit = kthDistance(searcher, query, new SearchParameters());
                 assertThat(searcher.search(buffer(query), 0, K, new SearchParameters()))
                         .isEqualTo(K);
                 visited += searcher.isExact() ? points.size() : searcher.visitedRows();
-                hits += IntStream.range(0, K)
-                        .mapToLong(searcher::idLow)
-                        .distinct()
-                        .filter(id -> distance(query, points.get(id)) <= limit)
-                        .count();
+                hits += countHits(searcher, query, limit);
             }
         }
         return new Result(hits / (K * queries.size()), visited / queries.size());
     }
 
-/**
+    /**
      * Returns the recall among a random share of the points other than the query's nearest. Requires that ids equal row
      * numbers.
      */
-double filteredRecall(List<float[]> queries, double share, int excluded) {
-RoaringBitmap sample = new RoaringBitmap();
-SplittableRandom random = new SplittableRandom(1);
-IntStream.range(0, points.size()).filter(row -> random.nextDouble() < share).forEach(sample::add);
-double hits = 0;
-try (Searcher searcher = store.newSearcher()) {
-for (float[] query : queries) {
-RoaringBitmap matches = sample.clone();
-IntStream.range(0, searcher.search(buffer(query), 0, excluded)).forEach(i -> matches.remove((int) searcher.idLow(i)));
-SearchParameters parameters = new SearchParameters().filter(RowFilter.of(matches));
-searcher.search(buffer(query), 0, K, parameters.exact(true));
-float limit = searcher.score(K - 1);
-assertThat(searcher.search(buffer(query), 0, K, parameters.exact(false))).isEqualTo(K);
-hits += IntStream.range(0, K).filter(i -> metric.largerIsNearer() ? searcher.score(i) >= limit : searcher.score(i) <= limit).count();
-}
-}
-return hits / (K * queries.size());
-}
+    double filteredRecall(List<float[]> queries, double share, int excluded) {
+        RoaringBitmap sample = new RoaringBitmap();
+        SplittableRandom random = new SplittableRandom(1);
+        IntStream.range(0, points.size())
+                .filter(row -> random.nextDouble() < share)
+                .forEach(sample::add);
+        double hits = 0;
+        try (Searcher searcher = store.newSearcher()) {
+            for (float[] query : queries) {
+                RoaringBitmap matches = sample.clone();
+                IntStream.range(0, searcher.search(buffer(query), 0, excluded))
+                        .forEach(i -> matches.remove((int) searcher.idLow(i)));
+                SearchParameters parameters = new SearchParameters().filter(RowFilter.of(matches));
+                double limit = kthDistance(searcher, query, parameters);
+                assertThat(searcher.search(buffer(query), 0, K, parameters.exact(false)))
+                        .isEqualTo(K);
+                hits += countHits(searcher, query, limit);
+            }
+        }
+        return hits / (K * queries.size());
+    }
 
     /** Returns the recall of a new full-precision Lucene HNSW graph of the live points, with M=16 and ef=64. */
     double luceneRecall(List<float[]> queries) throws IOException {
         List<float[]> vectors = List.copyOf(points.values());
-        HnswGraph graph = HnswGraphBuilder.create(new LuceneScorer(vectors, vectors.getFirst()), 16, 100, 1)
+        List<float[]> indexed = vectors.stream().map(this::normalized).toList();
+        HnswGraph graph = HnswGraphBuilder.create(new LuceneScorer(indexed, indexed.getFirst()), 16, 100, 1)
                 .build(vectors.size());
         double hits = 0;
         try (Searcher searcher = store.newSearcher()) {
             for (float[] query : queries) {
-                double limit = kthDistance(searcher, query);
+                double limit = kthDistance(searcher, query, new SearchParameters());
                 var collector = new TopKnnCollector(64, Integer.MAX_VALUE);
-                HnswGraphSearcher.search(new LuceneScorer(vectors, query), collector, graph, null);
+                HnswGraphSearcher.search(new LuceneScorer(indexed, normalized(query)), collector, graph, null);
                 hits += Arrays.stream(collector.topDocs().scoreDocs)
                         .limit(K)
                         .filter(hit -> distance(query, vectors.get(hit.doc)) <= limit)
@@ -150,8 +151,16 @@ return hits / (K * queries.size());
         return hits / (K * queries.size());
     }
 
-    private double kthDistance(Searcher searcher, float[] query) {
-        return IntStream.range(0, searcher.search(buffer(query), 0, K))
+    private long countHits(Searcher searcher, float[] query, double limit) {
+        return IntStream.range(0, K)
+                .mapToLong(searcher::idLow)
+                .distinct()
+                .filter(id -> distance(query, points.get(id)) <= limit)
+                .count();
+    }
+
+    private double kthDistance(Searcher searcher, float[] query, SearchParameters parameters) {
+        return IntStream.range(0, searcher.search(buffer(query), 0, K, parameters.exact(true)))
                 .mapToDouble(i -> distance(query, points.get(searcher.idLow(i))))
                 .max()
                 .orElseThrow();
@@ -170,6 +179,10 @@ return hits / (K * queries.size());
             };
         }
         return metric == Metric.COSINE ? sum / Math.sqrt(squaredNorm) : sum;
+    }
+
+    private float[] normalized(float[] vector) {
+        return metric == Metric.COSINE ? VectorUtil.l2normalize(vector.clone(), false) : vector;
     }
 
     private static UnsafeBuffer buffer(float[] vector) {
@@ -200,7 +213,7 @@ return hits / (K * queries.size());
             float[] vector = vectors.get(node);
             return switch (metric) {
                 case DOT -> VectorSimilarityFunction.MAXIMUM_INNER_PRODUCT.compare(query, vector);
-                case COSINE -> VectorSimilarityFunction.COSINE.compare(query, vector);
+                case COSINE -> VectorSimilarityFunction.DOT_PRODUCT.compare(query, vector);
                 case EUCLIDEAN -> VectorSimilarityFunction.EUCLIDEAN.compare(query, vector);
                 case MANHATTAN -> (float) (1 / (1 + distance(query, vector)));
             };

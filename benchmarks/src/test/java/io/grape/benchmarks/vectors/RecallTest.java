@@ -69,7 +69,7 @@ class RecallTest {
             IntStream.range(0, mixture.rows).forEach(row -> fixture.put(row, mixture.nextRow(row)));
             Result indexed = checkBeforeAndAfterIndexing(fixture, mixture, queries);
             assertThat(indexed.visitedRows()).as("%s", mixture).isLessThan(7_000);
-checkFilters(fixture, mixture, queries.subList(0, 40), Math.min(MIN_RECALL, indexed.recall() - 0.02));
+            checkFilters(fixture, mixture, queries.subList(0, 40), Math.min(MIN_RECALL, indexed.recall() - 0.02));
             if (mixture.has(Trait.MOSTLY_DELETED) || mixture.has(Trait.MOSTLY_REPLACED)) {
                 for (int id = 0; id < mixture.rows; id++) {
                     // Change either the oldest points or an even share of all.
@@ -87,10 +87,13 @@ checkFilters(fixture, mixture, queries.subList(0, 40), Math.min(MIN_RECALL, inde
         }
     }
 
-private static void checkFilters(RecallFixture fixture, Mixture mixture, List<float[]> queries, double minRecall) {
-List<Double> recalls = List.of(fixture.filteredRecall(queries, 0.6, 1), fixture.filteredRecall(queries, 1, mixture.rows / 100), fixture.filteredRecall(queries, 0.2, mixture.rows / 4));
-assertThat(recalls).as("%s", mixture).allMatch(recall -> recall >= minRecall);
-}
+    private static void checkFilters(RecallFixture fixture, Mixture mixture, List<float[]> queries, double minRecall) {
+        List<Double> recalls = List.of(
+                fixture.filteredRecall(queries, 0.6, 1),
+                fixture.filteredRecall(queries, 1, mixture.rows / 100),
+                fixture.filteredRecall(queries, 0.2, mixture.rows / 4));
+        assertThat(recalls).as("%s", mixture).allMatch(recall -> recall >= minRecall);
+    }
 
     private static Result checkBeforeAndAfterIndexing(RecallFixture fixture, Mixture mixture, List<float[]> queries)
             throws IOException {

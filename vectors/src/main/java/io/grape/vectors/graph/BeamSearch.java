@@ -181,10 +181,10 @@ final class BeamSearch {
         return far - beam.distance(near) > minSpread * error(near, far);
     }
 
-@HotPath
-private boolean hasRemoteResults() {
-return isRemoteCluster(0) || isRemoteCluster(Math.min(anchorRank, beam.count()) - 3);
-}
+    @HotPath
+    private boolean hasRemoteResults() {
+        return isRemoteCluster(0) || isRemoteCluster(Math.min(anchorRank, beam.count()) - 3);
+    }
 
     /** Returns whether three consecutive candidates are much closer to each other than to the query. */
     @HotPath

@@ -22,6 +22,7 @@ final class RowSpace {
 
     private final RowVectors rows;
     private final Metric metric;
+    private final boolean scaled;
     private final int floatBytes;
     private final RowDecoder left;
     private final RowDecoder right;
@@ -29,6 +30,7 @@ final class RowSpace {
     RowSpace(RowVectors rows) {
         this.rows = rows;
         this.metric = rows.metric();
+        this.scaled = metric == Metric.DOT || (metric == Metric.COSINE && rows.elementBytes() == Byte.BYTES);
         this.floatBytes = rows.strideBytes() / rows.elementBytes() * Float.BYTES;
         this.left = new RowDecoder(rows, 0);
         this.right = new RowDecoder(rows, DECODER_CACHE_BYTES);
@@ -41,9 +43,11 @@ final class RowSpace {
 
     @HotPath
     float scale(int row) {
-        return metric == Metric.DOT
-                ? RowDistance.inversionScale(right.decode(rows.address(row)), floatBytes)
-                : rows.scale(row);
+        if (!scaled) {
+            return 1;
+        }
+        float inverseSquaredNorm = RowDistance.inversionScale(right.decode(rows.address(row)), floatBytes);
+        return metric == Metric.DOT ? inverseSquaredNorm : (float) Math.sqrt(inverseSquaredNorm);
     }
 
     @HotPath

@@ -24,10 +24,7 @@ public interface RowVectors {
     /** Returns the address of a row's vector in {@code AddressSpace.ALL}. */
     long address(int row);
 
-    /** Returns the inverse norm of a cosine row that is not stored normalized, 0 if it is zero, and otherwise 1. */
-    float scale(int row);
-
-    /** Returns the metric by which searches rank the rows. */
+    /** Returns the metric by which searches rank the rows. Cosine rows are of unit length or zero, unless uint8. */
     Metric metric();
 
     /** Returns the size of a vector element: 4 for float32, 2 for float16 or 1 for uint8. */
@@ -35,7 +32,7 @@ public interface RowVectors {
         return Float.BYTES;
     }
 
-    /** Returns whether a row has a vector. A row without one is never live, and has no address or scale. */
+    /** Returns whether a row has a vector. A row without one is never live, and has no address. */
     default boolean hasVector(int row) {
         return true;
     }
@@ -47,7 +44,7 @@ public interface RowVectors {
     long sequence();
 
     /**
-     * Prefetches the data behind {@link #address}, {@link #scale} and {@link #isLiveAt}. Call it for a batch of rows
+     * Prefetches the data behind {@link #address} and {@link #isLiveAt}. Call it for a batch of rows
      * so that their cache misses overlap.
      *
      * @return a value that the caller must store, so that the JIT cannot eliminate the loads

@@ -32,11 +32,6 @@ class CollinearRows implements RowVectors {
     }
 
     @Override
-    public float scale(int row) {
-        return 1;
-    }
-
-    @Override
     public Metric metric() {
         return Metric.EUCLIDEAN;
     }
