@@ -77,7 +77,7 @@ final class SearchCommand implements Callable<Integer> {
     @Option(
             names = "--min-score",
             paramLabel = "S",
-            description = "Minimum score, or maximum distance for the euclidean metric")
+            description = "Return only hits with a higher score, or with a lower euclidean or manhattan distance")
     private @Nullable Float minScore;
 
     @ArgGroup(exclusive = true)

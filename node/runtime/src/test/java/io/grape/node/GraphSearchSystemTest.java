@@ -144,6 +144,9 @@ class GraphSearchSystemTest {
                 .doesNotContainAnyElementsOf(ids.subList(0, 3));
         assertThat(collection.query(others.filter(Filter.all()).ef(77)).explain())
                 .contains("graph exact=false", "ef=77");
+        collection.setDefaultEf(55);
+        assertThat(collection.query(others.filter(Filter.all())).explain()).contains("ef=55");
+        collection.setDefaultEf(0);
 
         long[] allowed =
                 LongStream.concat(LongStream.of(denied), LongStream.of(99_999)).toArray();

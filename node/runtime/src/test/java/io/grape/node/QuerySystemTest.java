@@ -1,0 +1,386 @@
+package io.grape.node;
+
+import static io.grape.model.filter.Filter.field;
+import static io.grape.model.query.Expression.constant;
+import static io.grape.model.query.Expression.variable;
+import static io.grape.model.query.QueryRequest.nearest;
+import static io.grape.model.query.QueryRequest.recommend;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+import static org.assertj.core.api.Assertions.within;
+
+import io.grape.client.CollectionClient;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.QueryResult;
+import io.grape.client.SearchHit;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.GeoPoint;
+import io.grape.model.PayloadPath;
+import io.grape.model.Payloads;
+import io.grape.model.Point;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
+import io.grape.model.query.DistanceMatrix;
+import io.grape.model.query.Expression;
+import io.grape.model.query.FacetCount;
+import io.grape.model.query.FacetRequest;
+import io.grape.model.query.GroupsRequest;
+import io.grape.model.query.Hit;
+import io.grape.model.query.HitGroup;
+import io.grape.model.query.LookupFrom;
+import io.grape.model.query.MatrixRequest;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.Query;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.ScrollRequest;
+import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.IndexType;
+import io.grape.model.schema.Metric;
+import io.grape.model.schema.VectorSpec;
+import io.grape.node.config.GroupSettings;
+import io.grape.node.config.NodeConfig;
+import io.grape.server.TestPorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Runs every kind of read on one group and on three, against scores computed by hand and against each other. */
+class QuerySystemTest {
+    private static final CollectionSchema SCHEMA = CollectionSchema.of(2, Metric.DOT)
+            .withVector("line", VectorSpec.dense(1, Metric.EUCLIDEAN))
+            .withVector("rows", VectorSpec.multi(1, Metric.DOT))
+            .withVector("terms", VectorSpec.sparse())
+            .withVector("words", VectorSpec.bm25())
+            .withIndex("n", IndexType.INTEGER)
+            .withIndex("tags", IndexType.KEYWORD);
+    private static final Vector X = Vector.dense(1, 0);
+    private static final Vector Y = Vector.dense(0, 1);
+    private static final List<EmbeddedGrape> NODES = new ArrayList<>();
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        for (int groups : new int[] {1, 3}) {
+            NodeConfig base = NodeConfig.single(directory.resolve("groups-" + groups), TestPorts.free());
+            NodeConfig config = new NodeConfig(
+                    base.nodeId(),
+                    base.members(),
+                    base.dataDirectory(),
+                    base.syncPolicy(),
+                    base.timing(),
+                    base.journal(),
+                    base.aeron(),
+                    base.limits(),
+                    new GroupSettings(64, groups),
+                    base.index(),
+                    base.operation());
+            NODES.add(EmbeddedGrape.start(config, client -> client.requestTimeout(Duration.ofSeconds(60))));
+            GrapeClient client = NODES.getLast().client();
+            client.on(client.createCollection("small", SCHEMA))
+                    .upsert(List.of(
+                            point(
+                                    1,
+                                    3,
+                                    0,
+                                    "red fox",
+                                    "{'n':10,'tags':['a','b'],'at':{'lat':0,'lon':1},'day':'1970-01-02','o':[{'p':1,'q':2},3]}"),
+                            point(2, 1, 1, "red dog", "{'n':30,'tags':'a'}"),
+                            point(3, 0, 3, "blue dog", "{'n':20,'tags':'c'}"),
+                            point(4, 1, -1, "red cat", "{'tags':1.5}"),
+                            Point.of(5)));
+            SplittableRandom random = new SplittableRandom(7);
+            client.on(client.createCollection("tied", SCHEMA))
+                    .upsert(IntStream.range(0, 300)
+                            .mapToObj(id -> point(
+                                    id,
+                                    random.nextInt(4),
+                                    random.nextInt(4),
+                                    "w" + random.nextInt(5) + " w" + random.nextInt(9),
+                                    "{'n':" + random.nextInt(9) + ",'tags':['t" + random.nextInt(30) + "',"
+                                            + random.nextInt(30) + "]}"))
+                            .toList());
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        NODES.forEach(EmbeddedGrape::close);
+    }
+
+    private static ObjectNode json(String text) {
+        return Payloads.parse(text.replace('\'', '"'));
+    }
+
+    private static Point point(long id, int x, int y, String text, String payload) {
+        return Point.of(id, new float[] {x, y})
+                .vector("line", y)
+                .vector("rows", Vector.multi(new float[] {x}, new float[] {y}))
+                .vector("terms", term(x, y))
+                .vector("words", Vector.text(text))
+                .payload(json(payload));
+    }
+
+    private static Vector term(int index, float weight) {
+        return Vector.sparse(new int[] {index}, new float[] {weight});
+    }
+
+    /** Returns the result of a read, which must not depend on the number of groups, apart from the versions. */
+    private static <T> T read(String collection, Function<CollectionClient, T> read) {
+        List<T> results = NODES.stream()
+                .map(node -> read.apply(node.client().on(node.client().collection(collection))))
+                .toList();
+        List<String> texts = results.stream()
+                .map(result -> result.toString().replaceAll("version=\\d+", ""))
+                .toList();
+        assertThat(texts.getLast()).isEqualTo(texts.getFirst());
+        return results.getLast();
+    }
+
+    private static List<Hit> hits(QueryRequest request) {
+        return read("small", points -> points.query(request).hits());
+    }
+
+    /** Expects pairs of an id and a score. */
+    private static void assertHits(QueryRequest request, double... expected) {
+        assertThat(hits(request).stream()
+                        .flatMapToDouble(
+                                hit -> Arrays.stream(new double[] {hit.id().number(), hit.score()}))
+                        .toArray())
+                .containsExactly(expected, within(1e-4));
+    }
+
+    private static void assertRejected(QueryRequest request, ErrorCode code, String... fragments) {
+        assertThatThrownBy(() -> hits(request))
+                .hasMessageContainingAll(fragments)
+                .isInstanceOfSatisfying(
+                        GrapeException.class, e -> assertThat(e.code()).isEqualTo(code));
+    }
+
+    @Test
+    void nearestAppliesFiltersThresholdsAndOffsets() {
+        assertHits(nearest(X), 1, 3, 2, 1, 4, 1, 3, 0);
+        assertHits(nearest(X).offset(1).limit(1), 2, 1);
+        assertHits(nearest(X).scoreThreshold(1f), 1, 3);
+        assertHits(nearest(X).where(field("n").gte(20)), 2, 1, 3, 0);
+        assertHits(nearest(3).using("line").scoreThreshold(3f), 3, 0, 2, 2);
+        assertHits(nearest(PointId.of(3)), 2, 3, 1, 0, 4, -3);
+        assertHits(
+                nearest(PointId.of(3)).lookupFrom(new LookupFrom("small", "")).limit(1), 2, 3);
+        assertHits(nearest(Vector.multi(new float[] {2}, new float[] {-1})).using("rows"), 1, 6, 3, 6, 4, 3, 2, 1);
+        assertHits(nearest(term(1, 2)).using("terms"), 2, 2, 4, -2);
+    }
+
+    @Test
+    void keywordSearchUsesStatisticsOfTheWholeCollection() {
+        double weight = 2.2 / (1 + 1.2 * (0.25 + 0.75 * 2 / 256));
+        double red = weight * Math.log(1 + 1.5 / 3.5);
+        double dog = weight * Math.log(1 + 2.5 / 2.5);
+        QueryRequest query = QueryRequest.text("red dogs").using("words");
+        assertHits(query, 2, red + dog, 3, dog, 1, red, 4, red);
+        assertHits(query.where(Filter.hasId(3)), 3, dog);
+    }
+
+    @Test
+    void examplesSteerTheScores() {
+        assertHits(recommend(List.of(X), List.of(Y)), 1, 6, 4, 3, 2, 1, 3, -3);
+        assertHits(recommend(List.of(X), List.of(Y), Query.Strategy.SUM_SCORES), 1, 3, 4, 2, 2, 0, 3, -3);
+        assertHits(
+                recommend(List.of(X), List.of(Y), Query.Strategy.BEST_SCORE), 1, 0.875, 4, 0.75, 2, -0.75, 3, -0.875);
+        assertHits(recommend(List.of(term(0, 1), term(1, 1)), List.of()).using("terms"), 3, 1.5, 2, 0.5, 4, -0.5);
+        assertHits(
+                recommend(List.of(), List.of(term(1, 1)), Query.Strategy.SUM_SCORES)
+                        .using("terms")
+                        .limit(2),
+                4,
+                1,
+                1,
+                0);
+        assertHits(
+                recommend(List.of(Vector.dense(2)), List.of(Vector.dense(1)))
+                        .using("rows")
+                        .offset(2),
+                4,
+                3,
+                2,
+                1);
+        assertHits(QueryRequest.discover(Y, new Query.Pair(X, Y)), 1, 1.5, 4, 1.25, 2, 0.75, 3, -0.125);
+        assertHits(QueryRequest.of(new Query.Context(List.of(new Query.Pair(X, Y)))), 1, 0, 4, 0, 2, 0, 3, -0.75);
+    }
+
+    @Test
+    void prefetchesAreRescoredFusedAndDiversified() {
+        assertHits(nearest(Y).prefetch(nearest(X).limit(2)), 2, 1, 1, 0);
+        assertHits(nearest(Y).prefetch(nearest(X).scoreThreshold(9f)));
+        assertHits(QueryRequest.rrf(nearest(X).limit(2), nearest(Y).limit(2)), 2, 2 / 3.0, 1, 0.5, 3, 0.5);
+        double spread = 1 / (6 * Math.sqrt(2));
+        assertHits(
+                QueryRequest.dbsf(nearest(X).limit(2), nearest(Y).limit(1)), 1, 0.5 + spread, 3, 0.5, 2, 0.5 - spread);
+        assertHits(nearest(0).using("line").mmr(0.9f, 4).limit(2), 1, 0, 3, 3);
+    }
+
+    private static QueryRequest formula(Expression score) {
+        return QueryRequest.formula(score, nearest(X).limit(1));
+    }
+
+    @Test
+    void formulasCombineScoresAndPayloads() {
+        Expression sum = Expression.score().plus(Expression.score(1)).plus(variable("n"));
+        Query withDefault = new Query.Formula(sum, Map.of("n", Payloads.value(12)));
+        assertHits(
+                QueryRequest.of(withDefault, nearest(X), nearest(Y).limit(1)).scoreThreshold(13f),
+                2,
+                31,
+                3,
+                23,
+                1,
+                13,
+                4,
+                13);
+        assertHits(formula(Expression.condition(field("tags").eq("b")).times(4).apply(Expression.Operator.SQRT)), 1, 2);
+        assertHits(formula(Expression.datetimeAt("day")), 1, 86_400);
+        assertHits(formula(Expression.geoDistance(new GeoPoint(0, 0), "at").dividedBy(constant(1000))), 1, 111.19508);
+        assertHits(formula(variable("n").decay(Expression.Curve.LIN, constant(0), 20)), 1, 0.75);
+        assertHits(formula(variable("n").decay(Expression.Curve.EXP, constant(0), 5)), 1, 0.25);
+        assertHits(formula(variable("n").decay(Expression.Curve.GAUSS, constant(0), 5)), 1, 0.0625);
+        assertHits(
+                formula(new Expression.Power(constant(2), new Expression.Divide(constant(1), constant(0), 3.0))), 1, 8);
+        assertRejected(formula(variable("absent")), ErrorCode.BAD_REQUEST, "point 1", "absent", "defaults");
+        assertRejected(formula(variable("day")), ErrorCode.BAD_REQUEST, "not one number");
+        assertRejected(formula(constant(0).apply(Expression.Operator.LN)), ErrorCode.BAD_REQUEST, "-Infinity");
+    }
+
+    @Test
+    void hitsCarryOnlyWhatIsSelected() {
+        QueryRequest fused = QueryRequest.rrf(nearest(X).mmr(0, 2));
+        Hit hit = hits(fused.withPayload(PayloadSelector.include("at.lon", "o[].p", "n.x"))
+                        .withVectors(VectorSelector.of("terms")))
+                .getFirst();
+        assertThat(hit.payload()).isEqualTo(json("{'at':{'lon':1},'o':[{'p':1}]}"));
+        assertThat(hit.vectors()).isEqualTo(Map.of("terms", term(3, 0)));
+        assertThat(hits(fused.withPayload(PayloadSelector.exclude("at", "day", "tags", "o[0].p")))
+                        .getFirst()
+                        .payload())
+                .isEqualTo(json("{'n':10,'o':[{'q':2},3]}"));
+        List<Hit> retrieved = read(
+                "small",
+                points -> points.retrieve(RetrieveRequest.of(5, 9, 2, 5).withVectors(VectorSelector.ALL)));
+        assertThat(retrieved)
+                .extracting(
+                        point -> point.id().number(), point -> point.vectors().size())
+                .containsExactly(tuple(5L, 0), tuple(2L, 5));
+    }
+
+    @Test
+    void fieldsOrderCountAndGroupPoints() {
+        assertThat(hits(QueryRequest.of(Query.OrderBy.desc("n").startFrom(20))))
+                .extracting(Hit::orderValue)
+                .containsExactly(20L, 10L);
+        assertHits(QueryRequest.of(new Query.IdOrder()).offset(3), 4, 1, 5, 1);
+        long count = read("small", points -> points.count(field("tags").eq("a")).points());
+        assertThat(count).isEqualTo(2);
+        List<FacetCount> facet =
+                read("small", points -> points.facet(FacetRequest.of("tags").limit(2)));
+        assertThat(facet).containsExactly(new FacetCount("a", 2), new FacetCount("b", 1));
+        List<HitGroup> groups = read(
+                "small",
+                points -> points.queryGroups(nearest(X).limit(3).groupBy("tags").groupSize(1)));
+        assertThat(groups).extracting(HitGroup::key).containsExactly("a", "b", "c");
+        groups = read(
+                "small",
+                points -> points.queryGroups(
+                        QueryRequest.rrf(nearest(X)).groupBy("n").lookup(GroupsRequest.Lookup.in("tied"))));
+        assertThat(groups).extracting(group -> group.lookup().id()).isEqualTo(PointId.list(10, 30, 20));
+        DistanceMatrix matrix =
+                read("small", points -> points.matrix(MatrixRequest.of(9, 1).using("line")));
+        assertThat(matrix.pairs()).extracting(DistanceMatrix.Pair::b).isEqualTo(PointId.list(2, 1, 2, 1));
+    }
+
+    @Test
+    void tiesDoNotDependOnTheNumberOfGroups() {
+        QueryRequest dense = nearest(1, 2).exact(true).limit(25);
+        QueryRequest text = QueryRequest.text("w1 w7").using("words").limit(25);
+        List<QueryRequest> queries = List.of(
+                dense,
+                text,
+                dense.mmr(0.7f, 60),
+                nearest(1).using("rows"),
+                QueryRequest.rrf(dense, text),
+                text.prefetch(QueryRequest.dbsf(dense, text)),
+                QueryRequest.of(Query.OrderBy.desc("n")),
+                QueryRequest.of(Query.OrderBy.asc("n"), dense),
+                QueryRequest.formula(variable("n"), text),
+                QueryRequest.discover(PointId.of(1), new Query.Pair(X, Y)),
+                dense.where(field("n").lt(4)).offset(7));
+        List<List<Hit>> results = read(
+                "tied",
+                points -> points.queryBatch(queries).stream()
+                        .map(QueryResult::hits)
+                        .toList());
+        assertThat(results).allSatisfy(hits -> assertThat(hits).isNotEmpty());
+        List<SearchHit> plain = read(
+                "tied",
+                points -> points.searchBatch(new float[][] {{1, 2}}, 25, true, Consistency.LINEARIZABLE)
+                        .getFirst()
+                        .hits());
+        assertThat(plain)
+                .extracting(hit -> PointId.of(hit.id()))
+                .isEqualTo(results.getFirst().stream().map(Hit::id).toList());
+        List<HitGroup> groups =
+                read("tied", points -> points.queryGroups(dense.limit(5).groupBy("tags")));
+        assertThat(groups).hasSize(5).allSatisfy(group -> {
+            Filter key = new Filter.Match(PayloadPath.parse("tags"), group.key());
+            assertThat(group.hits())
+                    .isEqualTo(read(
+                            "tied",
+                            points -> points.query(dense.where(key).limit(3)).hits()));
+        });
+    }
+
+    @Test
+    void scrollAndSampleReturnEachMatchOnce() {
+        GrapeClient client = NODES.getLast().client();
+        CollectionClient points = client.on(client.collection("tied"));
+        for (Filter filter : List.of(Filter.all(), field("n").eq(1), field("n").gt(1))) {
+            List<PointId> sampled =
+                    points.query(QueryRequest.sample().where(filter).limit(999).offset(5)).hits().stream()
+                            .map(Hit::id)
+                            .sorted()
+                            .toList();
+            assertThat(sampled).hasSize((int) points.count(filter).points());
+            assertThat(points.scrollAll(ScrollRequest.where(filter).limit(17)))
+                    .extracting(Hit::id)
+                    .containsExactlyElementsOf(sampled);
+        }
+        assertThat(points.query(nearest(X).where(Filter.hasId(1))).explain().lines())
+                .hasSize(3)
+                .allMatch(line -> line.matches("query, group \\d: exact_scan .*"));
+    }
+
+    @Test
+    void invalidQueriesAreExplained() {
+        assertRejected(nearest(1), ErrorCode.DIMENSION_MISMATCH, "1 dimensions", "expects 2");
+        assertRejected(nearest(3e38f, 3e38f), ErrorCode.NOT_FINITE, "query");
+        assertRejected(nearest(X).using("absent"), ErrorCode.UNKNOWN_VECTOR, "absent", "line");
+        assertRejected(nearest(X).withVectors(VectorSelector.of("absent")), ErrorCode.UNKNOWN_VECTOR, "absent");
+        assertRejected(nearest(PointId.of(9)), ErrorCode.UNKNOWN_POINT, "id 9");
+        assertRejected(nearest(PointId.of(5)), ErrorCode.BAD_REQUEST, "point 5 has no vector");
+        assertRejected(nearest(X).offset(99_990), ErrorCode.INVALID_K, "100000", "limits.max-k");
+        assertRejected(QueryRequest.of(Query.OrderBy.asc("tags")), ErrorCode.BAD_REQUEST, "KEYWORD", "INTEGER");
+    }
+}
