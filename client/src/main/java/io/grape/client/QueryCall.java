@@ -125,7 +125,9 @@ final class QueryCall implements StageTransport {
 
     @Override
     public StageTransport to(String name) {
-        CollectionInfo other = client.collection(name);
+        checkDeadline();
+        long remainingNs = deadlineNs - System.nanoTime();
+        CollectionInfo other = new CatalogClient(client, router.withTimeout(remainingNs), remainingNs).get(name);
         return other.id() == collection.id()
                 ? this
                 : new QueryCall(client, router, other, CollectionBinding.BY_ID, consistency, deadlineNs);

@@ -16,6 +16,7 @@ import io.grape.codecs.sbe.SearchBatchDecoder;
 import io.grape.model.PointId;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.Hit;
+import io.grape.model.query.LookupFrom;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.ScrollRequest;
@@ -137,6 +138,10 @@ class CollectionClientScenario extends ClientFixture {
                     ErrorCode.TIMED_OUT,
                     () -> GrapeClient.await(
                             client.on(WORDS).withTimeout(Duration.ofMillis(50)).countAsync(Filter.all())));
+            QueryRequest lookup = QueryRequest.nearest(PointId.of(1)).lookupFrom(new LookupFrom("other", null));
+            assertFailsWith(
+                    ErrorCode.TIMED_OUT,
+                    () -> client.on(WORDS).withTimeout(Duration.ofMillis(50)).query(lookup));
             assertThat(patient).isNotDone();
             assertFailsWith(ErrorCode.VALIDATION_FAILED, () -> client.on(WORDS).withTimeout(Duration.ZERO));
         }

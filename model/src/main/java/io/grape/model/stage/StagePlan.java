@@ -10,8 +10,8 @@ import java.util.List;
  * @param estimatedMatches the planner's estimate of the points that match the filter
  * @param indexes the payload indexes that the filter used
  * @param ef candidate list size of a graph search; otherwise 0
- * @param scanned rows examined one by one
- * @param visited graph nodes visited
+ * @param scanned rows scanned at full precision
+ * @param visited rows that a dense search considered
  */
 public record StagePlan(
         String strategy,

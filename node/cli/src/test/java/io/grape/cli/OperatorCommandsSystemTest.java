@@ -100,7 +100,10 @@ class OperatorCommandsSystemTest {
             assertThat(out.toString().lines())
                     .singleElement()
                     .satisfies(line -> assertThat(line)
-                            .contains("\"id\":\"1\"", "\"payload\":{\"text\":\"Alien\"}", "\"vector\":[1.0,2.0]"));
+                            .contains(
+                                    "\"id\":\"1\"",
+                                    "\"payload\":{\"text\":\"Alien\"}",
+                                    "\"vector\":[0.4472136,0.8944272]"));
             assertThat(run("node", "remove", "9", "-e", endpoint)).isEqualTo(ExitCode.CONFIGURATION);
             assertThat(err.toString()).contains("node 9 is not a cluster member");
             assertThat(run("collection", "changes", "films", "--group", "9", "-e", endpoint))
