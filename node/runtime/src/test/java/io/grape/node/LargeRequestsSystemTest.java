@@ -3,6 +3,7 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grape.client.CollectionClient;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
@@ -10,17 +11,41 @@ import io.grape.client.PointBatch;
 import io.grape.client.Position;
 import io.grape.client.SearchResult;
 import io.grape.client.StoredPoint;
+import io.grape.client.session.AeronNetwork;
+import io.grape.client.session.ClientCore;
+import io.grape.client.session.ReplyHandler;
+import io.grape.client.session.RequestSlot;
+import io.grape.client.session.SessionConfig;
 import io.grape.codecs.MessageLimits;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.SearchEncoder;
+import io.grape.model.Point;
+import io.grape.model.Vector;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.VectorSpec;
 import io.grape.node.config.CheckpointSettings;
+import io.grape.transport.StreamId;
+import io.grape.transport.driver.DriverConfig;
+import io.grape.transport.driver.DriverHandle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.BackoffIdleStrategy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -74,6 +99,14 @@ class LargeRequestsSystemTest {
             assertThat(stored.get(id).vector()).isEqualTo(vector(id));
             assertThat(stored.get(id).payload()).isEqualTo(payloads.apply(id));
         }
+        QueryRequest top = QueryRequest.nearest(vector(0))
+                .limit(points)
+                .withPayload(PayloadSelector.ALL)
+                .withVectors(VectorSelector.ALL);
+        assertThat(client.on(wide).query(top).hits())
+                .hasSize(points)
+                .allMatch(hit -> Arrays.equals(hit.vector(), vector(hit.id().low()))
+                        && hit.payload().size() == 1);
         client.dropCollection("wide");
     }
 
@@ -148,5 +181,59 @@ class LargeRequestsSystemTest {
         }
         assertThat(client.delete(line, LongStream.range(500, 70_000).toArray()).changed())
                 .isEqualTo(500);
+    }
+
+    @Test
+    void pointWithMillionFloatsAndLargePayloadIsOneWrite() {
+        CollectionSchema schema = CollectionSchema.empty().withVector("tokens", VectorSpec.multi(1024, Metric.DOT));
+        CollectionClient documents = client.on(client.createCollection("documents", schema));
+        Point point = Point.of(1)
+                .vector("tokens", Vector.multi(new float[1024][1024]))
+                .payload(Map.of("text", "x".repeat(3 << 20)));
+        documents.upsert(point);
+        var hit = documents
+                .query(QueryRequest.sample().withPayload(PayloadSelector.ALL).withVectors(VectorSelector.ALL))
+                .hits()
+                .getFirst();
+        assertThat(hit.vectors()).isEqualTo(point.vectors());
+        assertThat(hit.payload()).isEqualTo(point.payload());
+    }
+
+    /** Bypasses the client's validation and splitting. The error shows that a query worker saw the whole request. */
+    @Test
+    void requestOfNearlyMaximumSizeReachesItsHandler() {
+        CollectionInfo narrow = client.createCollection("narrow", 1, Metric.DOT);
+        int dimension = MessageLimits.MAX_REQUEST_BYTES / Float.BYTES - 100;
+        long timeoutNs = TimeUnit.SECONDS.toNanos(60);
+        var config = new SessionConfig(
+                List.of(nodes.node(1).config().endpoint()), 77, 1, timeoutNs / 10, 1, false, new byte[0]);
+        var network = AeronNetwork.open(
+                DriverHandle.forClient(DriverConfig.embedded(), 77),
+                "localhost",
+                false,
+                StreamId.EGRESS,
+                System::nanoTime);
+        CompletableFuture<String> outcome = new CompletableFuture<>();
+        ReplyHandler handler = new ReplyHandler() {
+            @Override
+            public void onReply(int templateId, DirectBuffer buffer, int offset, int length) {
+                outcome.complete("a reply");
+            }
+
+            @Override
+            public void onError(ErrorCode code, String message) {
+                outcome.complete(message);
+            }
+        };
+        try (var core = new ClientCore(config, network, System::nanoTime, new BackoffIdleStrategy(), 1)) {
+            core.start();
+            core.awaitSession(timeoutNs);
+            RequestSlot slot = core.acquire(timeoutNs);
+            var search = new SearchEncoder().wrapAndApplyHeader(slot.buffer(), 0, new MessageHeaderEncoder());
+            search.collectionId(narrow.id()).k(1).consistency(io.grape.codecs.sbe.Consistency.LINEARIZABLE);
+            search.putVector(new byte[dimension * Float.BYTES], 0, dimension * Float.BYTES);
+            core.submit(slot, search.limit(), false, RequestSlot.LEADER, 1, handler, timeoutNs);
+            assertThat(outcome.join()).contains(dimension + " dimensions");
+        }
     }
 }

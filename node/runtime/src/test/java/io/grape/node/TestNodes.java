@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
  * Not thread-safe.
  */
 final class TestNodes implements AutoCloseable {
-    private final OperationSettings operation;
+    private OperationSettings operation;
     private final GroupSettings groups;
 
     private final Path directory;
@@ -54,6 +54,11 @@ final class TestNodes implements AutoCloseable {
         this.members = IntStream.rangeClosed(1, count)
                 .mapToObj(nodeId -> new MemberConfig(nodeId, "localhost:" + TestPorts.free()))
                 .toList();
+    }
+
+    /** Changes the settings of the nodes that start from now on. */
+    void setOperation(OperationSettings settings) {
+        operation = settings;
     }
 
     void startAll() {

@@ -19,26 +19,27 @@ import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
-import org.agrona.ExpandableDirectByteBuffer;
+import org.agrona.ExpandableArrayBuffer;
 
 /**
  * Reads points by id from one snapshot. The request is rejected if the reply would exceed the maximum message length.
  *
- * <p>Allocates only on the first read of a collection.
+ * <p>Allocates only on the first read of a collection, and for large replies.
  */
 final class GetHandler implements ReadHandler {
     private static final long ABSENT = -1;
 
     private final QueryContext context;
     private final ResponseSender replies;
+    private final ResultReservation reservation;
     private final StoreReaderCache<StoreView> views;
     private final Row row = new Row();
-    private final ExpandableDirectByteBuffer reply = new ExpandableDirectByteBuffer(4096);
-    private final ExpandableDirectByteBuffer vectors = new ExpandableDirectByteBuffer(4096);
-    private final ExpandableDirectByteBuffer payloads = new ExpandableDirectByteBuffer(4096);
-    private final MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
+    private ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
+    private ExpandableArrayBuffer vectors = new ExpandableArrayBuffer();
+    private ExpandableArrayBuffer payloads = new ExpandableArrayBuffer();
+    private MessageHeaderEncoder replyHeader = new MessageHeaderEncoder();
     private final GetDecoder get = new GetDecoder();
-    private final GetReplyEncoder getReply = new GetReplyEncoder();
+    private GetReplyEncoder getReply = new GetReplyEncoder();
 
     private int vectorsLength;
     private int payloadsLength;
@@ -47,11 +48,22 @@ final class GetHandler implements ReadHandler {
         this.context = context;
         this.views = new StoreReaderCache<>(context.groups(), CollectionStore::newView, StoreView::close);
         this.replies = replies;
+        this.reservation = new ResultReservation(context.resultBudget());
     }
 
     @Override
     @HotPath
     public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
+        try {
+            return read(request, group, meter);
+        } finally {
+            releaseLargeBuffers();
+            reservation.release();
+        }
+    }
+
+    @HotPath
+    private ErrorCode read(RequestView request, HostedGroup group, WorkMeter meter) {
         request.decode(get);
         long sessionId = get.sessionId();
         long correlationId = get.correlationId();
@@ -154,6 +166,7 @@ final class GetHandler implements ReadHandler {
                 return Rejections.replyTooLarge(
                         request, points.count(), vectorsLength + payloadsLength, context.maxReplyLength());
             }
+            reservation.growTo((long) vectorsLength + payloadsLength);
         }
         return ErrorCode.OK;
     }
@@ -163,5 +176,16 @@ final class GetHandler implements ReadHandler {
                 ErrorCode.DIMENSION_MISMATCH,
                 "point " + new PointId(row.idHigh(), row.idLow()) + " in collection '" + collection.name()
                         + "' has no unnamed dense vector, which get returns for every point; use retrieve instead");
+    }
+
+    private void releaseLargeBuffers() {
+        if (vectorsLength + payloadsLength > ResultReservation.UNRESERVED_BYTES) {
+            reply = new ExpandableArrayBuffer();
+            vectors = new ExpandableArrayBuffer();
+            payloads = new ExpandableArrayBuffer();
+            // The flyweights refer to the old buffer.
+            replyHeader = new MessageHeaderEncoder();
+            getReply = new GetReplyEncoder();
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.grape.store.query;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
+import io.grape.platform.MemoryBudget;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
@@ -15,8 +16,15 @@ import io.grape.store.state.Rejections;
  * @param groups local replicas and the shard table
  * @param limits request limits
  * @param maxReplyLength maximum reply size in bytes
+ * @param resultBudget bounds the results that all handlers are building
  */
-public record QueryContext(NodeIdentity identity, HostedGroups groups, NodeLimits limits, int maxReplyLength) {
+public record QueryContext(
+        NodeIdentity identity, HostedGroups groups, NodeLimits limits, int maxReplyLength, MemoryBudget resultBudget) {
+    /** Creates a context whose handlers together may build one reply of the maximum size. */
+    public QueryContext(NodeIdentity identity, HostedGroups groups, NodeLimits limits, int maxReplyLength) {
+        this(identity, groups, limits, maxReplyLength, new MemoryBudget(maxReplyLength));
+    }
+
     /**
      * Returns the error for a collection that a group does not have. The error is retryable if the collection is
      * still propagating from the metadata group.

@@ -31,6 +31,7 @@ import org.agrona.io.ExpandableDirectBufferOutputStream;
 final class QueryHandler implements ReadHandler {
     private final QueryContext context;
     private final ResponseSender replies;
+    private final ResultReservation reservation;
     private final StoreReaderCache<StoreView> views;
     private final ShardOwnershipGuard ownership;
     private final QueryDecoder query = new QueryDecoder();
@@ -38,12 +39,21 @@ final class QueryHandler implements ReadHandler {
     QueryHandler(QueryContext context, ResponseSender replies) {
         this.context = context;
         this.replies = replies;
+        this.reservation = new ResultReservation(context.resultBudget());
         this.views = new StoreReaderCache<>(context.groups(), CollectionStore::newView, StoreView::close);
         this.ownership = new ShardOwnershipGuard(context.groups().metadata());
     }
 
     @Override
     public ErrorCode execute(RequestView request, HostedGroup group, WorkMeter meter) {
+        try {
+            return read(request, group, meter);
+        } finally {
+            reservation.release();
+        }
+    }
+
+    private ErrorCode read(RequestView request, HostedGroup group, WorkMeter meter) {
         byte[] body = new byte[request.decode(query).bodyLength()];
         query.getBody(body, 0, body.length);
         List<Stage> stages = StageCodec.decode(body);
@@ -87,7 +97,8 @@ final class QueryHandler implements ReadHandler {
             StageExecutor executor = new StageExecutor(
                     new StageContext(view, schema, searcher, meter, ownsAllShards),
                     context.limits().maxK(),
-                    context.maxReplyLength());
+                    context.maxReplyLength(),
+                    reservation::growTo);
             return stages.stream().map(executor::execute).toList();
         } catch (VectorsException failure) {
             throw switch (failure.reason()) {

@@ -13,6 +13,7 @@ import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StageResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /** Executes the stages of one request, and limits the total size of their results. Not thread-safe. */
 public final class StageExecutor {
@@ -22,10 +23,16 @@ public final class StageExecutor {
     private final StageContext context;
     private final int maxK;
     private final int maxBytes;
+    private final LongConsumer onGrowth;
     private long bytes;
 
-    /** Creates an executor that returns up to {@code maxK} ranked hits per stage and {@code maxBytes} in total. */
-    public StageExecutor(StageContext context, int maxK, int maxBytes) {
+    /**
+     * Creates an executor that returns up to {@code maxK} ranked hits per stage and {@code maxBytes} in total.
+     *
+     * @param onGrowth receives the size of the results so far, and may stop the read with an exception
+     */
+    public StageExecutor(StageContext context, int maxK, int maxBytes, LongConsumer onGrowth) {
+        this.onGrowth = onGrowth;
         this.context = context;
         this.maxK = maxK;
         this.maxBytes = maxBytes;
@@ -102,6 +109,7 @@ public final class StageExecutor {
         if (bytes > maxBytes) {
             throw tooLarge(bytes, maxBytes);
         }
+        onGrowth.accept(bytes);
     }
 
     /** Returns the error for results that exceed a reply. The coordinator responds by splitting a batch. */

@@ -1,0 +1,105 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.client.CollectionInfo;
+import io.grape.client.GrapeClient;
+import io.grape.client.NodeClient;
+import io.grape.client.PointBatch;
+import io.grape.cluster.monitor.BalanceSettings;
+import io.grape.model.schema.Metric;
+import io.grape.node.config.CheckpointSettings;
+import io.grape.node.config.GroupSettings;
+import io.grape.node.config.OperationSettings;
+import io.grape.node.config.SecuritySettings;
+import io.grape.server.http.HttpSettings;
+import io.grape.shards.ShardTable;
+import io.grape.store.testing.Wait;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Interrupts a throttled migration on three nodes with a snapshot installation and a restart of the cluster. */
+@Tag("slow")
+class StagedMigrationSystemTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final int POINTS = 72;
+    private static final byte[] PAYLOAD =
+            ("{\"text\":\"" + "x".repeat(1 << 20) + "\"}").getBytes(StandardCharsets.UTF_8);
+
+    @Test
+    void stagedRowsSurviveSnapshotInstallationAndRestart(@TempDir Path directory) {
+        var throttled = new OperationSettings(
+                HttpSettings.disabled(), SecuritySettings.none(), new BalanceSettings(false, 1, 0));
+        try (var nodes = new TestNodes(
+                directory, new CheckpointSettings(16, 1024, 1, 0, 256), 3, new GroupSettings(8, 2), throttled)) {
+            nodes.startAll();
+            try (GrapeClient client = nodes.connect(TIMEOUT)) {
+                CollectionInfo points = client.createCollection("points", 1, Metric.DOT);
+                ShardTable table = client.shards().table();
+                int destination = 3 - table.groupOf(0);
+                long[] ids = LongStream.iterate(0, id -> id + 1)
+                        .filter(id -> table.shardOf(points.id(), 0, id) == 0)
+                        .limit(POINTS)
+                        .toArray();
+                for (long id : ids) {
+                    client.upsert(points, new PointBatch(1).add(id, new float[] {id}, PAYLOAD));
+                }
+                nodes.stop(3);
+                client.shards().move(0, destination);
+                for (int nodeId : List.of(1, 2)) {
+                    Wait.until(
+                            "staged rows",
+                            TIMEOUT,
+                            () -> client.node(nodeId)
+                                            .statusAsync(destination)
+                                            .join()
+                                            .appliedIndex()
+                                    > 64);
+                }
+                nodes.start(3);
+                Wait.until(
+                        "a snapshot",
+                        TIMEOUT,
+                        () -> nodes.node(3).checkpointCounters(destination).installed() > 0);
+                assertThat(stagingStores(nodes, 3, destination)).anyMatch(name -> name.contains("@"));
+                client.delete(points, ids[0]);
+
+                List.of(1, 2, 3).forEach(nodes::stop);
+                nodes.setOperation(OperationSettings.embedded());
+                nodes.startAll();
+                Wait.until("the cutover", TIMEOUT, () -> client.shards().table().groupOf(0) == destination);
+                long index = client.delete(points, ids[1]).position().index();
+                for (int nodeId : List.of(1, 2, 3)) {
+                    NodeClient node = client.node(nodeId);
+                    Wait.until(
+                            "the last write",
+                            TIMEOUT,
+                            () -> node.statusAsync(destination).join().appliedIndex() >= index);
+                    assertThat(node.statusAsync(destination).join().points()).isEqualTo(POINTS - 2);
+                    assertThat(node.get(points, new long[] {ids[2]}, true)
+                                    .points()
+                                    .getFirst()
+                                    .payload())
+                            .isEqualTo(PAYLOAD);
+                    Wait.until(
+                            "the removal of the staged files",
+                            TIMEOUT,
+                            () -> stagingStores(nodes, nodeId, destination).isEmpty());
+                }
+            }
+        }
+    }
+
+    private static List<String> stagingStores(TestNodes nodes, int nodeId, int groupId) {
+        return List.of(nodes.directoryOf(nodeId)
+                .resolve("collections/" + groupId)
+                .toFile()
+                .list((parent, name) -> name.startsWith("-")));
+    }
+}
