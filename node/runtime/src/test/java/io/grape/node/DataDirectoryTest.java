@@ -31,9 +31,9 @@ class DataDirectoryTest {
 
     @Test
     void rejectsOlderFormatWithoutModifyingIt() throws Exception {
-        String oldIdentity = "format=2\nnode=1\ndisk=5\nincarnation=9\n";
+        String oldIdentity = "format=3\nnode=1\ndisk=5\nincarnation=9\n";
         Files.writeString(directory.resolve("node.identity"), oldIdentity);
-        assertRejected(1, ErrorCode.DATA_FORMAT_UNSUPPORTED, "obsolete single-group format");
+        assertRejected(1, ErrorCode.DATA_FORMAT_UNSUPPORTED, "obsolete format 3");
         assertThat(directory.resolve("node.identity")).hasContent(oldIdentity);
     }
 
@@ -106,13 +106,13 @@ class DataDirectoryTest {
 
     @Test
     void rejectsNewerFormat() throws Exception {
-        Files.writeString(directory.resolve("node.identity"), "format=4\nnode=1\nincarnation=9\n");
-        assertRejected(1, ErrorCode.DATA_FORMAT_UNSUPPORTED, "format version 4, but this release supports up to 3");
+        Files.writeString(directory.resolve("node.identity"), "format=5\nnode=1\nincarnation=9\n");
+        assertRejected(1, ErrorCode.DATA_FORMAT_UNSUPPORTED, "format version 5, but this release supports up to 4");
     }
 
     @Test
     void rejectsCorruptIdentityWithoutOverwritingIt() throws Exception {
-        String corrupt = "format=3\nnode=1\nincarnation=x7\n";
+        String corrupt = "format=4\nnode=1\nincarnation=x7\n";
         Files.writeString(directory.resolve("node.identity"), corrupt);
         assertRejected(1, ErrorCode.DATA_CORRUPT, "incarnation");
         assertThat(directory.resolve("node.identity")).hasContent(corrupt);
