@@ -7,8 +7,8 @@ import java.util.Arrays;
 
 /** Splits a stream into lines, buffering one line of bounded length at a time. Not thread-safe. */
 final class LineReader implements Closeable {
-    /** Maximum line length in bytes. */
-    static final int MAX_LENGTH = 4 << 20;
+    /** Maximum line length in bytes, which leaves room for the largest payload and vector. */
+    static final int MAX_LENGTH = 8 << 20;
 
     private final InputStream in;
     private final byte[] chunk = new byte[64 * 1024];
