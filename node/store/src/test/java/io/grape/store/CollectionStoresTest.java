@@ -1,9 +1,9 @@
 package io.grape.store;
 
-import io.grape.store.state.MappedStore;
 import io.grape.store.checkpoint.StoreSection;
 import io.grape.store.config.IndexSettings;
 import io.grape.store.state.CollectionStore;
+import io.grape.store.state.MappedStore;
 import io.grape.store.state.NodeBudget;
 import io.grape.store.state.WorkloadMonitor;
 import io.grape.store.testing.Wait;
@@ -40,7 +40,10 @@ class CollectionStoresTest {
                 new WorkloadMonitor())) {
             stores.startBackgroundTasks(startupTask::join);
             try (CollectionStore store = stores.open(path, section)) {
-                Wait.until("the id map", Duration.ofMinutes(1), () -> ((MappedStore) store).points().stats().idMapEntries() > 0);
+                Wait.until(
+                        "the id map",
+                        Duration.ofMinutes(1),
+                        () -> ((MappedStore) store).points().stats().idMapEntries() > 0);
             } finally {
                 startupTask.complete(null);
             }

@@ -159,7 +159,13 @@ final class CheckpointReplica implements AutoCloseable {
 
     private static PointStoreConfig storeConfig(Path directory, List<Column> params, int segmentRows) {
         return new PointStoreConfig(
-                directory, params, segmentRows, Math.max(EXTENT_BYTES, 16L * segmentRows), 1L << 30, 1024, path -> Long.MAX_VALUE);
+                directory,
+                params,
+                segmentRows,
+                Math.max(EXTENT_BYTES, 16L * segmentRows),
+                1L << 30,
+                1024,
+                path -> Long.MAX_VALUE);
     }
 
     private long sync() {

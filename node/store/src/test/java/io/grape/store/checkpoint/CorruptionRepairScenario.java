@@ -107,7 +107,6 @@ class CorruptionRepairScenario {
         }
     }
 
-
     private static void flipBit(Path file, long position) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer buffer = ByteBuffer.allocate(1);
