@@ -4,7 +4,7 @@ import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.ReplicaView;
 import io.grape.cluster.monitor.ClusterMonitor;
 import io.grape.cluster.monitor.ReplicaHealthMonitor;
-import io.grape.server.metrics.ShardView;
+import io.grape.shards.health.ShardView;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ShardHealth;

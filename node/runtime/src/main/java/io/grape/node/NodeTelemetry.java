@@ -25,7 +25,7 @@ import io.grape.server.metrics.ProgressTimer;
 import io.grape.server.metrics.QueryMetrics;
 import io.grape.server.metrics.RequestMetrics;
 import io.grape.server.metrics.ShardMetrics;
-import io.grape.server.metrics.ShardView;
+import io.grape.shards.health.ShardView;
 import io.grape.server.metrics.StoreMetrics;
 import io.grape.server.security.KeyAuthenticator;
 import io.grape.server.session.SessionRegistry;

@@ -9,7 +9,7 @@ import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.IoErrors;
-import io.grape.server.metrics.ShardView;
+import io.grape.shards.health.ShardView;
 import io.grape.server.security.Authenticator;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;

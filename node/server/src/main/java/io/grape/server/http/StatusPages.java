@@ -1,8 +1,8 @@
 package io.grape.server.http;
 
 import io.grape.server.metrics.GroupView;
-import io.grape.server.metrics.ShardView;
-import io.grape.server.metrics.ShardView.Migration;
+import io.grape.shards.health.ShardView;
+import io.grape.shards.health.ShardView.Migration;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ClusterHealth;

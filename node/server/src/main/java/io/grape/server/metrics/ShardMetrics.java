@@ -1,7 +1,8 @@
 package io.grape.server.metrics;
 
-import io.grape.server.metrics.ShardView.Migration;
-import io.grape.server.metrics.ShardView.ReplicaRole;
+import io.grape.shards.health.ShardView;
+import io.grape.shards.health.ShardView.Migration;
+import io.grape.shards.health.ShardView.ReplicaRole;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ShardHealth;
 import java.util.EnumMap;

@@ -7,7 +7,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.server.TestPorts;
-import io.grape.server.metrics.ShardView;
+import io.grape.shards.health.ShardView;
 import io.grape.server.security.ApiKey;
 import io.grape.server.security.KeyAuthenticator;
 import io.grape.server.security.KeyFile;

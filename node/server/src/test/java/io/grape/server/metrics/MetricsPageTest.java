@@ -2,6 +2,7 @@ package io.grape.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.shards.health.ShardView;
 import io.grape.raft.pipeline.ReadySlots;
 import io.grape.server.metrics.MetricRegistrar.MetricDescriptor;
 import io.grape.shards.ShardGroup;

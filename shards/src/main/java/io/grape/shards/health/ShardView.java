@@ -1,7 +1,6 @@
-package io.grape.server.metrics;
+package io.grape.shards.health;
 
 import io.grape.shards.ShardTable;
-import io.grape.shards.health.ShardHealth;
 import io.grape.shards.load.ShardLoad;
 import java.util.List;
 import java.util.Map;
