@@ -3,6 +3,7 @@ package io.grape.client;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.PlacementOperation;
+import java.time.Duration;
 
 /**
  * Manages cluster membership and replica placement. Obtain an instance from {@link GrapeClient#admin}.
@@ -22,6 +23,23 @@ public final class ClusterAdmin {
     ClusterAdmin(GrapeClient client, RequestRouter router) {
         this.client = client;
         this.router = router;
+    }
+
+    /** Returns a view whose requests have this time limit instead of {@link ClientConfig#requestTimeout()}. */
+    public ClusterAdmin withTimeout(Duration timeout) {
+        return new ClusterAdmin(client, router.withTimeout(timeout.toNanos()));
+    }
+
+    /**
+     * Queries every replica concurrently. Needs no quorum: a node that does not respond within the
+     * {@linkplain #withTimeout time limit} is reported as unreachable.
+     */
+    public ClusterStatus status() {
+        client.checkNotPollingThread();
+        return ClusterStatus.collect(
+                client.memberEndpoints(),
+                router.table(),
+                (nodeId, groupId) -> new NodeClient(client, router, nodeId).statusAsync(groupId));
     }
 
     /**

@@ -444,6 +444,11 @@ public final class GrapeClient implements AutoCloseable {
         return core.memberIds();
     }
 
+    /** Returns the last known address of each node as {@code host:port}, by node id. */
+    public Map<Integer, String> memberEndpoints() {
+        return core.memberEndpoints();
+    }
+
     /** Returns the node id of the metadata group's last known leader, or -1 if it is unknown. */
     public int leaderNodeId() {
         return core.leaderNodeId();

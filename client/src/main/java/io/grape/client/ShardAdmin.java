@@ -4,6 +4,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.shards.ShardTable;
+import java.time.Duration;
 
 /**
  * Manages shard migration and rebalancing. Obtain an instance from {@link GrapeClient#shards}.
@@ -19,6 +20,11 @@ public final class ShardAdmin {
     ShardAdmin(GrapeClient client, RequestRouter router) {
         this.client = client;
         this.router = router;
+    }
+
+    /** Returns a view whose requests have this time limit instead of {@link ClientConfig#requestTimeout()}. */
+    public ShardAdmin withTimeout(Duration timeout) {
+        return new ShardAdmin(client, router.withTimeout(timeout.toNanos()));
     }
 
     /** Returns the client's cached shard table, which is refreshed in the background about once per second. */

@@ -6,6 +6,7 @@ import io.grape.platform.HotPath;
 import io.grape.shards.ShardTable;
 import io.grape.transport.driver.WakeableIdleStrategy;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -321,6 +322,11 @@ public final class ClientCore implements AutoCloseable {
     /** Returns the latest known shard table, or null if none has been received. */
     public @Nullable ShardTable table() {
         return view.table();
+    }
+
+    /** Returns the last known address of each member, by node id. */
+    public Map<Integer, String> memberEndpoints() {
+        return view.memberEndpoints();
     }
 
     /** Returns the last known member ids, in ascending order. */

@@ -2,6 +2,8 @@ package io.grape.client.session;
 
 import io.grape.shards.ShardTable;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ final class ClientView {
     private volatile int maxBatchPoints = Integer.MAX_VALUE;
     private volatile int connectedNodeId = LeaderTracker.UNKNOWN;
     private volatile List<Integer> memberIds = List.of();
+    private volatile Map<Integer, String> memberEndpoints = Map.of();
     private volatile boolean isTerminated;
 
     void limits(int messageLength, int batchPoints) {
@@ -66,8 +69,13 @@ final class ClientView {
         return isTerminated;
     }
 
-    void memberIds(List<Integer> ids) {
-        memberIds = List.copyOf(ids);
+    void members(Map<Integer, String> endpoints) {
+        memberEndpoints = Map.copyOf(new TreeMap<>(endpoints)); // Agrona's maps reuse their entries
+        memberIds = memberEndpoints.keySet().stream().sorted().toList();
+    }
+
+    Map<Integer, String> memberEndpoints() {
+        return memberEndpoints;
     }
 
     List<Integer> memberIds() {

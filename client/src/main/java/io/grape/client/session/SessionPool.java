@@ -230,7 +230,7 @@ final class SessionPool {
             members.put(entries.nodeId(), entries.ingressEndpoint());
         }
         if (hasMembers) {
-            view.memberIds(members.keySet().stream().sorted().toList());
+            view.members(members);
             openMissingSessions(nowNs);
         }
     }

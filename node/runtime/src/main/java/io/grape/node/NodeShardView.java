@@ -4,10 +4,10 @@ import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.ReplicaView;
 import io.grape.cluster.monitor.ClusterMonitor;
 import io.grape.cluster.monitor.ReplicaHealthMonitor;
-import io.grape.shards.health.ShardView;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ShardHealth;
+import io.grape.shards.health.ShardView;
 import io.grape.shards.load.ShardLoad;
 import io.grape.shards.migration.MigrationRecord;
 import io.grape.shards.migration.MigrationTable;
@@ -151,6 +151,11 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
     @Override
     public ShardLoad load(int shard) {
         return monitor.loads().all()[shard];
+    }
+
+    @Override
+    public List<ShardLoad> loads() {
+        return List.of(monitor.loads().all());
     }
 
     @Override

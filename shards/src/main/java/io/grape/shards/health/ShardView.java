@@ -4,6 +4,7 @@ import io.grape.shards.ShardTable;
 import io.grape.shards.load.ShardLoad;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,6 +139,11 @@ public interface ShardView {
     /** Returns a shard's measured or reported load and size. The metadata leader receives reports from all nodes. */
     default ShardLoad load(int shard) {
         return ShardLoad.empty(shard, table().groupOf(shard));
+    }
+
+    /** Returns the {@link #load} of every shard, indexed by shard number. Cheaper than one call per shard. */
+    default List<ShardLoad> loads() {
+        return IntStream.range(0, table().shardCount()).mapToObj(this::load).toList();
     }
 
     /**

@@ -1,12 +1,12 @@
 package io.grape.server.http;
 
 import io.grape.server.metrics.GroupView;
-import io.grape.shards.health.ShardView;
-import io.grape.shards.health.ShardView.Migration;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ClusterHealth;
 import io.grape.shards.health.ShardHealth;
+import io.grape.shards.health.ShardView;
+import io.grape.shards.health.ShardView.Migration;
 import io.grape.shards.load.ShardLoad;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.grape.server.metrics;
 
+import io.grape.shards.ShardTable;
+import io.grape.shards.health.ShardHealth;
 import io.grape.shards.health.ShardView;
 import io.grape.shards.health.ShardView.Migration;
 import io.grape.shards.health.ShardView.ReplicaRole;
-import io.grape.shards.ShardTable;
-import io.grape.shards.health.ShardHealth;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;

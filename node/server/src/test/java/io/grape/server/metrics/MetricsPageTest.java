@@ -2,12 +2,12 @@ package io.grape.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.shards.health.ShardView;
 import io.grape.raft.pipeline.ReadySlots;
 import io.grape.server.metrics.MetricRegistrar.MetricDescriptor;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ShardHealth;
+import io.grape.shards.health.ShardView;
 import io.grape.store.query.QueryCounters;
 import io.grape.store.state.NodeBudget;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

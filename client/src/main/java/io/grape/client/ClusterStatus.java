@@ -1,0 +1,242 @@
+package io.grape.client;
+
+import io.grape.codecs.GrapeException;
+import io.grape.shards.ShardTable;
+import io.grape.shards.health.ClusterHealth;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The status of every node and Raft group, as returned by {@link ClusterAdmin#status}. Nodes are queried
+ * independently, so this is not an atomic snapshot. Immutable.
+ *
+ * @param nodes nodes in ascending id order
+ * @param groups groups in ascending id order; the first is the metadata group and the others store points
+ * @param shards total number of shards
+ */
+public record ClusterStatus(List<Node> nodes, List<Group> groups, int shards) {
+    /** Creates a status with unmodifiable copies of the lists. */
+    public ClusterStatus {
+        nodes = List.copyOf(nodes);
+        groups = List.copyOf(groups);
+    }
+
+    /**
+     * The status of one node.
+     *
+     * @param nodeId node id
+     * @param endpoint the node's address as {@code host:port}
+     * @param status status of the node and its metadata group replica, or null if the request failed
+     * @param error why the request failed; otherwise empty
+     */
+    public record Node(
+            int nodeId, String endpoint, @Nullable NodeStatus status, String error) {}
+
+    /**
+     * The status of one Raft group.
+     *
+     * @param groupId group id
+     * @param members ids of the nodes that host a replica
+     * @param replicas status of each replica that responded
+     * @param shards number of shards that the group owns
+     */
+    public record Group(int groupId, List<Integer> members, List<NodeStatus> replicas, int shards) {
+        /** Returns the reported leader with the highest term, or -1 if no replica reports a leader. */
+        public int leaderNodeId() {
+            return replicas.stream()
+                    .filter(status -> status.leaderNodeId() >= 0)
+                    .max(Comparator.comparingLong(NodeStatus::term))
+                    .map(NodeStatus::leaderNodeId)
+                    .orElse(-1);
+        }
+
+        /**
+         * Returns green if all members are intact, can vote and follow one leader; yellow if a majority can vote and
+         * follow one leader, and one replica is intact; and red otherwise.
+         */
+        public ClusterHealth health() {
+            long voters = agreeingVoters();
+            long quarantined =
+                    replicas.stream().filter(NodeStatus::isQuarantined).count();
+            if (voters <= members.size() / 2 || quarantined == replicas.size()) {
+                return ClusterHealth.RED;
+            }
+            return voters == members.size() && quarantined == 0 ? ClusterHealth.GREEN : ClusterHealth.YELLOW;
+        }
+
+        private long agreeingVoters() {
+            int leader = leaderNodeId();
+            return replicas.stream()
+                    .filter(status -> leader >= 0 && status.leaderNodeId() == leader && status.isParticipating())
+                    .count();
+        }
+
+        /** Returns the highest reported term. */
+        public long term() {
+            return replicas.stream().mapToLong(NodeStatus::term).max().orElse(0);
+        }
+
+        /** Returns the highest reported commit index. */
+        public long commitIndex() {
+            return replicas.stream().mapToLong(NodeStatus::commitIndex).max().orElse(0);
+        }
+
+        /** Returns the highest reported number of points, or 0 for the metadata group. */
+        public long points() {
+            return groupId == RequestRouter.METADATA_GROUP
+                    ? 0
+                    : replicas.stream().mapToLong(NodeStatus::points).max().orElse(0);
+        }
+
+        /** Returns the number of committed entries that a replica has yet to apply. */
+        public long lag(NodeStatus replica) {
+            return Math.max(0, commitIndex() - replica.appliedIndex());
+        }
+
+        /** Returns the greatest {@link #lag} among the replicas that responded. */
+        public long maxLag() {
+            return replicas.stream().mapToLong(this::lag).max().orElse(0);
+        }
+
+        /** Returns the status of the replica on a node, or null if it did not respond. */
+        public @Nullable NodeStatus replica(int nodeId) {
+            return replicas.stream()
+                    .filter(status -> status.nodeId() == nodeId)
+                    .findFirst()
+                    .orElse(null);
+        }
+
+        private @Nullable String problemOf(int nodeId) {
+            NodeStatus replica = replica(nodeId);
+            if (replica == null) {
+                return "did not respond";
+            } else if (replica.isQuarantined()) {
+                return "is quarantined: " + replica.corruption();
+            } else if (!replica.isParticipating()) {
+                return "has no vote, because its storage is new, rolled back or under repair";
+            }
+            return replica.leaderNodeId() == leaderNodeId() ? null : "does not follow the leader";
+        }
+    }
+
+    /** Calls {@code query} with the node id and group id of every replica, and waits for the responses. */
+    static ClusterStatus collect(
+            Map<Integer, String> endpoints,
+            ShardTable table,
+            BiFunction<Integer, Integer, CompletableFuture<NodeStatus>> query) {
+        // Only nodes that respond are asked about data groups, so an unreachable node occupies one request slot.
+        List<CompletableFuture<Node>> requests = new ArrayList<>();
+        new TreeMap<>(endpoints)
+                .forEach((nodeId, endpoint) -> requests.add(query.apply(nodeId, RequestRouter.METADATA_GROUP)
+                        .handle((status, failure) -> new Node(nodeId, endpoint, status, describe(failure)))));
+        List<Node> nodes = requests.stream().map(CompletableFuture::join).toList();
+        List<NodeStatus> reachable =
+                nodes.stream().map(Node::status).filter(Objects::nonNull).toList();
+
+        Map<Integer, List<CompletableFuture<NodeStatus>>> replies = new TreeMap<>();
+        RequestRouter.dataGroups(table)
+                .forEach(groupId -> replies.put(
+                        groupId,
+                        reachable.stream()
+                                .filter(node -> table.isMember(groupId, node.nodeId()))
+                                .map(node -> query.apply(node.nodeId(), groupId))
+                                .toList()));
+        List<Group> groups = new ArrayList<>();
+        groups.add(new Group(
+                RequestRouter.METADATA_GROUP, nodes.stream().map(Node::nodeId).toList(), reachable, 0));
+        table.groups().forEach(group -> {
+            List<CompletableFuture<NodeStatus>> pending = replies.get(group.groupId());
+            if (pending != null) {
+                groups.add(new Group(
+                        group.groupId(), group.members(), responses(pending), shardsOf(table, group.groupId())));
+            }
+        });
+        return new ClusterStatus(nodes, groups, table.shardCount());
+    }
+
+    private static List<NodeStatus> responses(List<CompletableFuture<NodeStatus>> pending) {
+        return pending.stream()
+                .map(reply -> reply.handle((status, failure) -> status).join())
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static String describe(@Nullable Throwable failure) {
+        return failure instanceof GrapeException rejection
+                ? rejection.code() + ": " + rejection.getMessage()
+                : Objects.toString(failure, "");
+    }
+
+    private static int shardsOf(ShardTable table, int groupId) {
+        return (int) IntStream.range(0, table.shardCount())
+                .filter(shard -> table.groupOf(shard) == groupId)
+                .count();
+    }
+
+    /** Returns the worst {@linkplain Group#health health} of any group. */
+    public ClusterHealth health() {
+        return groups.stream().map(Group::health).max(Comparator.naturalOrder()).orElseThrow();
+    }
+
+    /** Explains why the {@link #health} is not green; empty if it is. */
+    public List<String> reasons() {
+        List<String> reasons = new ArrayList<>();
+        List<Integer> unreachable = new ArrayList<>();
+        for (Node node : nodes) {
+            if (node.status() == null) {
+                unreachable.add(node.nodeId());
+                reasons.add("node " + node.nodeId() + " at " + node.endpoint() + " is unreachable");
+            }
+        }
+        for (Group group : groups) {
+            int quorum = group.members().size() / 2 + 1;
+            if (group.agreeingVoters() < quorum) {
+                reasons.add("group " + group.groupId() + " has no quorum: " + group.agreeingVoters() + " of "
+                        + group.members().size() + " replicas follow a leader, but " + quorum + " must");
+            }
+            for (int nodeId : group.members()) {
+                String problem = group.problemOf(nodeId);
+                if (problem != null && !unreachable.contains(nodeId)) {
+                    reasons.add("the replica of group " + group.groupId() + " on node " + nodeId + " " + problem);
+                }
+            }
+        }
+        return reasons;
+    }
+
+    /** Returns the leader of the metadata group, or -1 if there is none. */
+    public int leaderNodeId() {
+        return groups.getFirst().leaderNodeId();
+    }
+
+    /** Returns the number of points in all collections. */
+    public long points() {
+        return groups.stream().mapToLong(Group::points).sum();
+    }
+
+    /** Returns the greatest {@linkplain Group#lag lag} among a node's replicas, in log entries. */
+    public long lagOf(int nodeId) {
+        long max = 0;
+        for (Group group : groups) {
+            NodeStatus replica = group.replica(nodeId);
+            max = Math.max(max, replica == null ? 0 : group.lag(replica));
+        }
+        return max;
+    }
+
+    /** Returns the ids of the groups that a node leads. */
+    public List<Integer> groupsLedBy(int nodeId) {
+        return groups.stream()
+                .filter(group -> group.leaderNodeId() == nodeId)
+                .map(Group::groupId)
+                .toList();
+    }
+}
