@@ -62,6 +62,7 @@
         <logback.version>1.6.6</logback.version>
         <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
         <jackson.version>3.2.4</jackson.version>
+        <jetty.version>12.1.15</jetty.version>
         <prometheus.version>1.10.0</prometheus.version>
         <fastcsv.version>4.1.0</fastcsv.version>
         <hardwood.version>1.0.1.Final</hardwood.version>
@@ -107,6 +108,7 @@
             <dependency><groupId>io.grape</groupId><artifactId>grape-cluster</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-runtime</artifactId><version>${project.version}</version></dependency>
+            <dependency><groupId>io.grape</groupId><artifactId>grape-gateway</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-cli</artifactId><version>${project.version}</version></dependency>
             <dependency><groupId>io.grape</groupId><artifactId>grape-simulation</artifactId><version>${project.version}</version></dependency>
 
@@ -142,6 +144,7 @@
             <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-core</artifactId><version>${lucene.version}</version></dependency>
             <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
             <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId><version>${jts.version}</version></dependency>
+            <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>${jetty.version}</version></dependency>
             <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>
             <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exporter-httpserver</artifactId><version>${prometheus.version}</version></dependency>
             <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>

@@ -16,6 +16,7 @@
         <module>cluster</module>
         <module>server</module>
         <module>runtime</module>
+        <module>gateway</module>
         <module>cli</module>
     </modules>
     <properties>

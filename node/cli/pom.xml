@@ -13,6 +13,7 @@
     <description>The command line, file import and the demo</description>
     <dependencies>
         <dependency><groupId>io.grape</groupId><artifactId>grape-runtime</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-gateway</artifactId></dependency>
         <!-- The aggregate coverage report includes direct dependencies only. -->
         <dependency><groupId>io.grape</groupId><artifactId>grape-server</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-cluster</artifactId></dependency>

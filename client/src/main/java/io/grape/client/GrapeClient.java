@@ -541,6 +541,11 @@ public final class GrapeClient implements AutoCloseable {
         return core.resends();
     }
 
+    /** Returns whether the client was closed or has lost its media driver, so that every request fails. */
+    public boolean isClosed() {
+        return core.isClosed();
+    }
+
     AsyncReads asyncReads() {
         return asyncReads;
     }

@@ -174,8 +174,13 @@ public final class ClientCore implements AutoCloseable {
                         + " request slots are in use, so nothing was sent; retry later or increase maxInFlight");
     }
 
+    /** Returns whether the client was closed or has lost its media driver. */
+    public boolean isClosed() {
+        return view.isTerminated() || runner.isClosed();
+    }
+
     private void checkOpen() {
-        if (view.isTerminated() || runner.isClosed()) {
+        if (isClosed()) {
             throw new GrapeException(ErrorCode.CLIENT_CLOSED, "the client is closed");
         }
     }

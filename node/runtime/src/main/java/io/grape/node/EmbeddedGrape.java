@@ -7,11 +7,9 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.NodeConfig;
 import io.grape.platform.file.IoErrors;
 import io.grape.transport.FreePorts;
-import io.grape.transport.SourceAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
@@ -72,11 +70,7 @@ public final class EmbeddedGrape implements AutoCloseable {
     public static EmbeddedGrape start(NodeConfig config, UnaryOperator<ClientConfig.Builder> customizer) {
         GrapeNode node = GrapeNode.launch(config);
         try {
-            // Leaders on other nodes send their responses over the network.
-            ClientConfig.Builder builder = ClientConfig.builder()
-                    .ipc(node.driverDirectory())
-                    .responseHost(SourceAddress.selectFor(List.of(config.endpoint())))
-                    .connectTimeout(CONNECT_TIMEOUT);
+            ClientConfig.Builder builder = node.clientConfig().connectTimeout(CONNECT_TIMEOUT);
             return new EmbeddedGrape(
                     node, GrapeClient.connect(customizer.apply(builder).build()));
         } catch (RuntimeException ex) {

@@ -1,13 +1,16 @@
 package io.grape.node;
 
+import io.grape.client.ClientConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.transport.SourceAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -121,6 +124,13 @@ public final class GrapeNode implements AutoCloseable {
      */
     public Path driverDirectory() {
         return requireStarted().driverDirectory();
+    }
+
+    /** Returns settings for a client that reaches this node through shared memory, and the others through UDP. */
+    public ClientConfig.Builder clientConfig() {
+        return ClientConfig.builder()
+                .ipc(driverDirectory())
+                .responseHost(SourceAddress.selectFor(List.of(config.endpoint())));
     }
 
     private NodeBuilder requireStarted() {

@@ -120,6 +120,12 @@ public final class KeyAuthenticator implements Authenticator, AutoCloseable {
         return entry != null && matches ? entry.principal() : null;
     }
 
+    /** Returns the role of a key, or null if the key is invalid. */
+    public @Nullable Role roleOf(String token) {
+        Principal principal = authenticate(token.getBytes(StandardCharsets.US_ASCII));
+        return principal == null ? null : principal.role();
+    }
+
     @Override
     @SuppressWarnings("ReferenceEquality") // Distinguishes a replacement key with the same name.
     public boolean isValid(Principal principal) {

@@ -1,0 +1,23 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>io.grape</groupId>
+        <artifactId>grape-node</artifactId>
+        <version>0.1.0-SNAPSHOT</version>
+    </parent>
+    <artifactId>grape-gateway</artifactId>
+    <name>Grape gateway</name>
+    <description>REST and gRPC APIs and the web console, on top of the native client</description>
+    <dependencies>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
+        <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId></dependency>
+        <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+        <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+        <dependency><groupId>io.grape</groupId><artifactId>grape-runtime</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>
+    </dependencies>
+</project>

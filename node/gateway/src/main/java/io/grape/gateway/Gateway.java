@@ -1,0 +1,104 @@
+package io.grape.gateway;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.gateway.core.Backend;
+import io.grape.gateway.core.GatewaySettings;
+import io.grape.gateway.core.Host;
+import io.grape.gateway.http.Route;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/** The HTTP and gRPC servers of one node. Thread-safe. */
+public final class Gateway implements AutoCloseable {
+    private final GatewaySettings settings;
+    private final Deque<Runnable> closers = new ArrayDeque<>();
+    private int httpPort;
+    private int grpcPort;
+
+    private Gateway(GatewaySettings settings) {
+        this.settings = settings;
+    }
+
+    /**
+     * Binds both ports. The node may still be starting, because the gateway connects to it on first use.
+     *
+     * @throws GrapeException with {@code PORT_IN_USE} or {@code INVALID_CONFIGURATION}
+     */
+    public static Gateway start(GatewaySettings settings, Host host) {
+        checkExposure(settings, host);
+        Gateway gateway = new Gateway(settings);
+        try {
+            gateway.open(new Backend(host, settings.limits()));
+        } catch (RuntimeException ex) {
+            gateway.close();
+            throw ex;
+        }
+        return gateway;
+    }
+
+    private synchronized void open(Backend backend) {
+        closers.push(backend::close);
+        // HTTP
+
+        grpcPort = settings.grpcPort();
+    }
+
+    /** Returns the route table of the HTTP server. */
+    static List<Route> routes(Backend backend) {
+        List<Route> routes = new ArrayList<>();
+        // REST
+
+        return routes;
+    }
+
+    /**
+     * Checks that the settings do not expose a node without authentication by accident.
+     *
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if they do, or if the host name is unknown
+     */
+    public static void checkExposure(GatewaySettings settings, Host host) {
+        InetSocketAddress address = new InetSocketAddress(settings.host(), 0);
+        if (address.isUnresolved()) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION, "http.host: cannot resolve '" + settings.host() + "'");
+        }
+        if (!address.getAddress().isLoopbackAddress() && !settings.insecure() && host.authenticate("") != null) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "http.host: anyone who can reach " + settings.host()
+                            + " could read and change all data; set security.keys-file, or pass --insecure (http.insecure)");
+        }
+    }
+
+    /** Returns the bound HTTP port. */
+    public synchronized int httpPort() {
+        return httpPort;
+    }
+
+    /** Returns the bound gRPC port. */
+    public synchronized int grpcPort() {
+        return grpcPort;
+    }
+
+    /** Returns the base URL of the HTTP server, for example {@code http://127.0.0.1:6333}. */
+    public String httpUrl() {
+        return settings.url(httpPort());
+    }
+
+    /** Returns the URL of the gRPC server, for example {@code http://127.0.0.1:6334}. */
+    public String grpcUrl() {
+        return settings.url(grpcPort());
+    }
+
+    /** Stops the servers and disconnects. Call it before closing the node. Idempotent. */
+    @Override
+    public synchronized void close() {
+        while (!closers.isEmpty()) {
+            closers.pop().run();
+        }
+    }
+}

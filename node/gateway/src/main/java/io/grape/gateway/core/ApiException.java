@@ -1,0 +1,122 @@
+package io.grape.gateway.core;
+
+import io.grape.client.UpdateException;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A failure as Qdrant's clients expect it: an HTTP status, from which the gRPC code follows, and a message. */
+public final class ApiException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+    private static final Logger LOG = LoggerFactory.getLogger(ApiException.class);
+
+    private final int status;
+
+    /** Creates a failure with an HTTP status and the complete message for the client. */
+    public ApiException(int status, String message) {
+        super(message, null, false, false);
+        this.status = status;
+    }
+
+    /** Returns the failure of a Qdrant operation that Grape lacks, with advice on what to use instead. */
+    public static ApiException notImplemented(String operation, String equivalent) {
+        return new ApiException(501, "Not implemented: Grape does not support " + operation + "; " + equivalent);
+    }
+
+    /** Translates any failure. An unexpected one is logged, and its details are withheld from the client. */
+    public static ApiException of(Throwable failure) {
+        if (failure instanceof ApiException known) {
+            return known;
+        }
+        if (!(failure instanceof GrapeException error)) {
+            return internal(failure);
+        }
+        String text = String.valueOf(error.getMessage());
+        // Frameworks match on "doesn't exist", "No point with id" and "already exists".
+        return switch (error.code()) {
+            case MALFORMED_REQUEST -> new ApiException(400, "Format error in JSON body: " + text);
+            case VALIDATION_FAILED -> new ApiException(422, "Validation error in JSON body: " + text);
+            case UNKNOWN_VECTOR, DIMENSION_MISMATCH, NOT_FINITE, PAYLOAD_TOO_LARGE, PAYLOAD_CONFLICT ->
+                new ApiException(400, "Wrong input: " + text);
+            case BAD_REQUEST,
+                    INVALID_K,
+                    INVALID_EF,
+                    BATCH_TOO_LARGE,
+                    EMPTY_BATCH,
+                    MESSAGE_TOO_LARGE,
+                    COLLECTION_LIMIT,
+                    COMPACTED,
+                    INVALID_CONFIGURATION,
+                    NODE_NOT_EMPTY -> new ApiException(400, "Bad request: " + text);
+            case AUTHENTICATION_FAILED -> new ApiException(401, text);
+            case FORBIDDEN -> new ApiException(403, "Forbidden: " + text);
+            case UNKNOWN_COLLECTION ->
+                new ApiException(
+                        404,
+                        "Not found: "
+                                + text.replaceFirst(
+                                                "^collection '(.*)' does not exist; c",
+                                                "Collection `$1` doesn't exist! C")
+                                        .replace("does not exist", "doesn't exist"));
+            case UNKNOWN_POINT ->
+                new ApiException(
+                        404,
+                        "Not found: " + text.replaceFirst("point (\\S+) does not exist", "No point with id $1 found"));
+            case TIMED_OUT -> new ApiException(408, "Timeout: " + text);
+            case COLLECTION_EXISTS -> new ApiException(409, "Wrong input: " + text);
+            case VERSION_MISMATCH -> new ApiException(412, "Precondition failed: " + text);
+            case BACK_PRESSURE, SESSION_LIMIT, SEQUENCE_OUT_OF_WINDOW ->
+                isSafeToRepeat(error) ? new ApiException(429, "Rate limiting exceeded: " + text) : unavailable(text);
+            case NOT_LEADER,
+                    NOT_OWNER,
+                    MIGRATING,
+                    NODE_STOPPING,
+                    POSITION_NOT_REACHED,
+                    LEADERSHIP_LOST,
+                    QUARANTINED,
+                    SESSION_UNKNOWN,
+                    SESSION_EXPIRED,
+                    STALE_CATALOG,
+                    CLIENT_CLOSED -> unavailable(text);
+            case MEMORY_LIMIT, STORAGE_FULL -> new ApiException(507, "Insufficient storage: " + text);
+            default -> internal(failure);
+        };
+    }
+
+    /** Clients repeat a request after 429, which must not apply a part of an update twice. */
+    private static boolean isSafeToRepeat(GrapeException error) {
+        return !(error instanceof UpdateException update) || update.hadNoEffect();
+    }
+
+    static ApiException unavailable(String reason) {
+        return new ApiException(503, "Service unavailable: " + reason);
+    }
+
+    private static ApiException internal(Throwable failure) {
+        LOG.error("Gateway request failed: code={}", ErrorCode.INTERNAL, failure);
+        return new ApiException(500, "Service internal error: see the node's log for details");
+    }
+
+    /** Returns the HTTP status code. */
+    public int status() {
+        return status;
+    }
+
+    /** Returns the name of the gRPC status code. */
+    public String grpcCode() {
+        return switch (status) {
+            case 400, 422 -> "INVALID_ARGUMENT";
+            case 401 -> "UNAUTHENTICATED";
+            case 403 -> "PERMISSION_DENIED";
+            case 404 -> "NOT_FOUND";
+            case 408 -> "DEADLINE_EXCEEDED";
+            case 409 -> "ALREADY_EXISTS";
+            case 412 -> "FAILED_PRECONDITION";
+            case 413, 429, 507 -> "RESOURCE_EXHAUSTED";
+            case 501 -> "UNIMPLEMENTED";
+            case 503 -> "UNAVAILABLE";
+            default -> "INTERNAL";
+        };
+    }
+}

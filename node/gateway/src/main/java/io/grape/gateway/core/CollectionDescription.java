@@ -1,0 +1,77 @@
+package io.grape.gateway.core;
+
+import io.grape.client.CollectionClient;
+import io.grape.client.CollectionInfo;
+import io.grape.client.GrapeClient;
+import io.grape.model.json.SchemaCodec;
+import io.grape.model.json.Trees;
+import io.grape.model.schema.CollectionSchema;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Builds Qdrant's {@code CollectionInfo}. Tuning options are echoed, with Qdrant's defaults for those never set. */
+final class CollectionDescription {
+    private static final JsonNode DEFAULT_CONFIG = Trees.fromJson("""
+        {"hnsw_config": {"m": 16, "ef_construct": 100, "full_scan_threshold": 10000, "max_indexing_threads": 0,
+                         "on_disk": false},
+         "optimizer_config": {"deleted_threshold": 0.2, "vacuum_min_vector_number": 1000,
+                              "default_segment_number": 0, "indexing_threshold": 10000, "flush_interval_sec": 5},
+         "wal_config": {"wal_capacity_mb": 32, "wal_segments_ahead": 0, "wal_retain_closed": 1},
+         "params": {"shard_number": 1, "replication_factor": 1, "write_consistency_factor": 1,
+                    "on_disk_payload": true},
+         "quantization_config": null}""");
+
+    private CollectionDescription() {}
+
+    static ObjectNode of(CollectionClient collection, GrapeClient client) {
+        CollectionInfo info = collection.describe();
+        long vectors = info.points() * info.schema().columns().size();
+        ObjectNode tree = Trees.object()
+                .put("status", info.unindexedVectors() + info.unindexedPayloads() == 0 ? "green" : "yellow")
+                .put("optimizer_status", "ok")
+                .put("points_count", info.points())
+                .put("indexed_vectors_count", Math.max(0, vectors - info.unindexedVectors()))
+                .put("segments_count", client.groupIds().size())
+                .set("config", config(info.schema()));
+        ObjectNode indexes = tree.putObject("payload_schema");
+        info.schema().indexes().forEach((path, index) -> {
+            ObjectNode entry = indexes.putObject(path.toString())
+                    .set("data_type", Trees.scalar(index.type()))
+                    .put("points", collection.indexedPoints(path.toString()));
+            ObjectNode params = SchemaCodec.encodeIndex(index);
+            if (params.size() > 1) {
+                entry.set("params", params);
+            }
+        });
+        return tree;
+    }
+
+    private static ObjectNode config(CollectionSchema schema) {
+        ObjectNode config = (ObjectNode) DEFAULT_CONFIG.deepCopy();
+        SchemaCodec.encode(schema).forEachEntry((name, value) -> {
+            switch (name) {
+                case "hnsw_config", "wal_config", "optimizers_config" ->
+                    value.forEachEntry(config.withObjectProperty(name.replace("optimizers", "optimizer"))::set);
+                case "quantization_config", "metadata" -> {
+                    if (!value.isEmpty()) {
+                        config.set(name, value);
+                    }
+                }
+                case "payload_schema", "default_ef" -> {}
+                default -> config.withObjectProperty("params").set(name, value);
+            }
+        });
+        // Requests may say "auto" or "Disabled" where responses omit the member.
+        removeKeyword(config.get("optimizer_config"), "max_optimization_threads");
+        JsonNode vectors = config.at("/params/vectors");
+        removeKeyword(vectors, "quantization_config");
+        vectors.forEach(vector -> removeKeyword(vector, "quantization_config"));
+        return config;
+    }
+
+    private static void removeKeyword(JsonNode parent, String name) {
+        if (parent.path(name).isString()) {
+            ((ObjectNode) parent).remove(name);
+        }
+    }
+}

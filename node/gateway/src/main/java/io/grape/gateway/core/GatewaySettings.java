@@ -1,0 +1,63 @@
+package io.grape.gateway.core;
+
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a gateway listens, and its limits.
+ *
+ * @param host bind address of both servers
+ * @param httpPort TCP port for HTTP, or 0 for any free port
+ * @param grpcPort TCP port for gRPC, or 0 for any free port
+ * @param tls certificate for both servers, or null for plain text
+ * @param insecure whether to listen beyond loopback even without authentication
+ * @param allowedHosts further names under which browsers may reach a node without authentication
+ * @param limits bounds on requests
+ */
+public record GatewaySettings(
+        String host,
+        int httpPort,
+        int grpcPort,
+        @Nullable Tls tls,
+        boolean insecure,
+        List<String> allowedHosts,
+        Limits limits) {
+    /**
+     * Bounds on requests.
+     *
+     * @param maxBodyBytes maximum size of a request body or message, after decompression
+     * @param maxRequests maximum number of requests that execute at once; others wait
+     * @param maxConnections maximum number of connections to each server
+     * @param memoryBytes heap for executing requests; HTTP bodies in transit may take half as much again
+     * @param clientTimeout how long a request may wait for admission, and a client may stall a transfer
+     */
+    public record Limits(
+            int maxBodyBytes, int maxRequests, int maxConnections, long memoryBytes, Duration clientTimeout) {
+        /** Returns the limits for this JVM's heap. */
+        public static Limits defaults() {
+            return new Limits(32 << 20, 128, 1024, Runtime.getRuntime().maxMemory() / 3, Duration.ofSeconds(30));
+        }
+    }
+
+    /** Returns settings for plain text on free loopback ports. */
+    public static GatewaySettings loopback() {
+        return new GatewaySettings("127.0.0.1", 0, 0, null, false, List.of(), Limits.defaults());
+    }
+
+    /** Returns a copy with the given certificate. */
+    public GatewaySettings withTls(Tls value) {
+        return new GatewaySettings(host, httpPort, grpcPort, value, insecure, allowedHosts, limits);
+    }
+
+    /** Returns a copy with the given limits. */
+    public GatewaySettings withLimits(Limits value) {
+        return new GatewaySettings(host, httpPort, grpcPort, tls, insecure, allowedHosts, value);
+    }
+
+    /** Returns the URL of a server that is bound to the given port. */
+    public String url(int port) {
+        return (tls == null ? "http://" : "https://")
+                + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+    }
+}

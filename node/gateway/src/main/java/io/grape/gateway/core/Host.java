@@ -1,0 +1,44 @@
+package io.grape.gateway.core;
+
+import io.grape.client.ClientConfig;
+import io.grape.codecs.Role;
+import org.jspecify.annotations.Nullable;
+
+/** The node that runs a gateway. Implementations are thread-safe, and are called while the node is still starting. */
+public interface Host {
+    /**
+     * A response that the node renders.
+     *
+     * @param status HTTP status code
+     * @param contentType media type of the body
+     * @param body the text
+     */
+    record Page(int status, String contentType, String body) {}
+
+    /** Returns Grape's version. */
+    String version();
+
+    /**
+     * Returns the role of an API key, or null if the key is invalid.
+     *
+     * @param key the key, or an empty string for none; a node without authentication accepts any value
+     */
+    @Nullable
+    Role authenticate(String key);
+
+    /** Returns the settings that connect a client to the node, or null while the node is starting. */
+    ClientConfig.@Nullable Builder clientConfig();
+
+    /**
+     * Renders a probe, the metrics or a status page.
+     *
+     * @param path for example {@code /readyz}
+     * @param query the query string, or an empty string
+     */
+    Page page(String path, String query);
+
+    /** Returns whether the readiness probe succeeds. */
+    default boolean isReady() {
+        return page("/readyz", "").status() == 200;
+    }
+}

@@ -1,0 +1,114 @@
+package io.grape.gateway.core;
+
+import io.grape.client.CollectionClient;
+import io.grape.client.GrapeClient;
+import io.grape.client.Position;
+import io.grape.client.UpdateResult;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.Names;
+import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.VectorColumn;
+import io.grape.model.update.Update;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The operations whose meaning in Qdrant's API differs from one call of the client. Blocking and thread-safe. */
+public final class Operations {
+    private final GrapeClient client;
+
+    Operations(GrapeClient client) {
+        this.client = client;
+    }
+
+    /** Returns the shared client, which the caller must not close. */
+    public GrapeClient client() {
+        return client;
+    }
+
+    /**
+     * Returns a collection whose reads are linearizable.
+     *
+     * @param name its name or an alias
+     * @param timeout limit per call, or null for 60 seconds
+     */
+    public CollectionClient collection(String name, @Nullable Duration timeout) {
+        Names.checkCollection(name);
+        return timeout == null ? client.on(name) : client.on(name).withTimeout(timeout);
+    }
+
+    /** Returns whether a collection or an alias has the name. */
+    public boolean exists(String name) {
+        Names.checkCollection(name);
+        return client.findCollection(name).isPresent();
+    }
+
+    /** Drops a collection, and returns whether it existed. */
+    public boolean drop(String name) {
+        Names.checkCollection(name);
+        try {
+            client.dropCollection(name);
+            return true;
+        } catch (GrapeException ex) {
+            if (ex.code() != ErrorCode.UNKNOWN_COLLECTION) {
+                throw ex;
+            }
+            return false;
+        }
+    }
+
+    /** Returns Qdrant's {@code CollectionInfo} in its REST form, with every member that typed clients require. */
+    public ObjectNode describe(String name) {
+        return CollectionDescription.of(collection(name, null), client);
+    }
+
+    /** Commits a schema change, and returns its operation id: the new version of the schema. */
+    public static long alter(CollectionClient collection, SchemaChange change) {
+        return collection.alter(List.of(change)).schema().version();
+    }
+
+    /** Returns the operation id of a write: its highest log index in any group. */
+    public static long operationId(UpdateResult result) {
+        return result.positions().stream().mapToLong(Position::index).max().orElse(0);
+    }
+
+    /**
+     * Commits operations one after another, and returns a result for each.
+     *
+     * @throws ApiException at the first failure; earlier operations stay applied
+     */
+    public static List<UpdateResult> updateInOrder(CollectionClient collection, List<Update> operations) {
+        List<UpdateResult> results = new ArrayList<>();
+        try {
+            operations.forEach(operation -> results.add(collection.update(operation)));
+            return results;
+        } catch (GrapeException ex) {
+            ApiException failure = ApiException.of(ex);
+            if (results.isEmpty()) {
+                throw failure;
+            }
+            // 429 would invite the client to repeat the applied operations.
+            throw new ApiException(
+                    failure.status() == 429 ? 503 : failure.status(),
+                    failure.getMessage() + " (operations applied before the failure: " + results.size() + ")");
+        }
+    }
+
+    /** Estimates the heap for a result of the given number of points, for {@link Admission.Permit#grow}. */
+    public static long resultBytes(
+            CollectionClient collection, long points, PayloadSelector payload, VectorSelector vectors) {
+        long pointBytes = payload.equals(PayloadSelector.NONE) ? 512 : 8192;
+        if (!vectors.equals(VectorSelector.NONE)) {
+            for (VectorColumn column : collection.collection().schema().columns()) {
+                // A vector exists in the reply buffer, in a copy of the reply and as an array.
+                pointBytes += 3L * Float.BYTES * column.spec().dimension();
+            }
+        }
+        return points * pointBytes;
+    }
+}

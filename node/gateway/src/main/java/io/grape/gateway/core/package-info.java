@@ -1,0 +1,5 @@
+/** What both protocols share: settings, access control, admission, operations and the mapping of errors. */
+@NullMarked
+package io.grape.gateway.core;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,31 @@
+package io.grape.gateway.http;
+
+import io.grape.codecs.Role;
+import io.grape.gateway.core.Operations;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** An authorized HTTP request, as a route sees it. Confined to the request's thread. */
+public interface Call {
+    /** Returns the decoded path segment that matched {@code {name}}. */
+    String path(String name);
+
+    /** Returns a query parameter, or null if it is absent. */
+    @Nullable
+    String query(String name);
+
+    /** Returns the JSON body, or a missing node if there is none. */
+    JsonNode body();
+
+    /** Returns the caller's role. */
+    Role role();
+
+    /** Returns access to the cluster with the caller's role. */
+    Operations operations();
+
+    /** Waits until the heap has room for a result of the given estimated size. */
+    void reserve(long heapBytes);
+
+    /** Returns the time since the request arrived. */
+    double elapsedSeconds();
+}

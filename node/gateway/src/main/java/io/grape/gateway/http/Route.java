@@ -1,0 +1,30 @@
+package io.grape.gateway.http;
+
+import io.grape.codecs.Role;
+import io.grape.model.json.Trees;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * An entry of the route table. The first route that matches a request handles it; GET routes also answer HEAD.
+ *
+ * @param method the HTTP method
+ * @param path segments, each a literal or a {@code {name}} that matches any one segment
+ * @param role the least role that may call the route, or null if it needs no key; such a route receives no body
+ * @param handler produces the reply; it may block, and whatever it throws is sent in the error envelope
+ */
+public record Route(String method, String path, @Nullable Role role, Function<Call, Reply> handler) {
+    /** Returns a route that sends its result in Qdrant's envelope. */
+    public static Route json(String method, String path, Role role, Function<Call, JsonNode> result) {
+        return new Route(
+                method,
+                path,
+                role,
+                call -> Reply.json(
+                        200,
+                        Trees.object("result", result.apply(call))
+                                .put("status", "ok")
+                                .put("time", call.elapsedSeconds())));
+    }
+}

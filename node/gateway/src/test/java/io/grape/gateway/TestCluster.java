@@ -1,0 +1,164 @@
+package io.grape.gateway;
+
+import io.grape.client.ClientConfig;
+import io.grape.codecs.Role;
+import io.grape.gateway.core.GatewaySettings;
+import io.grape.gateway.core.Host;
+import io.grape.node.GrapeNode;
+import io.grape.node.config.NodeConfigFile;
+import io.grape.server.security.ApiKey;
+import io.grape.server.security.KeyAuthenticator;
+import io.grape.server.security.KeyFile;
+import io.grape.transport.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+
+/** Real nodes in this process, each with a gateway on free loopback ports. */
+public final class TestCluster implements AutoCloseable {
+    private static TestCluster shared;
+
+    private final List<GrapeNode> nodes = new ArrayList<>();
+    private final List<Gateway> gateways = new ArrayList<>();
+    private final Map<Role, String> keys = new EnumMap<>(Role.class);
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private KeyAuthenticator authenticator;
+
+    /** Returns one node without keys that lives as long as the JVM. Use unique collection names, and do not close it. */
+    public static synchronized TestCluster shared() {
+        if (shared == null) {
+            Path directory = org.assertj.core.util.Files.newTemporaryFolder().toPath();
+            shared = start(directory, 1, false);
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                shared.close();
+                IoUtil.delete(directory.toFile(), true);
+            }));
+        }
+        return shared;
+    }
+
+    /** Starts nodes without waiting for a leader. A secured cluster has a key per role in {@code directory/keys}. */
+    public static TestCluster start(Path directory, int size, boolean secured) {
+        TestCluster cluster = new TestCluster();
+        try {
+            Path keysFile = secured ? cluster.createKeys(directory.resolve("keys")) : null;
+            List<Integer> ports = FreePorts.find(size);
+            String members = IntStream.range(0, size)
+                    .mapToObj(id -> "{id: " + id + ", endpoint: 'localhost:" + ports.get(id) + "'}")
+                    .collect(Collectors.joining(", "));
+            for (int id = 0; id < size; id++) {
+                Path file = Files.writeString(
+                        directory.resolve("node" + id + ".yaml"),
+                        """
+        node: {id: %d}
+        cluster: {members: [%s]}
+        data: {directory: '%s'}
+        journal: {segment-mib: 16}
+        http: {enabled: false}
+        """.formatted(id, members, directory.resolve("data" + id))
+                                + (secured ? "security: {keys-file: '" + keysFile + "'}" : ""));
+                cluster.nodes.add(GrapeNode.launch(NodeConfigFile.load(file, Map.of())));
+                cluster.gateways.add(Gateway.start(GatewaySettings.loopback(), cluster.host(id)));
+            }
+            return cluster;
+        } catch (IOException | RuntimeException ex) {
+            cluster.close();
+            throw new IllegalStateException(ex);
+        }
+    }
+
+    private Path createKeys(Path file) throws IOException {
+        List<ApiKey> stored = new ArrayList<>();
+        for (Role role : Role.values()) {
+            ApiKey.Generated key = ApiKey.generate(role.name().toLowerCase(Locale.ROOT), role, new SecureRandom());
+            keys.put(role, key.token());
+            stored.add(key.key());
+        }
+        KeyFile.write(file, stored);
+        authenticator = KeyAuthenticator.open(file);
+        return file;
+    }
+
+    /** Returns a node as a host, on which a test can start another gateway with its own settings. */
+    public Host host(int id) {
+        return new Host() {
+            @Override
+            public String version() {
+                return "test";
+            }
+
+            @Override
+            public Role authenticate(String key) {
+                return authenticator == null ? Role.ADMIN : authenticator.roleOf(key);
+            }
+
+            @Override
+            public ClientConfig.Builder clientConfig() {
+                return node(id).clientConfig();
+            }
+
+            @Override
+            public Host.Page page(String path, String query) {
+                return new Host.Page(200, "application/json", "{}");
+            }
+        };
+    }
+
+    public GrapeNode node(int id) {
+        return nodes.get(id);
+    }
+
+    public Gateway gateway(int id) {
+        return gateways.get(id);
+    }
+
+    /** Returns the key with a role, or an empty string if the cluster is not secured. */
+    public String key(Role role) {
+        return keys.getOrDefault(role, "");
+    }
+
+    /** Sends a request with the admin key to node 0. */
+    public HttpResponse<String> send(String method, String path, String body) {
+        return send(gateway(0), key(Role.ADMIN), method, path, body);
+    }
+
+    public HttpResponse<String> send(Gateway gateway, String key, String method, String path, String body) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(gateway.httpUrl() + path))
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
+        if (!key.isEmpty()) {
+            request.header("api-key", key);
+        }
+        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                .join();
+    }
+
+    /** Stops a node and its gateway. */
+    public void stop(int id) {
+        gateway(id).close();
+        node(id).close();
+    }
+
+    @Override
+    public void close() {
+        http.shutdownNow();
+        gateways.forEach(Gateway::close);
+        nodes.forEach(GrapeNode::close);
+        CloseHelper.close(authenticator);
+    }
+}
