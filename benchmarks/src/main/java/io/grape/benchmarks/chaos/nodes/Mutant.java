@@ -51,7 +51,7 @@ public enum Mutant {
     MIGRATION_WITHOUT_SEAL(new Mutation(
             "io.grape.store.group.package-info",
             "io.grape.store.group.OwnedShards",
-            "checkOwnership",
+            "checkShard",
             Mutant::checkOwnershipOnly)),
     /** A retried write is applied twice. */
     DEDUPE_OFF(new Mutation(
@@ -101,18 +101,7 @@ public enum Mutant {
         ClassDesc errors = ClassDesc.of("io.grape.codecs.sbe.ErrorCode");
         code.aload(0)
                 .getfield(owned, "shards", shards)
-                .aload(0)
                 .iload(1)
-                .lload(2)
-                .lload(4)
-                .invokevirtual(
-                        owned,
-                        "shardOf",
-                        MethodTypeDesc.of(
-                                ConstantDescs.CD_int,
-                                ConstantDescs.CD_int,
-                                ConstantDescs.CD_long,
-                                ConstantDescs.CD_long))
                 .invokevirtual(shards, "access", MethodTypeDesc.of(access, ConstantDescs.CD_int))
                 .getstatic(access, "NOT_OWNED", access)
                 .ifThenElse(
