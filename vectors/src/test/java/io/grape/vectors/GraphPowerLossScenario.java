@@ -63,6 +63,7 @@ class GraphPowerLossScenario {
                 n = applyOperations(collection, n, random);
                 collection.checkpoint(n);
                 markSynced(store, "segment");
+                markSynced(store, "rows");
                 markSynced(store, "payload");
                 markSynced(store, "manifest");
                 crashes.add(simulatePowerLoss(store, "points-" + round, random, n, n));
