@@ -30,13 +30,16 @@ import org.jspecify.annotations.Nullable;
  * duty cycle of every node, starting at a random one, and then runs the clients. Invariants are checked after each
  * node's cycle. Not thread-safe.
  */
-final class SimCluster {
+final class SimCluster implements AutoCloseable {
     private static final long MS = 1_000_000;
     private static final long MIN_STEP_NS = 200_000;
     private static final long MAX_STEP_NS = 800_000;
 
     /** The step length is multiplied for every this many groups, because each group is checked after each cycle. */
     private static final int GROUPS_PER_STEP = 256;
+
+    /** More groups would need too many files. */
+    private static final int MAX_MAPPED_GROUPS = 16;
 
     private static final long RESTART_DELAY_NS = 100 * MS;
     private static final long MEMBERSHIP_RETRY_NS = 50 * MS;
@@ -92,6 +95,7 @@ final class SimCluster {
                 config.placement().replicas(),
                 config.shards(),
                 hasLeases(seed),
+                hasMappedStores(seed) && config.groups() <= MAX_MAPPED_GROUPS,
                 config.defect());
         this.migrations = new MigrationOperator(this, new SplittableRandom(seed ^ MIGRATION_SEED_SALT));
         this.placement = new PlacementOperator(
@@ -120,6 +124,17 @@ final class SimCluster {
      */
     static boolean hasLeases(long seed) {
         return seed % 4 == 0;
+    }
+
+    /** Uses the production stores for one seed in seven. The others keep points in memory, which is faster. */
+    static boolean hasMappedStores(long seed) {
+        return seed % 7 == 0;
+    }
+
+    /** Stops all nodes, which deletes their temporary files. */
+    @Override
+    public void close() {
+        nodes.forEach(node -> node.crash(false));
     }
 
     /** Forwards client acknowledgements to the checker. */

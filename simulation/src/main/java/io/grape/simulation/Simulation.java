@@ -149,7 +149,7 @@ public final class Simulation {
     private RunResult run(long seed, FaultScript script, boolean isTraced, Consumer<SimCluster> faults) {
         SimCluster cluster = new SimCluster(config, seed, script, isTraced, ReplicaTracer.NONE);
         Violation violation = null;
-        try {
+        try (cluster) {
             cluster.startAll();
             faults.accept(cluster);
             healAndCheck(cluster);

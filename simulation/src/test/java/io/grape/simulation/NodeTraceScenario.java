@@ -70,7 +70,7 @@ class NodeTraceScenario {
         SpecificationTracer tracer = new SpecificationTracer(DATA_GROUP);
         SimCluster cluster = new SimCluster(config, seed, script, false, tracer);
         cluster.startAll();
-        try {
+        try (cluster) {
             while (!tracer.isStopped() && tracer.count() < MAX_EVENTS) {
                 cluster.step();
             }

@@ -1,23 +1,14 @@
 package io.grape.node;
 
-import com.lmax.disruptor.Sequence;
-import io.grape.cluster.AdminRequests;
-import io.grape.cluster.Proposer;
-import io.grape.cluster.metadata.ClusterState;
-import io.grape.cluster.metadata.MetadataMembershipReconciler;
-import io.grape.cluster.monitor.ClusterMonitor;
 import io.grape.cluster.monitor.MonitorComponents;
-import io.grape.cluster.monitor.ReplicaHealthMonitor;
-import io.grape.cluster.placement.MetadataProposer;
-import io.grape.cluster.placement.PlacementController;
 import io.grape.cluster.placement.PlacementPolicy;
-import io.grape.cluster.placement.PlacementRequestHandler;
-import io.grape.cluster.placement.ReplicaReconciler;
-import io.grape.cluster.placement.StorageIdentityCheck;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.node.assembly.AssemblySettings;
+import io.grape.node.assembly.LocalReplicas;
+import io.grape.node.assembly.NodeAssembly;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.PlacementSettings;
@@ -26,36 +17,28 @@ import io.grape.platform.file.FileOps;
 import io.grape.platform.file.IoErrors;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.raft.core.NodeIncarnation;
-import io.grape.raft.core.RaftConfig;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.RaftLimits;
-import io.grape.raft.core.SnapshotStore;
+import io.grape.raft.core.RaftTrace;
 import io.grape.raft.core.identity.Incarnation;
 import io.grape.raft.core.membership.Membership;
-import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.journal.SyncPolicy;
+import io.grape.raft.pipeline.ApplyAgent;
 import io.grape.raft.pipeline.ConsensusAgent;
 import io.grape.raft.pipeline.GroupStatus;
 import io.grape.raft.pipeline.GroupTable;
 import io.grape.raft.pipeline.InboundRing;
 import io.grape.raft.pipeline.JournalMaintenance;
-import io.grape.raft.pipeline.PeerSender;
 import io.grape.raft.pipeline.PipelineConfig;
-import io.grape.raft.pipeline.PipelinePorts;
+import io.grape.raft.pipeline.ReadySlots;
 import io.grape.raft.pipeline.ShutdownLeaderTransfer;
 import io.grape.server.ClusterIdFilter;
-import io.grape.server.ClusterNodes;
 import io.grape.server.PeerDiscovery;
 import io.grape.server.PeerLink;
-import io.grape.server.RequestReplies;
-import io.grape.server.ingress.ChangeReader;
 import io.grape.server.ingress.InboundAgent;
-import io.grape.server.ingress.Ingress;
-import io.grape.server.ingress.IngressContext;
-import io.grape.server.ingress.LogChangeReader;
 import io.grape.server.metrics.ForegroundLatency;
 import io.grape.server.metrics.GroupView;
 import io.grape.server.metrics.IngressMetrics;
@@ -69,8 +52,7 @@ import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
 import io.grape.server.session.SessionRegistry;
-import io.grape.shards.ShardRouter;
-import io.grape.shards.ShardTable;
+import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.replicas.GroupReplicas;
 import io.grape.shards.table.InitialShardTable;
@@ -83,19 +65,13 @@ import io.grape.store.checkpoint.GroupCheckpoints;
 import io.grape.store.checkpoint.MissingLogCheck;
 import io.grape.store.checkpoint.RemovedReplicaCleaner;
 import io.grape.store.checkpoint.SnapshotSendLimiter;
-import io.grape.store.digest.GroupDigests;
-import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.query.NodeIdentity;
-import io.grape.store.query.QueryContext;
 import io.grape.store.query.QueryPool;
 import io.grape.store.query.QueryWorker;
 import io.grape.store.state.DiskSpaceMonitor;
 import io.grape.store.state.NodeBudget;
-import io.grape.store.state.PlaceholderStore;
-import io.grape.store.state.StateLimits;
 import io.grape.store.state.StateMachine;
-import io.grape.store.state.StoreFactory;
 import io.grape.store.state.WorkloadMonitor;
 import io.grape.transport.NodeTransport;
 import io.grape.transport.TransportConfig;
@@ -125,7 +101,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates a node's components, connects them and starts their threads.
+ * Opens a node's files and transport, connects them to a {@link NodeAssembly} and starts its threads.
  *
  * <p>Each resource is pushed on a stack as soon as it is created, threads last, so that a failed start can be cleaned
  * up completely.
@@ -135,6 +111,10 @@ final class NodeBuilder {
     private static final int INBOUND_SLOTS = 4096;
     private static final int INBOUND_ARENA_BYTES = 16 << 20;
     private static final int MAX_BATCH_BYTES = MessageLimits.MAX_ENTRY_BYTES + (3 << 20);
+    private static final int APPLY_BATCH = 256;
+
+    /** How long a group may use the apply thread before yielding to the next. It may overrun by one entry. */
+    private static final long APPLY_TIME_SLICE_NS = TimeUnit.MICROSECONDS.toNanos(250);
 
     private final NodeConfig config;
     private final BootstrapPolicy bootstrapPolicy;
@@ -144,11 +124,8 @@ final class NodeBuilder {
     private final NanoClock clock;
     private final NodeTelemetry telemetry;
     private final ClusterIdentity clusterIdentity;
-    private final ShardTable initialTable;
-    private final ShardRouter router;
     private final GroupStatus status;
     private final Map<String, Thread> threads = new ConcurrentHashMap<>();
-    private final List<GroupDigests> digests = new ArrayList<>();
     private final WorkloadMonitor workload = new WorkloadMonitor();
     private final CheckpointResources checkpointResources;
     private final List<GroupCheckpoints> groupCheckpoints = new ArrayList<>();
@@ -170,10 +147,6 @@ final class NodeBuilder {
         this.resources = resources;
         this.clusterIdentity = ClusterIdentity.read(config.dataDirectory());
         clusterIdentity.validate(config.nodeId(), config.groupCapacity());
-        // Every group's log starts from the initial table, regardless of later changes in the metadata group.
-        this.initialTable =
-                InitialShardTable.of(config.groups().shards(), config.groupCount(), config.initialMembers());
-        this.router = new ShardRouter(initialTable);
         this.checkpointResources = register(checkpointResources());
         this.status = build();
     }
@@ -209,63 +182,49 @@ final class NodeBuilder {
         // Sync the journal just before it closes, so that a clean shutdown is durable under every sync policy.
         resources.push(journal::sync);
         SessionRegistry registry = new SessionRegistry(telemetry.requests());
-        List<Replica> replicas = openGroups(data, stores, registry, journal);
+        LocalReplicas replicas = openGroups(data, stores, registry, journal);
         NodeTransport transport = transportOpener.await();
-        transport.setClusterFilter(clusterFilter(rafts(replicas)));
+        transport.setClusterFilter(clusterFilter(replicas.rafts()));
         driverDirectory = transport.aeronDirectory();
         InboundRing inbound = new InboundRing(INBOUND_SLOTS, INBOUND_ARENA_BYTES);
-        QueryPool queries = newQueryPool(registry);
+        NodeAssembly node = new NodeAssembly(replicas, inbound);
+        QueryPool queries = node.queries();
+        telemetry.register(new QueryMetrics(config.operation().effectiveQueryWorkers(), queries.counters()));
         register(stores).startBackgroundTasks(() -> groupCheckpoints.forEach(GroupCheckpoints::verifyInBackground));
         JournalSyncAgent syncAgent = new JournalSyncAgent(journal, clock::nanoTime, telemetry.syncListener());
-        ClusterNodes nodes = clusterNodes(replicas.getFirst());
-        GroupTable table = GroupTable.of(
-                journal,
-                rafts(replicas),
-                replicas.stream().map(Replica::appliedIndex).toList());
-        PeerDiscovery addresses = PeerDiscovery.of(config.nodeId(), nodes, table, clock.nanoTime());
+        GroupTable table = node.table();
+        PeerDiscovery addresses = PeerDiscovery.of(config.nodeId(), node.nodes(), table, clock.nanoTime());
         PeerLink link = new PeerLink(transport, inbound.maxLength(), addresses, clock);
-        PipelinePorts ports = new PipelinePorts(link, requestReplies(registry, queries, journal), clock);
-        ConsensusAgent consensus = new ConsensusAgent(
-                table, journal, inbound, durablePosition(journal, syncAgent), ports, PipelineConfig.defaults());
+        NodeAssembly.Agents agents = node.connect(ports(transport, link, journal, syncAgent));
+        ConsensusAgent consensus = agents.consensus();
         boolean isNew = journal.group(HostedGroups.METADATA).lastIndex() == 0;
         consensus.placement().setWarmCheck(isNew ? () -> true : stores.prepareForSearches());
-        HostedGroups groups = hosted(replicas, table);
-        SessionManager sessions = new SessionManager(
-                transport, registry, groups, nodes::members, config.limits(), config.nodeId(), sessionPolicy());
-        MonitorComponents monitoring = createMonitoring(groups, table);
-        monitoring.monitor().peers().observe(replicas.getFirst().raft());
-        IngressContext scope = scope(journal, replicas, monitoring.monitor());
-        ClusterState cluster = clusterState(replicas.getFirst());
-        Proposer local = Proposer.into(inbound);
-        AdminRequests admin = adminRequests(groups, replicas.getFirst(), local, registry);
-        InboundAgent ingress = new Ingress(transport, inbound, sessions, replies(registry), groups, clock, scope)
-                .createAgent(admin, MigrationLimits.DEFAULT, link);
+        HostedGroups groups = node.groups();
+        InboundAgent ingress = agents.ingress();
         link.setChunkHandler(ingress::onChunk);
-        ReplicaHealthMonitor health = new ReplicaHealthMonitor(groups, digests, link, consensus::resign, clock);
-        ingress.setHealthReportHandler(health::onReport);
-        ProgressTimer progress =
-                telemetry.createProgressTimer(views(replicas, table), table.visited(), groups::isMember);
+        ProgressTimer progress = telemetry.createProgressTimer(views(groups), table.visited(), groups::isMember);
         NodeThreads nodeThreads = createThreads(transport, consensus, journal, syncAgent);
-        startBackgroundThreads(stores, monitoring, groups);
+        startBackgroundThreads(stores, agents.monitoring(), groups);
         startAgent(syncAgent, nodeThreads.sync());
-        startAgent(Replica.applyAgent(replicas, table, clock), nodeThreads.apply());
-        startQueryWorkers(queries, queryContext(groups), registry, nodeThreads);
+        startAgent(applyAgent(node, replicas), nodeThreads.apply());
+        startQueryWorkers(node, nodeThreads);
         List<Agent> writeTriggered = List.of(
                 progress,
                 JournalMaintenance.of(journal, table),
                 telemetry.createCounters(journal, registry, transport, clock));
-        List<Agent> pipeline = new ArrayList<>(List.of(ingress, link, health, consensus, queries));
+        List<Agent> pipeline = new ArrayList<>(List.of(ingress, link, agents.health(), consensus, queries));
         pipeline.add(nodeThreads.applyNotifier(table, ingress::reads, clock));
         pipeline.add(new WriteTriggeredAgent(writeTriggered, journal::writtenPosition, clock));
-        pipeline.add(Replica.logCompactionAgent(replicas, clock));
-        pipeline.addAll(placementAgents(rafts(replicas), groups.metadata(), cluster, local, consensus, link));
+        pipeline.add(logCompactionAgent(replicas));
+        pipeline.addAll(agents.placement());
         pipeline.add(new WorkloadSampler(workload, journal::writtenPosition, queries.counters()::searches, clock));
         startAgent(NodeThreads.composite("pipeline", pipeline), nodeThreads.pipeline());
         resources.push(() -> transferLeadership(consensus.shutdownTransfer()));
         telemetry.onStarted(
                 List.of(new JournalView(0, journal.counters(), consensus.counters(), telemetry.syncLatency())),
-                ingressMetrics(registry, sessions, ingress, transport),
-                new NodeShardView(groups, cluster, monitoring.monitor(), health));
+                ingressMetrics(registry, agents.sessions(), ingress, transport),
+                new NodeShardView(
+                        groups, replicas.cluster(), agents.monitoring().monitor(), agents.health()));
         return consensus.status();
     }
 
@@ -274,18 +233,6 @@ final class NodeBuilder {
                 config.dataDirectory(),
                 config.nodeId(),
                 new DataDirectory.ClusterParams(config.groups().shards(), config.groupCount())));
-    }
-
-    private AdminRequests adminRequests(
-            HostedGroups groups, Replica metadata, Proposer local, SessionRegistry registry) {
-        return new PlacementRequestHandler(
-                groups.metadata(),
-                metadata.raft(),
-                clusterState(metadata),
-                local,
-                placementPolicy(),
-                clock,
-                replies(registry));
     }
 
     private List<Integer> initialVoters(int groupId) {
@@ -299,24 +246,8 @@ final class NodeBuilder {
                 clusterId -> ClusterIdentity.of(clusterId).write(config.dataDirectory()));
     }
 
-    private RequestReplies requestReplies(SessionRegistry registry, QueryPool queries, Journal journal) {
-        DiskSpaceMonitor disk = telemetry.budget().disk();
-        return new RequestReplies(
-                replies(registry),
-                queries,
-                () -> "the next journal segment "
-                        + disk.describeShortage(journal.config().segmentBytes()));
-    }
-
-    private QueryPool newQueryPool(SessionRegistry registry) {
-        int workers = config.operation().effectiveQueryWorkers();
-        QueryPool pool = new QueryPool(workers, replies(registry), registry::isOpen, clock);
-        telemetry.register(new QueryMetrics(workers, pool.counters()));
-        return pool;
-    }
-
-    private void startQueryWorkers(
-            QueryPool pool, QueryContext context, SessionRegistry registry, NodeThreads nodeThreads) {
+    private void startQueryWorkers(NodeAssembly node, NodeThreads nodeThreads) {
+        QueryPool pool = node.queries();
         ErrorHandler errors = failure -> LOG.error("Read failed: node={}", config.nodeId(), failure);
         for (int i = 0; i < config.operation().effectiveQueryWorkers(); i++) {
             int index = i;
@@ -324,12 +255,10 @@ final class NodeBuilder {
             IdleMode mode = i == 0 ? config.aeron().idle() : IdleMode.BACKOFF;
             IdleStrategy idle = nodeThreads.query(mode, () -> pool.needsWorker(index));
             var setup = new QueryWorker.Setup(QueryWorker.name(i), false, () -> idle.idle(1), errors);
-            startAgent(new QueryWorker(pool, setup, context, replies(registry)), idle);
+            startAgent(node.newQueryWorker(setup), idle);
         }
         var control = new QueryWorker.Setup("control", true, () -> {}, errors);
-        startAgent(
-                new QueryWorker(pool, control, context, replies(registry)),
-                nodeThreads.query(IdleMode.BACKOFF, pool::needsControlWorker));
+        startAgent(node.newQueryWorker(control), nodeThreads.query(IdleMode.BACKOFF, pool::needsControlWorker));
     }
 
     private void startBackgroundThreads(CollectionStores stores, MonitorComponents monitor, HostedGroups groups) {
@@ -345,17 +274,6 @@ final class NodeBuilder {
                 NodeThreads.monitor(monitor.agent()::isScanning, groupCount));
     }
 
-    private MonitorComponents createMonitoring(HostedGroups groups, GroupTable table) {
-        MonitorComponents.Sources monitorSources = new MonitorComponents.Sources(
-                groups, table::leaderChanges, digests, new ForegroundLatency(telemetry.requests()), threads::get);
-        return MonitorComponents.of(
-                config.nodeId(),
-                config.timing().heartbeatMs(),
-                config.operation().balance(),
-                monitorSources,
-                clock);
-    }
-
     private NodeThreads createThreads(
             NodeTransport transport, ConsensusAgent consensus, Journal journal, JournalSyncAgent syncAgent) {
         NodeThreads nodeThreads = new NodeThreads(config.aeron().idle(), transport, config.syncPolicy());
@@ -364,81 +282,101 @@ final class NodeBuilder {
         return nodeThreads;
     }
 
-    private static List<RaftGroup> rafts(List<Replica> replicas) {
-        return replicas.stream().map(Replica::raft).toList();
+    private AssemblySettings assemblySettings() {
+        return new AssemblySettings(
+                identity(),
+                config.members(),
+                InitialShardTable.of(config.groups().shards(), config.groupCount(), config.initialMembers()),
+                config.raftTiming(),
+                RaftLimits.DEFAULT
+                        .withMaxEntryBytes(MessageLimits.MAX_ENTRY_BYTES)
+                        .withMaxUncommittedBytes(config.limits().inFlightBytes()),
+                PipelineConfig.defaults(),
+                config.limits(),
+                config.timing().clientExpiryMs(),
+                config.operation().effectiveQueryWorkers(),
+                MigrationLimits.DEFAULT,
+                MigrationGuards.ALL,
+                placementPolicy(),
+                config.operation().balance());
     }
 
-    /**
-     * Creates a group's state machine.
-     *
-     * @param applyRecorder the apply thread's recorder, shared by all groups
-     */
-    private StateMachine stateMachine(
-            int groupId, CollectionStores stores, SessionRegistry registry, ReplyRecorder applyRecorder) {
-        boolean isMetadata = groupId == HostedGroups.METADATA;
-        StoreFactory factory = stores.factoryFor(groupId);
-        return register(new StateMachine(
-                isMetadata ? PlaceholderStore::create : factory,
-                new ReplyPublisher(registry, groupId, () -> router.table().epoch(), applyRecorder),
-                StateLimits.INITIAL.maxClients(),
-                StateLimits.INITIAL.maxCollections(),
-                isMetadata
-                        ? new ClusterState(router)
-                        : MonitorComponents.createOwnedShards(groupId, initialTable, digests)));
+    private NodeAssembly.Ports ports(
+            NodeTransport transport, PeerLink link, Journal journal, JournalSyncAgent syncAgent) {
+        DiskSpaceMonitor disk = telemetry.budget().disk();
+        return new NodeAssembly.Ports(
+                transport,
+                link,
+                sessionPolicy(),
+                durablePosition(journal, syncAgent),
+                () -> "the next journal segment "
+                        + disk.describeShortage(journal.config().segmentBytes()),
+                new ForegroundLatency(telemetry.requests()),
+                threads::get);
     }
 
-    private static List<GroupView> views(List<Replica> replicas, GroupTable table) {
-        List<GroupView> views = new ArrayList<>();
-        for (int slot = 0; slot < replicas.size(); slot++) {
-            views.add(replicas.get(slot).view(table.at(slot)));
-        }
-        return views;
-    }
-
-    private List<Replica> openGroups(
+    private LocalReplicas openGroups(
             DataDirectory data, CollectionStores stores, SessionRegistry registry, Journal journal) {
         ReplyRecorder applyRecorder = telemetry.requests().newRecorder();
-        NodeIncarnation incarnation = newIncarnation(data);
-        List<Replica> replicas = new ArrayList<>();
+        var replicas = new LocalReplicas(
+                assemblySettings(), journal, registry, newIncarnation(data), new SecureRandom()::nextLong, clock);
         for (int groupId = 0; groupId <= config.groupCapacity(); groupId++) {
-            StateMachine state = stateMachine(groupId, stores, registry, applyRecorder);
+            var replies = new ReplyPublisher(registry, groupId, replicas::tableEpoch, applyRecorder);
+            StateMachine state = register(replicas.newStateMachine(groupId, stores.factoryFor(groupId), replies));
             stores.setQuarantine(groupId, state.quarantine());
             GroupCheckpoints.Setup setup = checkpointSetup(groupId, data, state, stores, journal);
             GroupReplicas placement = groupId == HostedGroups.METADATA
                     ? null
-                    : clusterState(replicas.getFirst()).replicas().group(groupId);
+                    : replicas.cluster().replicas().group(groupId);
             MissingLogCheck.check(setup, placement, config.nodeId());
             boolean wasRemoved = RemovedReplicaCleaner.deleteIfRemoved(setup, placement, config.nodeId());
-            replicas.add(openGroup(groupId, setup, incarnation));
+            GroupCheckpoints checkpoints = openCheckpoints(setup);
+            if (groupId > config.groupCount()) {
+                // A backup needs a checkpoint for every group in the shard table, even those created after bootstrap.
+                checkpoints.request();
+            }
+            replicas.add(
+                    state,
+                    checkpoints.recoveredIndex(),
+                    checkpoints.snapshots(),
+                    initialVoters(groupId),
+                    RaftTrace.NONE);
             if (wasRemoved) {
-                replicas.getLast().checkpoints().markRemoved();
+                checkpoints.markRemoved();
             }
         }
         return replicas;
     }
 
-    private Replica openGroup(int groupId, GroupCheckpoints.Setup setup, NodeIncarnation incarnation) {
-        GroupCheckpoints checkpoints = openCheckpoints(setup);
-        if (groupId > config.groupCount()) {
-            // A backup needs a checkpoint for every group in the shard table, including groups created after bootstrap.
-            checkpoints.request();
+    /** Creates the agent that applies the entries of all groups and captures their state for checkpoints. */
+    private Agent applyAgent(NodeAssembly node, LocalReplicas replicas) {
+        var budget = new ApplyAgent.Budget(APPLY_BATCH, APPLY_TIME_SLICE_NS, clock);
+        GroupTable table = node.table();
+        List<Agent> agents = new ArrayList<>();
+        for (int groupId = 0; groupId < table.count(); groupId++) {
+            GroupCheckpoints checkpoints = groupCheckpoints.get(groupId);
+            ApplyAgent apply = node.newApplyAgent(groupId, checkpoints.applier(), budget);
+            agents.add(checkpoints.wrapApplyAgent(apply, replicas.get(groupId).appliedIndex()));
         }
-        return new Replica(
-                setup.machine(),
-                checkpoints,
-                new Sequence(checkpoints.recoveredIndex()),
-                raftGroup(groupId, setup.log(), checkpoints.snapshots(), incarnation, clock.nanoTime()));
+        return GroupScheduler.ofGroups("apply", agents, slot -> table.at(slot).hasUnapplied(), table.ready(), clock);
     }
 
-    private ClusterNodes clusterNodes(Replica metadata) {
-        return new ClusterNodes(config.nodeId(), config.members(), clusterState(metadata));
+    private Agent logCompactionAgent(LocalReplicas replicas) {
+        List<Agent> agents = replicas.rafts().stream()
+                .map(raft -> groupCheckpoints.get(raft.config().groupId()).newLogCompactionAgent(raft))
+                .toList();
+        return GroupScheduler.ofGroups("compaction", agents, _ -> false, new ReadySlots(agents.size()), clock);
     }
 
-    private static ClusterState clusterState(Replica metadata) {
-        if (metadata.state().commands() instanceof ClusterState cluster) {
-            return cluster;
-        }
-        throw new IllegalStateException("group " + metadata.groupId() + " is not the metadata group");
+    private List<GroupView> views(HostedGroups groups) {
+        return groups.all().stream()
+                .map(group -> new GroupView(
+                        group.groupId(),
+                        group.status(),
+                        group.appliedIndex(),
+                        group.state(),
+                        groupCheckpoints.get(group.groupId()).counters()))
+                .toList();
     }
 
     private static IngressMetrics ingressMetrics(
@@ -454,35 +392,6 @@ final class NodeBuilder {
                 transport::unauthenticatedPeerFrames,
                 transport::peerAuthFailures,
                 ingress.routingMetrics());
-    }
-
-    private ReplyPublisher replies(SessionRegistry registry) {
-        return new ReplyPublisher(
-                registry, HostedGroups.METADATA, () -> router.table().epoch());
-    }
-
-    private IngressContext scope(Journal journal, List<Replica> replicas, ClusterMonitor monitor) {
-        List<ChangeReader> changes = new ArrayList<>();
-        LogChangeReader.Page page = new LogChangeReader.Page();
-        for (int groupId = 0; groupId < replicas.size(); groupId++) {
-            Replica replica = replicas.get(groupId);
-            changes.add(
-                    new LogChangeReader(journal.group(groupId), replica.state(), replica.appliedIndex()::get, page));
-        }
-        return new IngressContext(
-                config.limits(),
-                config.limits().inFlightBytes(),
-                config.timing().clientExpiryMs(),
-                changes::get,
-                router -> monitor);
-    }
-
-    private HostedGroups hosted(List<Replica> replicas, GroupTable table) {
-        List<HostedGroup> hosted = new ArrayList<>();
-        for (int slot = 0; slot < replicas.size(); slot++) {
-            hosted.add(replicas.get(slot).hosted(table.at(slot)));
-        }
-        return new HostedGroups(hosted, router, config.nodeId());
     }
 
     private GroupCheckpoints openCheckpoints(GroupCheckpoints.Setup setup) {
@@ -509,11 +418,7 @@ final class NodeBuilder {
                 "grape-" + config.nodeId() + "-checkpoint-" + groupId);
     }
 
-    private QueryContext queryContext(HostedGroups groups) {
-        return new QueryContext(identity(), groups, config.limits(), MessageLimits.MAX_REPLY_BYTES);
-    }
-
-    /** Only the {@code syncAgent} policy waits for fsync. The others treat written data as durable. */
+    /** Only the {@code force} policy waits for fsync. The others treat written data as durable. */
     private LongSupplier durablePosition(Journal journal, JournalSyncAgent syncAgent) {
         return isSyncRequired() ? syncAgent::durablePosition : journal::writtenPosition;
     }
@@ -665,21 +570,6 @@ final class NodeBuilder {
                 config.syncPolicy() != SyncPolicy.FORCE);
     }
 
-    private RaftGroup raftGroup(
-            int groupId, GroupLog log, SnapshotStore snapshots, NodeIncarnation incarnation, long nowNs) {
-        RaftConfig raftConfig = new RaftConfig(
-                groupId,
-                config.nodeId(),
-                initialVoters(groupId),
-                config.raftTiming(),
-                RaftLimits.DEFAULT
-                        .withMaxEntryBytes(MessageLimits.MAX_ENTRY_BYTES)
-                        .withMaxUncommittedBytes(config.limits().inFlightBytes()),
-                new SecureRandom().nextLong(),
-                incarnation);
-        return new RaftGroup(raftConfig, log, snapshots, log.hardState(), nowNs);
-    }
-
     /** Starts the collection stores. A collection's budget is divided evenly among the initial groups. */
     private CollectionStores startStores(DataDirectory data, NodeBudget budget) {
         CollectionStores stores = new CollectionStores(
@@ -701,28 +591,5 @@ final class NodeBuilder {
                 TimeUnit.SECONDS.toNanos(settings.replaceAfterSeconds()),
                 TimeUnit.MILLISECONDS.toNanos(config.timing().electionTimeoutMs()),
                 settings.nodeSpecs());
-    }
-
-    /** Creates the agents that reconcile membership and replica placement on the pipeline thread. */
-    private List<Agent> placementAgents(
-            List<RaftGroup> rafts,
-            HostedGroup metadata,
-            ClusterState cluster,
-            Proposer local,
-            ConsensusAgent consensus,
-            PeerSender peers) {
-        RaftGroup metadataRaft = rafts.getFirst();
-        Proposer metadataProposer = new MetadataProposer(metadataRaft, local, peers);
-        return List.of(
-                new MetadataMembershipReconciler(List.of(metadataRaft), cluster, consensus::touch, clock),
-                new PlacementController(metadataRaft, metadata, cluster, local, placementPolicy(), clock),
-                new ReplicaReconciler(
-                        rafts.subList(1, rafts.size()),
-                        cluster,
-                        new StorageIdentityCheck(metadataRaft, metadata.appliedIndex()),
-                        metadataProposer,
-                        consensus.placement(),
-                        consensus::touch,
-                        clock));
     }
 }

@@ -13,10 +13,8 @@ import io.grape.vectors.query.SearchParameters;
 import io.grape.vectors.query.SearchStrategy;
 import io.grape.vectors.query.StoreView;
 import io.grape.vectors.query.WorkMeter;
-import io.grape.vectors.segment.StoreManifest;
 import java.lang.foreign.Arena;
 import java.nio.ByteOrder;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,7 +24,6 @@ import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
-import org.agrona.MutableDirectBuffer;
 
 /** An in-memory collection store with brute-force search, which simulated replicas use instead of mapped files. */
 final class MemoryStore implements CollectionStore {
@@ -142,41 +139,6 @@ final class MemoryStore implements CollectionStore {
                 .filter(view::isLive)
                 .mapToObj(row -> view.read(row, new Row()))
                 .toList();
-    }
-
-    /** Serializes the columns and points, and returns the end offset. */
-    int save(MutableDirectBuffer out, int offset) {
-        byte[] manifest = StoreManifest.empty(new StoreManifest.Sizes(1 << 10, 1 << 10), columns, 0)
-                .encode();
-        List<Row> rows = liveRows();
-        out.putInt(offset, manifest.length);
-        out.putInt(offset + 4, rows.size());
-        out.putBytes(offset + 8, manifest);
-        int position = offset + 8 + manifest.length;
-        for (Row row : rows) {
-            position += row.encode(out, position);
-        }
-        return position;
-    }
-
-    /** Loads the output of {@link #save} into this empty store, and returns the end offset. */
-    int load(DirectBuffer in, int offset) {
-        byte[] manifest = new byte[in.getInt(offset)];
-        in.getBytes(offset + 8, manifest);
-        columns = StoreManifest.decode(manifest, Path.of("snapshot")).columns().stream()
-                .map(StoreManifest.ColumnState::column)
-                .toList();
-        int position = offset + 8 + manifest.length;
-        Row row = new Row();
-        for (int count = in.getInt(offset + 4); count > 0; count--) {
-            if (!row.decode(in, position, in.capacity() - position)) {
-                throw new IllegalStateException("the snapshot has a corrupt row at offset " + position);
-            }
-            put(row);
-            position += row.encodedLength();
-        }
-        publish();
-        return position;
     }
 
     @Override

@@ -1,63 +1,40 @@
 package io.grape.simulation.node;
 
-import com.lmax.disruptor.Sequence;
-import io.grape.cluster.Proposer;
-import io.grape.cluster.metadata.ClusterState;
-import io.grape.cluster.metadata.MetadataMembershipReconciler;
-import io.grape.cluster.placement.MetadataProposer;
-import io.grape.cluster.placement.PlacementController;
-import io.grape.cluster.placement.ReplicaReconciler;
-import io.grape.cluster.placement.StorageIdentityCheck;
+import io.grape.cluster.monitor.RequestLatency;
 import io.grape.codecs.FaultException;
+import io.grape.node.assembly.LocalReplicas;
+import io.grape.node.assembly.NodeAssembly;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.raft.core.NodeIncarnation;
-import io.grape.raft.core.RaftConfig;
-import io.grape.raft.core.RaftGroup;
+import io.grape.raft.core.RaftTrace;
 import io.grape.raft.core.identity.Incarnation;
 import io.grape.raft.core.membership.Membership;
-import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.pipeline.ApplyAgent;
-import io.grape.raft.pipeline.ConsensusAgent;
-import io.grape.raft.pipeline.GroupSlot;
-import io.grape.raft.pipeline.GroupTable;
 import io.grape.raft.pipeline.InboundRing;
-import io.grape.raft.pipeline.PeerSender;
-import io.grape.raft.pipeline.PipelinePorts;
-import io.grape.server.RequestReplies;
-import io.grape.server.ingress.Ingress;
-import io.grape.server.ingress.IngressContext;
+import io.grape.raft.pipeline.JournalMaintenance;
 import io.grape.server.session.ReplyPublisher;
-import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
 import io.grape.server.session.SessionRegistry;
-import io.grape.shards.ShardRouter;
-import io.grape.shards.ShardTable;
 import io.grape.simulation.world.LocalClock;
 import io.grape.simulation.world.VirtualDisk;
 import io.grape.simulation.world.VirtualNetwork;
 import io.grape.store.group.HostedGroup;
-import io.grape.store.group.HostedGroups;
-import io.grape.store.group.OwnedShards;
-import io.grape.store.query.NodeIdentity;
-import io.grape.store.query.QueryContext;
-import io.grape.store.query.QueryPool;
 import io.grape.store.query.QueryWorker;
-import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
-import io.grape.transport.NodeStreams;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.CompositeAgent;
 
 /**
- * One incarnation of a simulated node, from opening the journal until a crash. The wiring mirrors that of a
- * production node.
+ * One incarnation of a simulated node, from opening the journal until a crash. It runs the agents of the
+ * production {@link NodeAssembly}.
  */
 final class NodeProcess {
     /** The machine resources and observers that outlive a process. */
@@ -66,31 +43,26 @@ final class NodeProcess {
             int nodeId,
             VirtualDisk disk,
             List<SimSnapshotStore> snapshots,
+            SimStores stores,
             LocalClock clock,
             VirtualNetwork network,
             NodeObserver observer,
             ReplicaTracer tracer) {}
 
-    private static final long NO_SESSION = -1;
-    private static final int ALL_NODES = -1;
-
     final Journal journal;
-    final List<SimGroup> groups = new ArrayList<>();
-    final ConsensusAgent consensus;
+    final LocalReplicas replicas;
+    final NodeAssembly node;
     final SimStreams streams;
     final SimJournalSync journalSync;
     final InboundRing ring;
-    private final Agent inbound;
-    private final QueryPool queries;
+    private final Environment environment;
+    private final NodeAssembly.Agents agents;
+    private final Agent applyAgents;
+    private final Agent placementAgents;
+    private final JournalMaintenance maintenance;
+    private final MigrationBugInjector migrationBugs;
     private final List<QueryWorker> queryWorkers = new ArrayList<>();
-    private final List<Agent> applyAgents = new ArrayList<>();
-    private final List<Agent> placementAgents = new ArrayList<>();
     private final List<SimSnapshotter> snapshotters = new ArrayList<>();
-    private final LocalClock clock;
-    private final ReplicaTracer tracer;
-    private final int nodeId;
-    private final ShardTable initialTable;
-    final ShardRouter router;
 
     /**
      * Recovers the journal and creates the agents.
@@ -100,204 +72,134 @@ final class NodeProcess {
      * @throws FaultException if the journal cannot be opened
      */
     NodeProcess(Environment environment, long incarnation, SplittableRandom random) {
+        this.environment = environment;
         NodeSettings settings = environment.settings();
-        nodeId = environment.nodeId();
-        tracer = environment.tracer();
+        int nodeId = environment.nodeId();
         journal = Journal.openThreadless(settings.journal(nodeId, random.nextInt()), environment.disk());
         streams = new SimStreams(environment.network(), nodeId);
-        initialTable = settings.initialTable();
-        router = new ShardRouter(initialTable);
-        clock = environment.clock();
-        JournalSyncAgent syncAgent =
-                new JournalSyncAgent(journal, environment.clock()::nanoTime, new RethrowingListener());
-        boolean reportsSyncEarly = settings.defect() == Defect.SYNC_REPORTED_EARLY;
+        var syncAgent = new JournalSyncAgent(journal, environment.clock()::nanoTime, new RethrowingListener());
         journalSync = new SimJournalSync(
                 journal, syncAgent, random.split(), () -> environment.observer().onSynced(nodeId));
-        LongSupplier durable = reportsSyncEarly ? journal::writtenPosition : journalSync::visiblePosition;
         SessionRegistry registry = new SessionRegistry();
-        NodeIncarnation nodeIncarnation = new NodeIncarnation(
+        var identity = new NodeIncarnation(
                 nodeId + 1L, Incarnation.of(incarnation, random.nextInt()), BootstrapPolicy.ALL_MEMBERS, false);
+        replicas = new LocalReplicas(
+                settings.assembly(nodeId), journal, registry, identity, random::nextLong, environment.clock());
         for (int groupId = 0; groupId <= settings.maxGroups(); groupId++) {
-            groups.add(createGroup(environment, groupId, registry, nodeIncarnation, random));
+            snapshotters.add(recoverGroup(groupId, registry, random.split()));
         }
         ring = new InboundRing(settings.ringSlots(), settings.ringBytes());
-        queries = new QueryPool(1, replies(registry), registry::isOpen, clock);
-        PipelinePorts ports = new PipelinePorts(
-                streams, new RequestReplies(replies(registry), queries, () -> "the disk is full"), environment.clock());
-        GroupTable table = GroupTable.of(
-                journal,
-                groups.stream().map(SimGroup::raft).toList(),
-                groups.stream().map(SimGroup::applied).toList());
-        consensus = new ConsensusAgent(table, journal, ring, durable, ports, NodeSettings.PIPELINE);
-        for (int slot = 0; slot < groups.size(); slot++) {
-            addApplyAgent(environment, slot, table.at(slot), random);
-        }
-        HostedGroups hosted = createHostedGroups(table, settings.isPlacementEnabled() ? nodeId : ALL_NODES);
-        if (settings.isPlacementEnabled()) {
-            placementAgents.addAll(createPlacementAgents(settings, hosted, ports.peers()));
-        }
-        inbound = createInboundAgent(environment, registry, hosted, random.nextLong());
-        QueryContext context = new QueryContext(
-                new NodeIdentity(nodeId, "force", "virtual", "simulated"),
-                hosted,
-                NodeSettings.LIMITS,
-                NodeSettings.LIMITS.maxMessageLength());
+        node = new NodeAssembly(replicas, ring);
+        Defect defect = settings.defect();
+        agents = node.connect(new NodeAssembly.Ports(
+                defect == Defect.NONE ? streams : new BugInjector(streams, defect, registry, node.groups()),
+                streams,
+                SessionPolicy.unauthenticated(new AtomicLong(random.nextLong())::getAndIncrement),
+                defect == Defect.SYNC_REPORTED_EARLY ? journal::writtenPosition : journalSync::visiblePosition,
+                () -> "the disk is full",
+                new UnmeasuredLatency(),
+                _ -> null));
+        migrationBugs = new MigrationBugInjector(node.groups(), ring, defect);
+        maintenance = JournalMaintenance.of(journal, node.table());
+        placementAgents = new CompositeAgent(agents.placement());
+        var budget = ApplyAgent.Budget.of(NodeSettings.APPLY_BATCH);
+        applyAgents = new CompositeAgent(IntStream.range(0, snapshotters.size())
+                .mapToObj(groupId -> node.newApplyAgent(groupId, snapshotters.get(groupId), budget))
+                .toList());
         for (boolean isControl : List.of(false, true)) {
-            var setup = new QueryWorker.Setup("query", isControl, () -> {}, LangUtil::rethrowUnchecked);
-            queryWorkers.add(new QueryWorker(queries, setup, context, replies(registry)));
+            queryWorkers.add(node.newQueryWorker(
+                    new QueryWorker.Setup("query", isControl, () -> {}, LangUtil::rethrowUnchecked)));
         }
     }
 
-    private SimGroup createGroup(
-            Environment environment,
-            int groupId,
-            SessionRegistry registry,
-            NodeIncarnation nodeIncarnation,
-            SplittableRandom random) {
+    private SimSnapshotter recoverGroup(int groupId, SessionRegistry registry, SplittableRandom random) {
         NodeSettings settings = environment.settings();
-        SimSnapshotStore snapshots = environment.snapshots().get(groupId);
-        GroupLog log = journal.group(groupId);
-        RaftConfig config = new RaftConfig(
-                groupId,
-                environment.nodeId(),
-                settings.knownVoters(groupId, environment.nodeId()),
-                settings.timing(),
-                NodeSettings.RAFT,
-                random.nextLong(),
-                nodeIncarnation);
-        RaftGroup raft = new RaftGroup(
-                config, log, snapshots, log.hardState(), environment.clock().nanoTime(), tracer.onStart(nodeId, log));
-        boolean isMetadata = groupId == HostedGroups.METADATA;
+        int nodeId = environment.nodeId();
         CheckedApplier applier = new CheckedApplier(
-                environment.nodeId(),
+                nodeId,
                 groupId,
-                new ReplyPublisher(registry, groupId),
+                new ReplyPublisher(registry, groupId, replicas::tableEpoch),
                 environment.observer(),
                 settings.defect(),
                 environment.network().chunkLoss());
-        StateMachine state = new StateMachine(
-                isMetadata ? PlaceholderStore::create : (_, columns) -> new MemoryStore(columns),
-                applier,
-                NodeSettings.LIMITS.maxClients(),
-                NodeSettings.LIMITS.maxCollections(),
-                isMetadata
-                        ? new ClusterState(router, settings.defect().guards())
-                        : new OwnedShards(
-                                groupId, initialTable, settings.defect().guards()));
+        StateMachine state = replicas.newStateMachine(groupId, environment.stores(), applier);
         applier.state(state);
+        SimSnapshotStore snapshots = environment.snapshots().get(groupId);
         SimSnapshotStore.Snapshot newest = snapshots.latest();
         if (newest != null) {
-            SimSnapshotCodec.load(state, newest.index(), newest.bytes());
+            SimSnapshotCodec.load(state, newest, environment.stores());
         }
-        return new SimGroup(raft, log, new Sequence(snapshots.index()), state, applier);
-    }
-
-    private void addApplyAgent(Environment environment, int slot, GroupSlot consensusSlot, SplittableRandom random) {
-        SimGroup group = groups.get(slot);
-        SimSnapshotStore snapshots = environment.snapshots().get(slot);
-        SimSnapshotStore.Snapshot newest = snapshots.latest();
-        Membership initialMembership = newest == null
-                ? Membership.ofVoters(environment
-                        .settings()
-                        .initialVoters(group.raft().config().groupId()))
-                : newest.membership();
-        SimSnapshotter snapshotter = new SimSnapshotter(
-                journal,
-                group.log(),
-                group.raft(),
-                group.state(),
-                snapshots,
-                group.applied(),
-                group.applier(),
-                initialMembership,
-                random.split());
+        RaftTrace trace = environment.tracer().onStart(nodeId, journal.group(groupId));
+        var replica = replicas.add(state, snapshots.index(), snapshots, settings.knownVoters(groupId, nodeId), trace);
+        Membership members =
+                newest == null ? Membership.ofVoters(settings.initialVoters(groupId)) : newest.membership();
+        var snapshotter =
+                new SimSnapshotter(journal, replica, snapshots, environment.stores(), applier, members, random);
         snapshots.begin(snapshotter::onInstalled);
-        snapshotters.add(snapshotter);
-        applyAgents.add(new ApplyAgent(
-                group.log(),
-                consensusSlot.published(),
-                group.applied(),
-                snapshotter,
-                ApplyAgent.Budget.of(NodeSettings.APPLY_BATCH)));
-    }
-
-    private HostedGroups createHostedGroups(GroupTable table, int nodeId) {
-        List<HostedGroup> hosted = new ArrayList<>();
-        for (int slot = 0; slot < groups.size(); slot++) {
-            hosted.add(groups.get(slot).hosted(table.at(slot)));
-        }
-        return nodeId == ALL_NODES ? new HostedGroups(hosted, router) : new HostedGroups(hosted, router, nodeId);
-    }
-
-    /** Creates the membership and placement agents, wired as in production. */
-    private List<Agent> createPlacementAgents(NodeSettings settings, HostedGroups hosted, PeerSender peers) {
-        List<RaftGroup> rafts = groups.stream().map(SimGroup::raft).toList();
-        RaftGroup metadata = rafts.getFirst();
-        ClusterState cluster = (ClusterState) hosted.metadata().state().commands();
-        Proposer local = (groupId, command, length) -> ring.offerProposal(groupId, NO_SESSION, 0, command, 0, length);
-        return List.of(
-                new MetadataMembershipReconciler(List.of(metadata), cluster, consensus::touch, clock),
-                new PlacementController(metadata, hosted.metadata(), cluster, local, settings.placementRules(), clock),
-                new ReplicaReconciler(
-                        rafts.subList(1, rafts.size()),
-                        cluster,
-                        new StorageIdentityCheck(metadata, hosted.metadata().appliedIndex()),
-                        new MetadataProposer(metadata, local, peers),
-                        consensus.placement(),
-                        consensus::touch,
-                        clock));
-    }
-
-    private static ReplyPublisher replies(SessionRegistry registry) {
-        return new ReplyPublisher(registry, HostedGroups.METADATA);
-    }
-
-    private Agent createInboundAgent(
-            Environment environment, SessionRegistry registry, HostedGroups hosted, long firstSessionId) {
-        NodeSettings settings = environment.settings();
-        Defect defect = settings.defect();
-        boolean hasIngressDefect = defect == Defect.STALE_READS || defect == Defect.REPLY_BEFORE_COMMIT;
-        NodeStreams ingressStreams = hasIngressDefect ? new BugInjector(streams, defect, registry, hosted) : streams;
-        SessionManager sessions = new SessionManager(
-                ingressStreams,
-                registry,
-                hosted,
-                settings::members,
-                NodeSettings.LIMITS,
-                environment.nodeId(),
-                SessionPolicy.unauthenticated(new AtomicLong(firstSessionId)::getAndIncrement));
-        IngressContext scope = new IngressContext(
-                NodeSettings.LIMITS, NodeSettings.RAFT.maxUncommittedBytes(), NodeSettings.CLIENT_EXPIRY_MS);
-        return new Ingress(ingressStreams, ring, sessions, replies(registry), hosted, environment.clock(), scope)
-                .createAgent(NodeSettings.MIGRATION_LIMITS, streams, new MigrationBugInjector(hosted, ring, defect));
+        return snapshotter;
     }
 
     /** Runs one duty cycle of the agent with the given index. */
     void runAgent(int agentIndex, long nowNs) throws Exception {
         switch (agentIndex) {
-            case 0 -> inbound.doWork();
+            case 0 -> {
+                migrationBugs.doWork(nowNs);
+                agents.ingress().doWork();
+                agents.health().doWork();
+            }
             case 1 -> {
-                tracer.onCycleStart(nodeId, journalSync.visiblePosition());
-                consensus.doWork();
-                tracer.onCycleEnd(nodeId, journal.writtenPosition());
-                for (Agent task : placementAgents) {
-                    task.doWork();
+                environment.tracer().onCycleStart(environment.nodeId(), journalSync.visiblePosition());
+                agents.consensus().doWork();
+                environment.tracer().onCycleEnd(environment.nodeId(), journal.writtenPosition());
+                node.queries().doWork();
+                if (environment.settings().isPlacementEnabled()) {
+                    placementAgents.doWork();
                 }
             }
             case 2 -> journalSync.doWork(nowNs);
-            case 3 -> {
-                for (Agent task : applyAgents) {
-                    task.doWork();
-                }
-            }
+            case 3 -> applyAgents.doWork();
             case 4 -> {
                 for (QueryWorker worker : queryWorkers) {
                     while (worker.doWork() > 0) {
-                        queries.doWork();
+                        node.queries().doWork();
                     }
                 }
             }
-            default -> snapshotters.forEach(snapshotter -> snapshotter.doWork(clock.nanoTime()));
+            default -> doBackgroundWork();
+        }
+    }
+
+    private void doBackgroundWork() {
+        maintenance.doWork();
+        long localNs = environment.clock().nanoTime();
+        snapshotters.forEach(snapshotter -> snapshotter.doWork(localNs));
+        environment.stores().doWork();
+        agents.monitoring().agent().doWork();
+        // No fault damages a store, so a failed checksum or consistency check is a bug.
+        for (HostedGroup group : node.groups().dataGroups()) {
+            if (group.isQuarantined()) {
+                throw new IllegalStateException("group " + group.groupId() + " is quarantined: "
+                        + group.state().quarantine().reason());
+            }
+        }
+    }
+
+    /** Reports no requests, so that migrations are not throttled. */
+    private static final class UnmeasuredLatency implements RequestLatency {
+        @Override
+        public void sample() {}
+
+        @Override
+        public void startInterval() {}
+
+        @Override
+        public long p99Ns() {
+            return 0;
+        }
+
+        @Override
+        public long requests() {
+            return 0;
         }
     }
 

@@ -1,15 +1,19 @@
 package io.grape.simulation.node;
 
 import io.grape.cluster.MemberConfig;
+import io.grape.cluster.monitor.BalanceSettings;
 import io.grape.cluster.placement.PlacementPolicy;
+import io.grape.node.assembly.AssemblySettings;
 import io.grape.raft.core.RaftLimits;
 import io.grape.raft.core.RaftTiming;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.raft.pipeline.PipelineConfig;
 import io.grape.shards.ShardTable;
 import io.grape.shards.migration.MigrationLimits;
+import io.grape.shards.replicas.ReplicaPlanner;
 import io.grape.shards.table.InitialShardTable;
 import io.grape.store.config.NodeLimits;
+import io.grape.store.query.NodeIdentity;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -25,10 +29,19 @@ import java.util.stream.IntStream;
  * @param replicas replicas per group; see {@link PlacementConfig}
  * @param shards number of shards
  * @param leases whether leaders serve lease reads
+ * @param mappedStores whether points are kept in production stores
  * @param defect deliberate defect to enable
  */
 public record NodeSettings(
-        int nodes, int voters, int groups, int maxGroups, int replicas, int shards, boolean leases, Defect defect) {
+        int nodes,
+        int voters,
+        int groups,
+        int maxGroups,
+        int replicas,
+        int shards,
+        boolean leases,
+        boolean mappedStores,
+        Defect defect) {
     /** Group count at which sizes are scaled up, because this many groups cannot share a journal of a few KiB. */
     private static final int LARGE_CLUSTER_MIN_GROUPS = 17;
 
@@ -55,6 +68,7 @@ public record NodeSettings(
     /** Short enough that disconnected clients expire within a run. */
     static final int CLIENT_EXPIRY_MS = 3_200;
 
+    private static final int CONSISTENCY_CHECK_SECONDS = 1;
     private static final int RING_SLOTS = 256;
     private static final int RING_BYTES = 256 << 10;
     private static final long DISK_BYTES = 4 << 20;
@@ -99,9 +113,29 @@ public record NodeSettings(
         return leases ? TIMING.withLease(LEASE_PERCENT) : TIMING;
     }
 
-    /** Returns the rules for replica placement. */
-    PlacementPolicy placementRules() {
-        return new PlacementPolicy(replicas, maxGroups > groups, maxGroups, 0, TIMING.electionTimeoutNs());
+    AssemblySettings assembly(int nodeId) {
+        var placement = new PlacementPolicy(
+                Math.max(replicas, ReplicaPlanner.ALL_NODES),
+                maxGroups > groups,
+                maxGroups,
+                0,
+                TIMING.electionTimeoutNs());
+        var balance = new BalanceSettings(
+                false, BalanceSettings.defaults().mibPerSecond(), CONSISTENCY_CHECK_SECONDS * scale());
+        return new AssemblySettings(
+                new NodeIdentity(nodeId, "force", "virtual", "simulated"),
+                members(),
+                initialTable(),
+                timing(),
+                RAFT,
+                PIPELINE,
+                LIMITS,
+                CLIENT_EXPIRY_MS,
+                1,
+                MIGRATION_LIMITS,
+                defect.guards(),
+                placement,
+                balance);
     }
 
     /** Returns the shard table at bootstrap. */

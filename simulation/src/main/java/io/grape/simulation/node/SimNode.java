@@ -74,8 +74,16 @@ public final class SimNode {
         for (int groupId = 0; groupId <= settings.maxGroups(); groupId++) {
             snapshots.add(new SimSnapshotStore());
         }
-        this.environment =
-                new NodeProcess.Environment(settings, nodeId, disk, snapshots, clock, network, observer, tracer);
+        this.environment = new NodeProcess.Environment(
+                settings,
+                nodeId,
+                disk,
+                snapshots,
+                new SimStores(settings.mappedStores(), globalClock),
+                clock,
+                network,
+                observer,
+                tracer);
         if (settings.defect() == Defect.DISK_IGNORES_SYNC) {
             disk.ignoreSyncs();
         }
@@ -114,6 +122,7 @@ public final class SimNode {
      */
     public void crash(boolean powerLoss) {
         process = null;
+        environment.stores().discardAll();
         if (state == State.UP) {
             state = State.DOWN;
         }
@@ -245,17 +254,17 @@ public final class SimNode {
 
     /** Returns a group's Raft core. The node must be running. */
     public RaftGroup raft(int groupId) {
-        return requireProcess().groups.get(groupId).raft();
+        return requireProcess().replicas.get(groupId).raft();
     }
 
     /** Returns a group's state machine. The node must be running. */
     public StateMachine state(int groupId) {
-        return requireProcess().groups.get(groupId).state();
+        return requireProcess().replicas.get(groupId).state();
     }
 
     /** Returns the node's latest shard table. The node must be running. */
     public ShardTable table() {
-        return requireProcess().router.table();
+        return requireProcess().node.groups().router().table();
     }
 
     /** Offers a command to the inbound ring as a local proposal. The command is dropped if the ring is full. */
@@ -265,7 +274,7 @@ public final class SimNode {
 
     /** Returns a group's log. The node must be running. */
     public GroupLog log(int groupId) {
-        return requireProcess().groups.get(groupId).log();
+        return requireProcess().journal.group(groupId);
     }
 
     /** Returns whether the journal has staged records that are not yet written. */
@@ -275,6 +284,6 @@ public final class SimNode {
 
     /** Returns a group's applied index. The node must be running. */
     public long appliedIndex(int groupId) {
-        return requireProcess().groups.get(groupId).applied().get();
+        return requireProcess().replicas.get(groupId).appliedIndex().get();
     }
 }

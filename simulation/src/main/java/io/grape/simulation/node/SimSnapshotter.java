@@ -2,19 +2,20 @@ package io.grape.simulation.node;
 
 import com.lmax.disruptor.Sequence;
 import io.grape.codecs.sbe.EntryType;
+import io.grape.node.assembly.LocalReplicas;
 import io.grape.raft.core.RaftGroup;
 import io.grape.raft.core.membership.ConfigurationCodec;
 import io.grape.raft.core.membership.Membership;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.pipeline.EntryApplier;
-import io.grape.raft.pipeline.JournalMaintenance;
 import io.grape.store.state.StateMachine;
+import io.grape.store.state.StoreFactory;
 import java.util.SplittableRandom;
 import org.agrona.DirectBuffer;
 
 /**
- * Takes in-memory snapshots at random intervals, compacts the log and releases journal segments. This exercises the
+ * Takes in-memory snapshots at random intervals and compacts the log. This exercises the
  * production log compaction and segment recycling code without checkpoint files.
  */
 final class SimSnapshotter implements EntryApplier {
@@ -29,7 +30,7 @@ final class SimSnapshotter implements EntryApplier {
     private final SimSnapshotStore snapshots;
     private final Sequence applied;
     private final EntryApplier delegate;
-    private final JournalMaintenance maintenance;
+    private final StoreFactory stores;
     private final SplittableRandom random;
     private final int minFreeBatchBytes;
     private Membership members;
@@ -43,24 +44,22 @@ final class SimSnapshotter implements EntryApplier {
      */
     SimSnapshotter(
             Journal journal,
-            GroupLog log,
-            RaftGroup raft,
-            StateMachine stateMachine,
+            LocalReplicas.Replica replica,
             SimSnapshotStore snapshots,
-            Sequence applied,
+            StoreFactory stores,
             EntryApplier delegate,
             Membership initialMembership,
             SplittableRandom random) {
         this.journal = journal;
-        this.log = log;
-        this.raft = raft;
-        this.stateMachine = stateMachine;
+        this.log = journal.group(replica.raft().config().groupId());
+        this.raft = replica.raft();
+        this.stateMachine = replica.state();
         this.snapshots = snapshots;
-        this.applied = applied;
+        this.applied = replica.appliedIndex();
         this.delegate = delegate;
         this.members = initialMembership;
         this.random = random;
-        this.maintenance = new JournalMaintenance(journal, log, applied);
+        this.stores = stores;
         this.minFreeBatchBytes = journal.remainingBatchBytes() / 2;
         this.nextSnapshotIndex = applied.get() + randomInterval();
     }
@@ -96,14 +95,13 @@ final class SimSnapshotter implements EntryApplier {
         while (isApplying()) {
             resume();
         }
-        SimSnapshotCodec.load(stateMachine, snapshot.index(), snapshot.bytes());
+        SimSnapshotCodec.load(stateMachine, snapshot, stores);
         members = snapshot.membership();
         applied.set(snapshot.index());
         nextSnapshotIndex = snapshot.index() + randomInterval();
     }
 
     void doWork(long nowNs) {
-        maintenance.doWork();
         long index = applied.get();
         if (index >= nextSnapshotIndex && !isApplying() && raft.streamedSnapshotIndex(nowNs) == Long.MAX_VALUE) {
             snapshots.add(new SimSnapshotStore.Snapshot(

@@ -4,7 +4,6 @@ import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.migration.MigrationMeter;
 import io.grape.cluster.migration.SealStats;
 import io.grape.cluster.rebalance.RebalanceSettings;
-import io.grape.shards.ShardTable;
 import io.grape.shards.health.FailureDetectorConfig;
 import io.grape.shards.migration.MigrationThrottle;
 import io.grape.shards.planner.PlannerLimits;
@@ -110,15 +109,6 @@ public record MonitorComponents(ClusterMonitor monitor, MonitorAgent agent) {
     private static boolean isMigrating(HostedGroup metadata) {
         return metadata.state().commands() instanceof ClusterState cluster
                 && !cluster.activeMigrations().isEmpty();
-    }
-
-    /** Creates a group's initial shard ownership state and appends its consistency checker to {@code digests}. */
-    public static OwnedShards createOwnedShards(int groupId, ShardTable initialTable, List<GroupDigests> digests) {
-        OwnedShards owned = new OwnedShards(groupId, initialTable);
-        GroupDigests groupDigests = new GroupDigests(groupId, initialTable.shardCount());
-        owned.setCheckListener(groupDigests);
-        digests.add(groupDigests);
-        return owned;
     }
 
     private static List<GroupLoads> createGroupLoads(

@@ -49,29 +49,15 @@ public record Ingress(
     static final long NO_SESSION = -1;
 
     /**
-     * Creates the agent with the given tasks and the built-in ones: replicated clocks and limits, catalog propagation
-     * and shard migration.
-     */
-    public InboundAgent createAgent(PeriodicTask... extraTasks) {
-        return createAgent(MigrationLimits.DEFAULT, (nodeId, message, offset, length) -> false, extraTasks);
-    }
-
-    /** Creates the agent with custom migration limits and a connection to the peers. */
-    public InboundAgent createAgent(MigrationLimits limits, PeerSender network, PeriodicTask... extraTasks) {
-        return createAgent(AdminRequests.NONE, limits, network, extraTasks);
-    }
-
-    /**
-     * Creates an agent that also serves replica placement requests.
+     * Creates the agent with its periodic tasks: replicated clocks and limits, catalog propagation and shard migration.
      *
      * @param admin handles replica placement requests
      * @param limits shard migration limits
      * @param network sends messages to peers
      */
-    public InboundAgent createAgent(
-            AdminRequests admin, MigrationLimits limits, PeerSender network, PeriodicTask... extraTasks) {
+    public InboundAgent createAgent(AdminRequests admin, MigrationLimits limits, PeerSender network) {
         Proposer proposals = Proposer.into(ring);
-        List<PeriodicTask> tasks = new ArrayList<>(List.of(extraTasks));
+        List<PeriodicTask> tasks = new ArrayList<>();
         List<PeriodicTask> groupTasks = new ArrayList<>();
         StateLimits stateLimits =
                 new StateLimits(context.limits().maxClients(), context.limits().maxCollections());

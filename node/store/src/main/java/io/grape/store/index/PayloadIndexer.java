@@ -7,6 +7,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * The indexing thread and the result cache that all stores of a node share. The thread exists only while a store has
@@ -36,14 +38,25 @@ public final class PayloadIndexer implements AutoCloseable {
      */
     @SuppressWarnings("FutureReturnValueIgnored") // The task handles its own failures.
     public StoreIndex indexFor(PointStore store, Consumer<VectorsException> onCorruption) {
+        return indexFor(
+                store,
+                onCorruption,
+                (task, delayNs) -> executor.schedule(task, delayNs, TimeUnit.NANOSECONDS),
+                System::nanoTime);
+    }
+
+    /**
+     * Returns an index whose background work is run by the caller, for deterministic simulation.
+     *
+     * @param scheduler runs a task after a delay in nanoseconds
+     */
+    public StoreIndex indexFor(
+            PointStore store,
+            Consumer<VectorsException> onCorruption,
+            ObjLongConsumer<Runnable> scheduler,
+            NanoClock clock) {
         return new StoreIndex(
-                cache,
-                new IndexTask(
-                        store.directory().resolve(DIRECTORY_NAME),
-                        store,
-                        onCorruption,
-                        (task, delayNs) -> executor.schedule(task, delayNs, TimeUnit.NANOSECONDS),
-                        System::nanoTime));
+                cache, new IndexTask(store.directory().resolve(DIRECTORY_NAME), store, onCorruption, scheduler, clock));
     }
 
     /** Stops scheduling work. Each index is closed with its store. */
