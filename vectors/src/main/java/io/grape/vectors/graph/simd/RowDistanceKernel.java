@@ -56,7 +56,8 @@ public final class RowDistanceKernel {
     public static float manhattan(long a, long b, int bytes) {
         FloatVector sum = FloatVector.zero(SPECIES);
         for (int offset = 0; offset < bytes; offset += SIMD_BYTES) {
-            sum = sum.add(load(a, offset).sub(load(b, offset)).abs());
+            // With the accumulator as receiver, C2 would need a type profile to avoid allocating it.
+            sum = load(a, offset).sub(load(b, offset)).abs().add(sum);
         }
         return LaneSum.of(sum);
     }
