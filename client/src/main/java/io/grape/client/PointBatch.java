@@ -6,6 +6,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.GroupSizeEncodingEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
 import io.grape.codecs.sbe.UpsertEncoder;
+import io.grape.model.PointId;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -91,7 +92,7 @@ public final class PointBatch {
      *
      * @param id unsigned numeric id
      * @param vector vector with the batch's dimension
-     * @param payload opaque bytes to store with the point; {@code null} or empty for none
+     * @param payload JSON object in UTF-8; {@code null} or empty for none
      * @return this batch
      * @throws GrapeException with {@code DIMENSION_MISMATCH} if the vector has the wrong length, or
      *     {@code BATCH_TOO_LARGE} if the batch would exceed {@link #MAX_BYTES}
@@ -105,22 +106,22 @@ public final class PointBatch {
      *
      * @param id the point's id
      * @param vector vector with the batch's dimension
-     * @param payload opaque bytes to store with the point; {@code null} or empty for none
+     * @param payload JSON object in UTF-8; {@code null} or empty for none
      * @return this batch
      * @throws GrapeException with {@code DIMENSION_MISMATCH} if the vector has the wrong length, or
      *     {@code BATCH_TOO_LARGE} if the batch would exceed {@link #MAX_BYTES}
      */
     public PointBatch add(UUID id, float[] vector, byte @Nullable [] payload) {
-        return add(id.getMostSignificantBits(), id.getLeastSignificantBits(), vector, payload);
+        return add(PointId.highOf(id), id.getLeastSignificantBits(), vector, payload);
     }
 
     /**
      * Adds a point with a 128-bit id. On failure, the batch is unchanged.
      *
-     * @param idHigh high 64 bits of the id; zero for a numeric id
+     * @param idHigh {@link PointId#high()}, which is zero for a numeric id
      * @param idLow low 64 bits of the id
      * @param vector vector with the batch's dimension
-     * @param payload opaque bytes to store with the point; {@code null} or empty for none
+     * @param payload JSON object in UTF-8; {@code null} or empty for none
      * @return this batch
      * @throws GrapeException with {@code DIMENSION_MISMATCH} if the vector has the wrong length, or
      *     {@code BATCH_TOO_LARGE} if the batch would exceed {@link #MAX_BYTES}
@@ -252,7 +253,7 @@ public final class PointBatch {
      * Returns the high 64 bits of a point's id.
      *
      * @param ordinal the point's index in the batch, 0 to {@code size() - 1}
-     * @return the high half of a UUID, or zero for a numeric id
+     * @return {@link PointId#high()}, which is zero for a numeric id
      */
     public long idHigh(int ordinal) {
         return idsHigh[checkOrdinal(ordinal)];

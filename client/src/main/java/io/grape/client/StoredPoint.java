@@ -1,5 +1,6 @@
 package io.grape.client;
 
+import io.grape.model.PointId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 public record StoredPoint(long idHigh, long idLow, long version, float @Nullable [] vector, byte @Nullable [] payload) {
     /** The version reported for a point that does not exist. */
     public static final long ABSENT = -1;
+
+    /** Returns the id, whether it is a number or a UUID. */
+    public PointId pointId() {
+        return new PointId(idHigh, idLow);
+    }
 
     /** Returns the unsigned numeric id. For a UUID, this is only the low 64 bits. */
     public long id() {

@@ -7,6 +7,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.ReadChangesDecoder;
+import io.grape.model.PointId;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import java.time.Duration;
@@ -72,7 +73,7 @@ class ChangeFeedScenario extends ClientFixture {
             assertThat(changes).extracting(Change::collectionId).containsExactly(-1, 7, 7, 7, 7);
             assertThat(changes).extracting(Change::name).containsExactly("words", "", "", "names", "");
             List<StoredPoint> stored = changes.get(1).points();
-            assertThat(stored).extracting(StoredPoint::idHigh).containsExactly(0L, 3L, 0L);
+            assertThat(stored).extracting(StoredPoint::idHigh).containsExactly(0L, PointId.highOf(new UUID(3, 4)), 0L);
             assertThat(stored).extracting(StoredPoint::idLow).containsExactly(1L, 4L, 5L);
             assertThat(stored).extracting(StoredPoint::version).containsExactly(12L, 12L, (1L << 44) + 12);
             assertThat(stored.get(0).vector()).containsExactly(1, 2);

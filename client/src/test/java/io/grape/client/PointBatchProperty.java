@@ -8,6 +8,7 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.model.PointId;
 import io.grape.model.schema.CollectionDefinition;
 import io.grape.model.schema.Metric;
 import io.grape.platform.testing.Range;
@@ -80,7 +81,7 @@ class PointBatchProperty {
                 .isInstanceOfSatisfying(
                         GrapeException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DIMENSION_MISMATCH));
         assertThat(batch.size()).isEqualTo(1);
-        assertThat(batch.idHigh(0)).isEqualTo(7);
+        assertThat(batch.idHigh(0)).isEqualTo(PointId.of(new UUID(7, 8)).high());
         assertThat(batch.id(0)).isEqualTo(8);
         assertThatThrownBy(() -> batch.id(1)).isInstanceOf(IndexOutOfBoundsException.class);
         assertThatThrownBy(() -> new PointBatch(0)).isInstanceOf(GrapeException.class);

@@ -1,13 +1,13 @@
 package io.grape.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.FrameValidator;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
+import io.grape.model.PointId;
 import java.util.UUID;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
@@ -36,14 +36,12 @@ class SearchOptionsTest {
     }
 
     @Test
-    void parsesAndFormatsIds() {
-        UUID id = UUID.fromString("6b1f8a0e-3c1d-4f53-9d61-5d0e8f3a9c22");
-        assertThat(PointIds.parse(id.toString())).isEqualTo(id);
-        assertThat(PointIds.parse("18446744073709551615")).isEqualTo(new UUID(0, -1));
-        assertThat(PointIds.format(0, -1)).isEqualTo("18446744073709551615");
-        assertThat(PointIds.format(id.getMostSignificantBits(), id.getLeastSignificantBits()))
-                .isEqualTo(id.toString());
-        assertThatThrownBy(() -> PointIds.parse("one")).hasMessageContaining("'one' is not a valid point id");
+    void smallUuidDiffersFromNumber() {
+        UUID uuid = new UUID(0, 1);
+        PointIds ids = PointIds.of(uuid);
+        assertThat(new SearchHit(ids.high()[0], ids.low()[0], 0, 1).pointId())
+                .isEqualTo(PointId.of(uuid))
+                .isNotEqualTo(PointId.of(1));
     }
 
     private SearchDecoder encode(SearchOptions options) {

@@ -30,12 +30,16 @@ public record PointId(long high, long low) implements VectorInput, Comparable<Po
 
     /** Returns the id for {@code uuid}. */
     public static PointId of(UUID uuid) {
+        return new PointId(highOf(uuid), uuid.getLeastSignificantBits());
+    }
+
+    /** Returns {@code of(uuid).high()} without allocating. */
+    public static long highOf(UUID uuid) {
         long high = uuid.getMostSignificantBits();
         if (high == RESERVED_HIGH) {
             throw ModelException.invalid("point id " + uuid + " is reserved; use a UUID with a valid version");
         }
-        return new PointId(
-                Long.compareUnsigned(high, RESERVED_HIGH) < 0 ? high + 1 : high, uuid.getLeastSignificantBits());
+        return Long.compareUnsigned(high, RESERVED_HIGH) < 0 ? high + 1 : high;
     }
 
     /** Returns the ids for {@code numbers}, in order. */

@@ -4,10 +4,10 @@ import io.grape.client.Change;
 import io.grape.client.ChangeFeed;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointIds;
 import io.grape.client.Position;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PointId;
 import io.grape.model.json.Trees;
 import io.grape.model.json.UpdateCodec;
 import java.io.PrintWriter;
@@ -113,7 +113,7 @@ final class ChangesCommand implements Callable<Integer> {
             default -> change.kind().name().toLowerCase(Locale.ROOT);
         };
         List<String> ids = change.points().stream()
-                .map(point -> PointIds.format(point.idHigh(), point.idLow()))
+                .map(point -> new PointId(point.idHigh(), point.idLow()).toString())
                 .toList();
         Change.Batch batch = change.batch();
         List<String> operations = batch == null

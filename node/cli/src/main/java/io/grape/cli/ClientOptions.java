@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -71,6 +72,14 @@ final class ClientOptions {
                     "the first line of " + keyFile + " is empty; it must hold a key printed by 'grape keys add'");
         }
         return key == null ? new byte[0] : key.strip().getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** Returns the arguments with which another command reaches the same cluster. */
+    List<String> arguments() {
+        return Stream.of("--endpoints", "--api-key-file", "--response-host")
+                .flatMap(name -> command.findOption(name).originalStringValues().stream()
+                        .flatMap(value -> Stream.of(name, value)))
+                .toList();
     }
 
     GrapeClient connect() {

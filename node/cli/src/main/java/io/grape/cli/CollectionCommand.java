@@ -1,14 +1,7 @@
 package io.grape.cli;
 
 import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
-import io.grape.client.CountResult;
 import io.grape.client.GrapeClient;
-import io.grape.model.schema.Metric;
-import io.grape.model.schema.VectorColumn;
-import java.io.PrintWriter;
-import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
@@ -18,14 +11,22 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import tools.jackson.core.JsonGenerator;
 
 /** {@code grape collection}: creates, inspects, renames and drops collections. */
 @Command(
         name = "collection",
         mixinStandardHelpOptions = true,
-        subcommands = {ScrollCommand.class, ChangesCommand.class},
-        description = "Creates, inspects and drops collections.",
+        subcommands = {
+            CreateCommand.class,
+            AlterCommand.class,
+            AliasCommand.class,
+            CountCommand.class,
+            FacetCommand.class,
+            ScrollCommand.class,
+            ChangesCommand.class,
+            RecallCommand.class
+        },
+        description = "Creates, inspects, alters and drops collections.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  grape collection create words --dimension 100 --metric cosine",
@@ -41,28 +42,7 @@ final class CollectionCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "Missing subcommand: create, list, describe, count, scroll, changes, rename or drop");
-    }
-
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Creates a collection. Succeeds if an identical collection already exists.",
-            footerHeading = "%nExamples:%n",
-            footer = "  grape collection create words --dimension 100 --metric cosine")
-    int create(
-            @Parameters(paramLabel = "NAME", description = "Collection name: 1 to 255 characters") String name,
-            @Option(names = "--dimension", required = true, description = "Number of dimensions per vector")
-                    int dimension,
-            @Option(
-                            names = "--metric",
-                            required = true,
-                            converter = MetricConverter.class,
-                            completionCandidates = MetricConverter.class,
-                            description = "Distance metric: dot, cosine, euclidean or manhattan")
-                    Metric metric,
-            @Mixin ClientOptions options,
-            @Mixin OutputOptions output) {
-        return show(options, output, client -> List.of(client.createCollection(name, dimension, metric)), false);
+                "Missing subcommand: " + String.join(", ", spec.subcommands().keySet()));
     }
 
     @Command(
@@ -71,60 +51,20 @@ final class CollectionCommand implements Runnable {
             footerHeading = "%nExamples:%n",
             footer = "  grape collection list --json")
     int list(@Mixin ClientOptions options, @Mixin OutputOptions output) {
-        return show(options, output, client -> client.listCollections(), true);
+        return withClient(
+                options, client -> CollectionReport.list(new ResultPrinter(spec, output), client.listCollections()));
     }
 
     @Command(
             mixinStandardHelpOptions = true,
-            description = "Shows a collection's dimension, metric and point count.",
+            description = "Shows a collection's schema, aliases, point count and indexing backlog.",
             footerHeading = "%nExamples:%n",
             footer = "  grape collection describe words")
     int describe(
             @Parameters(paramLabel = "NAME", description = "Collection name") String name,
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
-        return show(options, output, client -> List.of(client.collection(name)), false);
-    }
-
-    @Command(
-            mixinStandardHelpOptions = true,
-            description = "Counts the points in a collection.",
-            footerHeading = "%nExamples:%n",
-            footer = "  grape collection count words --consistency local")
-    int count(
-            @Parameters(paramLabel = "NAME", description = "Collection name") String name,
-            @Option(
-                            names = "--consistency",
-                            defaultValue = "linearizable",
-                            converter = ConsistencyConverter.class,
-                            description =
-                                    "Read consistency: linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
-                    Consistency consistency,
-            @Mixin ClientOptions options,
-            @Mixin OutputOptions output) {
-        return withClient(options, client -> count(client, name, consistency, output));
-    }
-
-    private void count(GrapeClient client, String name, Consistency consistency, OutputOptions output) {
-        CountResult result = client.on(client.collection(name)).count(consistency);
-        PrintWriter out = spec.commandLine().getOut();
-        if (!output.isJson()) {
-            out.println(result.points());
-            return;
-        }
-        OutputOptions.print(out, json -> {
-            json.writeStartObject();
-            json.writeNumberProperty("points", result.points());
-            json.writeArrayPropertyStart("positions");
-            result.positions().forEach(position -> {
-                json.writeStartObject();
-                json.writeNumberProperty("group", position.groupId());
-                json.writeNumberProperty("index", position.index());
-                json.writeEndObject();
-            });
-            json.writeEndArray();
-            json.writeEndObject();
-        });
+        return show(options, output, client -> client.collection(name));
     }
 
     @Command(
@@ -138,10 +78,7 @@ final class CollectionCommand implements Runnable {
             @Mixin ClientOptions options,
             @Mixin OutputOptions output) {
         return show(
-                options,
-                output,
-                client -> List.of(client.on(client.collection(name)).rename(newName)),
-                false);
+                options, output, client -> client.on(client.collection(name)).rename(newName));
     }
 
     @Command(
@@ -163,13 +100,10 @@ final class CollectionCommand implements Runnable {
         return exitCode;
     }
 
-    /** Runs a request and prints the collections that it returns. */
-    private int show(
-            ClientOptions options,
-            OutputOptions output,
-            Function<GrapeClient, List<CollectionInfo>> request,
-            boolean isList) {
-        return withClient(options, client -> show(output, request.apply(client), isList));
+    /** Runs a request and prints the collection that it returns. */
+    private int show(ClientOptions options, OutputOptions output, Function<GrapeClient, CollectionInfo> request) {
+        return withClient(
+                options, client -> CollectionReport.describe(new ResultPrinter(spec, output), request.apply(client)));
     }
 
     /** Connects, runs the task and closes the client. */
@@ -178,59 +112,5 @@ final class CollectionCommand implements Runnable {
             task.accept(client);
         }
         return ExitCode.OK;
-    }
-
-    private void show(OutputOptions output, List<CollectionInfo> collections, boolean isList) {
-        PrintWriter out = spec.commandLine().getOut();
-        if (output.isJson()) {
-            OutputOptions.print(out, json -> write(json, collections, isList));
-        } else {
-            collections.forEach(collection -> out.println(formatRow(collection)));
-            out.flush();
-        }
-    }
-
-    static void write(JsonGenerator json, List<CollectionInfo> collections, boolean isList) {
-        if (isList) {
-            json.writeStartArray();
-        }
-        for (CollectionInfo collection : collections) {
-            json.writeStartObject();
-            json.writeStringProperty("name", collection.name());
-            VectorColumn vector = collection.schema().denseDefault();
-            if (vector != null) {
-                json.writeNumberProperty("dimension", collection.dimension());
-                json.writeStringProperty("metric", collection.metric().name().toLowerCase(Locale.ROOT));
-                json.writeStringProperty(
-                        "elementType", vector.spec().datatype().name().toLowerCase(Locale.ROOT));
-            }
-            json.writeNumberProperty("points", collection.points());
-            json.writeEndObject();
-        }
-        if (isList) {
-            json.writeEndArray();
-        }
-    }
-
-    static String formatRow(CollectionInfo collection) {
-        VectorColumn vector = collection.schema().denseDefault();
-        if (vector == null) {
-            return String.format(
-                    Locale.ROOT,
-                    "%-24s vectors %-25s  %,d points",
-                    collection.name(),
-                    collection.schema().columns().stream()
-                            .map(VectorColumn::name)
-                            .toList(),
-                    collection.points());
-        }
-        return String.format(
-                Locale.ROOT,
-                "%-24s dimension %4d  %-9s %-7s  %,d points",
-                collection.name(),
-                collection.dimension(),
-                collection.metric(),
-                vector.spec().datatype(),
-                collection.points());
     }
 }

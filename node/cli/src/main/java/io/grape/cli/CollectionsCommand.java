@@ -1,9 +1,6 @@
 package io.grape.cli;
 
-import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import java.io.PrintWriter;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,16 +25,9 @@ final class CollectionsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        PrintWriter out = spec.commandLine().getOut();
         try (GrapeClient client = options.connect()) {
-            List<CollectionInfo> collections = client.listCollections();
-            if (output.isJson()) {
-                OutputOptions.print(out, json -> CollectionCommand.write(json, collections, true));
-            } else {
-                collections.forEach(collection -> out.println(CollectionCommand.formatRow(collection)));
-            }
+            CollectionReport.list(new ResultPrinter(spec, output), client.listCollections());
         }
-        out.flush();
         return ExitCode.OK;
     }
 }

@@ -1,27 +1,32 @@
 package io.grape.cli;
 
 import io.grape.client.GrapeClient;
-import io.grape.client.PointIds;
-import io.grape.client.WriteResult;
-import java.util.UUID;
+import io.grape.client.UpdateResult;
+import io.grape.model.PointId;
+import io.grape.model.json.Trees;
+import io.grape.model.update.Update;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
 
-/** {@code grape delete}: deletes points by id. Ids that do not exist are ignored. */
+/** {@code grape delete}: deletes points by id or by filter. */
 @Command(
         name = "delete",
         mixinStandardHelpOptions = true,
         description = {
-            "Deletes points by id.",
+            "Deletes points by id or by filter.",
             "Ids that do not exist are ignored. The deletion is atomic within each Raft group."
         },
         footerHeading = "%nExamples:%n",
-        footer = "  grape delete --collection words 17 18 19")
+        footer = {"  grape delete -c words 17 18 19", "  grape delete -c films --where \"year < 1950\""})
 final class DeleteCommand implements Callable<Integer> {
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
@@ -33,35 +38,41 @@ final class DeleteCommand implements Callable<Integer> {
     @Mixin
     private final OutputOptions output = new OutputOptions();
 
+    @Mixin
+    private final FilterOptions filter = new FilterOptions();
+
+    @Mixin
+    private final VersionOptions version = new VersionOptions();
+
     @Option(
             names = {"-c", "--collection"},
             required = true,
-            description = "Collection name")
-    private String collectionName = "";
+            paramLabel = "NAME",
+            description = "Collection name or alias")
+    private String name = "";
 
     @Parameters(
-            arity = "1..*",
+            arity = "0..*",
             paramLabel = "ID",
             description = "Point ids: unsigned integers or UUIDs",
             converter = PointIdConverter.class)
-    private UUID[] ids = {};
+    private List<PointId> ids = new ArrayList<>();
 
     @Override
     public Integer call() {
+        Update delete = version.guard(Update.delete(filter.selector(ids)));
         try (GrapeClient client = options.connect()) {
-            WriteResult result = client.on(client.collection(collectionName)).delete(PointIds.of(ids));
-            if (output.isJson()) {
-                OutputOptions.print(spec.commandLine().getOut(), json -> {
-                    json.writeStartObject();
-                    json.writeNumberProperty("removed", result.changed());
-                    json.writeNumberProperty("group", result.position().groupId());
-                    json.writeNumberProperty("index", result.position().index());
-                    json.writeEndObject();
-                });
-            } else {
-                spec.commandLine().getOut().println("Deleted " + result.changed() + " of " + ids.length + " points");
-            }
+            UpdateResult result = client.on(name).update(delete);
+            String summary = "Deleted " + result.changed() + (ids.isEmpty() ? "" : " of " + ids.size()) + " points";
+            new ResultPrinter(spec, output).print(() -> json(result), () -> Stream.of(summary));
         }
         return ExitCode.OK;
+    }
+
+    private static JsonNode json(UpdateResult result) {
+        return Trees.object()
+                .put("removed", result.changed())
+                .setAll(ResultPrinter.position(result.positions().getFirst()))
+                .set("positions", ResultPrinter.positions(result.positions()));
     }
 }

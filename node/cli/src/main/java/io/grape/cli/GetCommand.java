@@ -1,22 +1,24 @@
 package io.grape.cli;
 
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointIds;
-import io.grape.client.StoredPoint;
-import java.io.PrintWriter;
-import java.util.Arrays;
+import io.grape.model.PointId;
+import io.grape.model.json.Trees;
+import io.grape.model.query.Hit;
+import io.grape.model.query.RetrieveRequest;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.UUID;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code grape get}: retrieves points by id. Exits with 1 if any point is not found. */
 @Command(
@@ -39,77 +41,47 @@ final class GetCommand implements Callable<Integer> {
     @Mixin
     private final OutputOptions output = new OutputOptions();
 
+    @Mixin
+    private final ProjectionOptions projection = new ProjectionOptions();
+
+    @Mixin
+    private final ConsistencyOptions consistency = new ConsistencyOptions();
+
     @Option(
             names = {"-c", "--collection"},
             required = true,
-            description = "Collection name")
-    private String collectionName = "";
-
-    @Option(names = "--vectors", description = "Include vectors in the output")
-    private boolean withVectors;
-
-    @Option(
-            names = "--consistency",
-            defaultValue = "linearizable",
-            converter = ConsistencyConverter.class,
-            description = "Read consistency: linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
-    private Consistency consistency = Consistency.LINEARIZABLE;
+            paramLabel = "NAME",
+            description = "Collection name or alias")
+    private String name = "";
 
     @Parameters(
             arity = "1..*",
             paramLabel = "ID",
             description = "Point ids: unsigned integers or UUIDs",
             converter = PointIdConverter.class)
-    private UUID[] ids = {};
+    private List<PointId> ids = new ArrayList<>();
 
     @Override
     public Integer call() {
-        PrintWriter out = spec.commandLine().getOut();
-        boolean allPresent = true;
+        PointFormat format = projection.format();
+        RetrieveRequest request = new RetrieveRequest(ids, format.payload(), format.vectors());
+        Map<PointId, Hit> found = new HashMap<>();
         try (GrapeClient client = options.connect()) {
-            CollectionInfo collection = client.collection(collectionName);
-            List<StoredPoint> points = client.on(collection)
-                    .get(PointIds.of(ids), true, consistency)
-                    .points();
-            allPresent = points.stream().allMatch(StoredPoint::isPresent);
-            if (output.isJson()) {
-                OutputOptions.print(out, json -> write(json, points));
-            } else {
-                points.forEach(point -> out.println(describe(point)));
-            }
+            consistency.open(client, name).retrieve(request).forEach(point -> found.put(point.id(), point));
         }
-        return allPresent ? ExitCode.OK : ExitCode.CHECK_FAILED;
+        new ResultPrinter(spec, output)
+                .print(
+                        () -> Trees.array(ids, id -> json(id, found.get(id), format)),
+                        () -> ids.stream().map(id -> line(id, found.get(id), format)));
+        return found.keySet().containsAll(ids) ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
-    private void write(JsonGenerator json, List<StoredPoint> points) {
-        json.writeStartArray();
-        for (StoredPoint point : points) {
-            json.writeStartObject();
-            json.writeStringProperty("id", PointIds.format(point.idHigh(), point.idLow()));
-            json.writeBooleanProperty("present", point.isPresent());
-            float[] vector = point.vector();
-            if (point.isPresent()) {
-                json.writeNumberProperty("version", point.version());
-                json.writeName("payload").writeRawValue(Payloads.json(point.payload()));
-            }
-            if (withVectors && vector != null) {
-                json.writeArrayPropertyStart("vector");
-                for (float component : vector) {
-                    json.writeNumber(component);
-                }
-                json.writeEndArray();
-            }
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+    private static JsonNode json(PointId id, @Nullable Hit point, PointFormat format) {
+        ObjectNode json = PointFormat.idJson(id).put("present", point != null);
+        return point == null ? json : json.setAll(format.json(point));
     }
 
-    private String describe(StoredPoint point) {
-        String id = PointIds.format(point.idHigh(), point.idLow());
-        if (!point.isPresent()) {
-            return id + "  not found";
-        }
-        String vector = withVectors ? "  " + Arrays.toString(point.vector()) : "";
-        return id + "  version " + point.version() + "  " + Payloads.text(point.payload()) + vector;
+    private static String line(PointId id, @Nullable Hit point, PointFormat format) {
+        return point == null ? id + "  not found" : format.line(point);
     }
 }

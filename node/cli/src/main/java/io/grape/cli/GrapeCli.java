@@ -40,7 +40,10 @@ import picocli.CommandLine.Spec;
             IngestCommand.class,
             RebalanceCommand.class,
             SearchCommand.class,
+            QueryCommand.class,
             GetCommand.class,
+            UpsertCommand.class,
+            UpdateCommand.class,
             DeleteCommand.class,
             JournalCommand.class,
             CheckpointCommand.class,
@@ -140,6 +143,10 @@ public final class GrapeCli implements Runnable {
 
     private static int reportError(Exception failure, PrintWriter err) {
         return switch (failure) {
+            case ArgumentException invalid -> {
+                err.println("grape: " + invalid.getMessage());
+                yield ExitCode.USAGE;
+            }
             case GrapeException rejection -> {
                 err.println("grape: " + rejection.code() + ": " + rejection.getMessage());
                 yield ExitCode.of(rejection.code());

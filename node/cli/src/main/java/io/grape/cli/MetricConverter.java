@@ -7,7 +7,7 @@ import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses and lists metric names. Hides the placeholder constants of the generated {@link Metric} enum. */
+/** Parses and lists metric names. */
 final class MetricConverter implements ITypeConverter<Metric>, Iterable<String> {
     @Override
     public Metric convert(String text) {
@@ -19,13 +19,14 @@ final class MetricConverter implements ITypeConverter<Metric>, Iterable<String> 
             case "ip", "inner_product", "dot_product" -> throw invalid(text, "; use dot");
             case "cos", "angular" -> throw invalid(text, "; use cosine");
             case "l2", "euclid" -> throw invalid(text, "; use euclidean");
+            case "l1" -> throw invalid(text, "; use manhattan");
             default -> throw invalid(text, "");
         };
     }
 
     @Override
     public Iterator<String> iterator() {
-        return List.of("dot", "cosine", "euclidean").iterator();
+        return List.of("dot", "cosine", "euclidean", "manhattan").iterator();
     }
 
     private static TypeConversionException invalid(String text, String hint) {

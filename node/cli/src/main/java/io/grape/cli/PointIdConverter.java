@@ -1,17 +1,16 @@
 package io.grape.cli;
 
-import io.grape.client.PointIds;
 import io.grape.codecs.GrapeException;
-import java.util.UUID;
+import io.grape.model.PointId;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses a point id: a UUID, or an unsigned 64-bit integer, which maps to the UUID whose upper half is zero. */
-final class PointIdConverter implements ITypeConverter<UUID> {
+/** Parses a point id: a UUID or an unsigned 64-bit integer. */
+final class PointIdConverter implements ITypeConverter<PointId> {
     @Override
-    public UUID convert(String text) {
+    public PointId convert(String text) {
         try {
-            return PointIds.parse(text);
+            return PointId.parse(text);
         } catch (GrapeException ex) {
             throw new TypeConversionException(ex.getMessage());
         }

@@ -1,20 +1,23 @@
 package io.grape.cli;
 
-import io.grape.client.CollectionInfo;
-import io.grape.client.Consistency;
+import io.grape.client.CollectionClient;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointIds;
-import io.grape.client.QueryResult;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.PointId;
+import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.Hit;
+import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
-import java.io.PrintWriter;
-import java.util.Arrays;
-import java.util.Locale;
-import java.util.UUID;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.VectorColumn;
+import io.grape.model.schema.VectorSpec;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -22,17 +25,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import tools.jackson.core.JsonGenerator;
 
-/** {@code grape search}: finds the nearest neighbours of a vector or a stored point. */
+/** {@code grape search}: finds the best matches for a vector, a stored point or a text. */
 @Command(
         name = "search",
         mixinStandardHelpOptions = true,
-        description = "Finds the nearest neighbours of a vector or stored point.",
+        description = {
+            "Finds the best matches for a vector, a stored point or a text.",
+            "For hybrid search and other rankings, see 'grape query'."
+        },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  grape search --collection words --id 42 -k 5",
-            "  grape search --collection films --vector 1,0,0.1 --min-score 0.5 --json"
+            "  grape search -c words --id 42 -k 5",
+            "  grape search -c films --vector 1,0,0.1 --where \"year < 2000\" --json",
+            "  grape search -c films --text \"space horror\" --fields title"
         })
 final class SearchCommand implements Callable<Integer> {
     @Spec
@@ -45,30 +51,41 @@ final class SearchCommand implements Callable<Integer> {
     @Mixin
     private final OutputOptions output = new OutputOptions();
 
+    @Mixin
+    private final FilterOptions filter = new FilterOptions();
+
+    @Mixin
+    private final ProjectionOptions projection = new ProjectionOptions();
+
+    @Mixin
+    private final ConsistencyOptions consistency = new ConsistencyOptions();
+
     @Option(
             names = {"-c", "--collection"},
             required = true,
-            description = "Collection name")
-    private String collectionName = "";
+            paramLabel = "NAME",
+            description = "Collection name or alias")
+    private String name = "";
 
     @ArgGroup(exclusive = true, multiplicity = "1")
-    private Query query = new Query();
+    private Target target = new Target();
+
+    @Option(
+            names = "--using",
+            paramLabel = "VECTOR",
+            description = "Named vector to search. Default: the unnamed vector, or for --text the only sparse vector")
+    private @Nullable String using;
 
     @Option(names = "-k", defaultValue = "10", description = "Number of results. Default: ${DEFAULT-VALUE}")
     private int k;
 
-    @Option(
-            names = "--consistency",
-            defaultValue = "linearizable",
-            converter = ConsistencyConverter.class,
-            description = "Read consistency: linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
-    private Consistency consistency = Consistency.LINEARIZABLE;
+    @Option(names = "--offset", paramLabel = "HITS", description = "Skip this many of the best results")
+    private int offset;
 
     @Option(
             names = "--ef",
-            defaultValue = "0",
             description = "Candidate list size for graph search; higher values improve recall but are slower. "
-                    + "Default: chosen by the server")
+                    + "Default: the collection's setting")
     private int ef;
 
     @Option(names = "--exact", description = "Run an exact search over all points instead of using the graph index")
@@ -80,30 +97,27 @@ final class SearchCommand implements Callable<Integer> {
             description = "Return only hits with a higher score, or with a lower euclidean or manhattan distance")
     private @Nullable Float minScore;
 
-    @ArgGroup(exclusive = true)
-    private IdLists filter = new IdLists();
+    @Option(
+            names = "--filter-ids",
+            split = ",",
+            paramLabel = "ID",
+            converter = PointIdConverter.class,
+            description = "Restrict results to these ids")
+    private @Nullable List<PointId> includedIds;
 
-    /** Mutually exclusive id filters. */
-    static final class IdLists {
-        @Option(
-                names = "--filter-ids",
-                split = ",",
-                paramLabel = "ID",
-                converter = PointIdConverter.class,
-                description = "Restrict results to these ids")
-        private UUID @Nullable [] includedIds;
+    @Option(
+            names = "--exclude-ids",
+            split = ",",
+            paramLabel = "ID",
+            converter = PointIdConverter.class,
+            description = "Exclude these ids from the results")
+    private @Nullable List<PointId> excludedIds;
 
-        @Option(
-                names = "--exclude-ids",
-                split = ",",
-                paramLabel = "ID",
-                converter = PointIdConverter.class,
-                description = "Exclude these ids from the results")
-        private UUID @Nullable [] excludedIds;
-    }
+    @Option(names = "--explain", description = "Show the strategy and the indexes that each Raft group used")
+    private boolean explain;
 
-    /** Source of the query vector. Exactly one option is required. */
-    static final class Query {
+    /** What to search for. Exactly one option is required. */
+    static final class Target {
         @Option(
                 names = "--vector",
                 split = ",",
@@ -115,114 +129,83 @@ final class SearchCommand implements Callable<Integer> {
                 names = "--id",
                 converter = PointIdConverter.class,
                 description = "Use the vector of this stored point as the query (integer or UUID)")
-        private @Nullable UUID id;
+        private @Nullable PointId id;
+
+        @Option(names = "--text", description = "Keywords to rank by with BM25")
+        private @Nullable String text;
     }
 
     @Override
     public Integer call() {
-        OptionRules.of(spec)
+        OptionRules rules = OptionRules.of(spec)
                 .excludes("--exact", "--ef")
+                .notNegative("--offset", "--ef")
                 .noEffectIf(minScore != null && minScore.isNaN(), "when it is NaN", "--min-score");
-        PrintWriter out = spec.commandLine().getOut();
+        if (k < 1) {
+            throw new GrapeException(ErrorCode.INVALID_K, "-k is " + k + ", but must be at least 1");
+        }
+        Filter condition = condition();
+        PointFormat format = projection.format();
         try (GrapeClient client = options.connect()) {
-            CollectionInfo collection = client.collection(collectionName);
-            float[] vector = queryVector(client, collection);
+            CollectionClient collection = consistency.open(client, name);
+            VectorColumn column = column(collection.collection().schema());
+            rules.noEffectIf(column.spec().kind() != VectorSpec.Kind.DENSE, "on sparse and multi-vectors", "--ef");
+            Vector vector = queryVector(collection, column.name());
             if (vector == null) {
-                spec.commandLine()
-                        .getErr()
-                        .println("grape: point " + formatId(query.id) + " not found in collection '" + collectionName
-                                + "'");
                 return ExitCode.CHECK_FAILED;
             }
-            QueryResult result =
-                    client.on(collection).withConsistency(consistency).query(request(vector));
-            if (output.isJson()) {
-                OutputOptions.print(out, json -> write(json, result));
-            } else {
-                print(out, result);
-            }
+            QueryRequest request = QueryRequest.nearest(vector)
+                    .using(column.name())
+                    .where(condition)
+                    .limit(k)
+                    .offset(offset)
+                    .exact(exact)
+                    .ef(ef)
+                    .scoreThreshold(minScore)
+                    .withPayload(format.payload())
+                    .withVectors(format.vectors());
+            new ResultPrinter(spec, output).hits(request, collection.query(request), explain);
         }
-        out.flush();
         return ExitCode.OK;
     }
 
-    private static void print(PrintWriter out, QueryResult result) {
-        for (Hit hit : result) {
-            out.printf(Locale.ROOT, "%20s  %10.6f  %s%n", hit.id().toString(), hit.score(), hit.payload());
+    private Filter condition() {
+        return Filter.allOf(
+                filter.parse(),
+                includedIds == null ? Filter.all() : Filter.hasId(includedIds),
+                excludedIds == null ? Filter.all() : Filter.not(Filter.hasId(excludedIds)));
+    }
+
+    private VectorColumn column(CollectionSchema schema) {
+        if (using != null || target.text == null) {
+            return schema.column(Objects.requireNonNullElse(using, Vector.DEFAULT_NAME));
         }
-        out.printf(
-                Locale.ROOT,
-                "%d hits, %s, %,d points scanned, read at %s%n",
-                result.hits().size(),
-                result.exact()
-                        ? "exact"
-                        : "approximate (ef="
-                                + result.plans().stream()
-                                        .mapToInt(group -> group.plan().ef())
-                                        .max()
-                                        .orElse(0) + ")",
-                scanned(result),
-                result.positions().stream()
-                        .map(position -> "group " + position.groupId() + " index " + position.index())
-                        .collect(Collectors.joining(", ")));
-    }
-
-    private static void write(JsonGenerator json, QueryResult result) {
-        json.writeStartObject();
-        json.writeBooleanProperty("exact", result.exact());
-        json.writeNumberProperty("scanned", scanned(result));
-        json.writeArrayPropertyStart("positions");
-        result.positions().forEach(position -> {
-            json.writeStartObject();
-            json.writeNumberProperty("group", position.groupId());
-            json.writeNumberProperty("index", position.index());
-            json.writeEndObject();
-        });
-        json.writeEndArray();
-        json.writeArrayPropertyStart("hits");
-        for (Hit hit : result) {
-            json.writeStartObject();
-            json.writeStringProperty("id", hit.id().toString());
-            json.writeNumberProperty("score", hit.score());
-            json.writeName("payload").writeRawValue(hit.payload().toString());
-            json.writeEndObject();
+        List<String> sparse = schema.columns().stream()
+                .filter(column -> column.spec().kind() == VectorSpec.Kind.SPARSE)
+                .map(VectorColumn::name)
+                .toList();
+        if (sparse.size() != 1) {
+            throw new ArgumentException("--text needs one sparse vector, but collection '" + name + "' has "
+                    + (sparse.isEmpty()
+                            ? "none; add one with 'grape collection alter NAME --vector words=bm25'"
+                            : sparse + "; choose one with --using"));
         }
-        json.writeEndArray();
-        json.writeEndObject();
+        return schema.column(sparse.getFirst());
     }
 
-    private static String formatId(@Nullable UUID id) {
-        return id == null ? "" : PointIds.format(id.getMostSignificantBits(), id.getLeastSignificantBits());
-    }
-
-    private static long scanned(QueryResult result) {
-        return result.plans().stream()
-                .mapToLong(group -> group.plan().scanned())
-                .sum();
-    }
-
-    private QueryRequest request(float[] vector) {
-        QueryRequest request =
-                QueryRequest.nearest(vector).limit(k).exact(exact).ef(ef).scoreThreshold(minScore);
-        if (filter.includedIds != null) {
-            return request.where(hasId(filter.includedIds));
+    /** Returns null, after printing the reason, if {@code --id} has no stored vector. */
+    private @Nullable Vector queryVector(CollectionClient collection, String vectorName) {
+        if (target.id == null) {
+            return target.text != null ? Vector.text(target.text) : Vector.dense(Objects.requireNonNull(target.vector));
         }
-        return filter.excludedIds == null ? request : request.where(Filter.not(hasId(filter.excludedIds)));
-    }
-
-    private static Filter hasId(UUID[] ids) {
-        return Filter.hasId(
-                Arrays.stream(ids).map(id -> PointId.parse(formatId(id))).toList());
-    }
-
-    private float @Nullable [] queryVector(GrapeClient client, CollectionInfo collection) {
-        if (query.vector != null || query.id == null) {
-            return query.vector;
+        List<Hit> found = collection.retrieve(RetrieveRequest.of(List.of(target.id))
+                .withPayload(PayloadSelector.NONE)
+                .withVectors(VectorSelector.of(vectorName)));
+        Vector stored = found.isEmpty() ? null : found.getFirst().vectors().get(vectorName);
+        if (stored == null) {
+            String reason = found.isEmpty() ? " not found" : " has no vector '" + vectorName + "'";
+            spec.commandLine().getErr().println("grape: point " + target.id + reason + " in collection '" + name + "'");
         }
-        return client.on(collection)
-                .get(PointIds.of(query.id), true, consistency)
-                .points()
-                .getFirst()
-                .vector();
+        return stored;
     }
 }

@@ -51,6 +51,7 @@ class CommandsSystemTest {
         assertThat(output)
                 .contains("20,000 points acknowledged")
                 .contains("200 exact top-10 searches match a float64 brute-force reference")
+                .contains("Nearest to 'king' where length >= 6", "{\"text\":\"prince\",\"length\":6}")
                 .contains("Killed the leader, node 1")
                 .contains("No acknowledged writes were lost.")
                 .contains("sync policy           force")
@@ -64,14 +65,14 @@ class CommandsSystemTest {
 
         assertThat(run("get", "--endpoints", endpoint, "--collection", "words", "0", "--vectors"))
                 .isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains("the").contains("[-0.038");
+        assertThat(out.toString()).contains("the").contains("[-0.0065");
         assertThat(run("get", "--endpoints", endpoint, "--collection", "words", "0", "20000"))
                 .isEqualTo(ExitCode.CHECK_FAILED);
         assertThat(out.toString()).contains("20000  not found");
 
         assertThat(run("search", "--endpoints", endpoint, "--collection", "words", "--id", "0", "-k", "3"))
                 .isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains("1.000000  the", "3 hits, ");
+        assertThat(out.toString()).contains("1.000000  {\"text\":\"the\",\"length\":3}", "3 hits, ");
         assertThat(run("search", "--endpoints", endpoint, "--collection", "words", "--id", "20000"))
                 .isEqualTo(ExitCode.CHECK_FAILED);
 

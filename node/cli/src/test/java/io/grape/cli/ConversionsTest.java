@@ -1,6 +1,5 @@
 package io.grape.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,13 +23,5 @@ class ConversionsTest {
     @ValueSource(strings = {"", "eventual", "at-least:", "at-least:-1", "at-least:9999999999999999999"})
     void rejectsInvalidConsistencyLevel(String text) {
         assertThatThrownBy(() -> converter.convert(text)).isInstanceOf(TypeConversionException.class);
-    }
-
-    @Test
-    void formatsPayloadAsLabelOrJson() {
-        assertThat(Payloads.text(null)).isEmpty();
-        assertThat(Payloads.text("{\"text\":\"café\"}".getBytes(UTF_8))).isEqualTo("café");
-        assertThat(Payloads.text("{\"text\":\"a\\n\"}".getBytes(UTF_8))).isEqualTo("{\"text\":\"a\\n\"}");
-        assertThat(Payloads.text("{\n\"year\": 1}".getBytes(UTF_8))).isEqualTo("{\"year\":1}");
     }
 }

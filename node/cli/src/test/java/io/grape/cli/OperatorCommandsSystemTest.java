@@ -127,7 +127,7 @@ class OperatorCommandsSystemTest {
             assertThat(out.toString()).contains("\"kind\":\"upserted\",\"ids\":[\"1\",\"" + uuid + "\"]");
             assertThat(run("get", "-c", "films", uuid, "1", "--vectors", "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
-            assertThat(out.toString()).contains(uuid + "  version", "[0.6, 0.8]");
+            assertThat(out.toString()).contains(uuid + "  version", "[0.6,0.8]");
             assertThat(run("search", "-c", "films", "--id", uuid, "--filter-ids", uuid, "-e", endpoint))
                     .isEqualTo(ExitCode.OK);
             assertThat(out.toString()).contains(uuid, "1 hits");

@@ -3,13 +3,17 @@ package io.grape.cli.demo;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.cli.demo.cluster.ShutdownHook;
+import io.grape.client.CollectionClient;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.NodeStatus;
 import io.grape.client.SearchHit;
 import io.grape.client.SearchOptions;
+import io.grape.model.query.Hit;
+import io.grape.model.query.QueryRequest;
 import io.grape.model.schema.Metric;
+import io.grape.model.where.WhereParser;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -37,6 +41,7 @@ public final class Demo {
     private static final String WORDS_COLLECTION = "words";
     private static final String FAILOVER_COLLECTION = "failover";
     private static final List<String> SAMPLE_WORDS = List.of("king", "paris", "guitar", "seven", "quickly", "grape");
+    private static final String SAMPLE_FILTER = "length >= 6 and text starts with 'p'";
     private static final int K = 10;
     private static final int CHECKED_SEARCHES = 200;
     private static final long CHECK_SEED = 42;
@@ -159,6 +164,7 @@ public final class Demo {
         for (String word : SAMPLE_WORDS) {
             words.id(word).ifPresent(id -> printNeighbours(client, collection, words, id));
         }
+        printFilteredSearch(client.on(collection), words);
         NeighbourCheck check = new NeighbourCheck(words);
         SplittableRandom random = new SplittableRandom(CHECK_SEED);
         int approximateMatches = 0;
@@ -188,6 +194,17 @@ public final class Demo {
         BufferedReader promptInput = settings.promptInput();
         if (promptInput != null) {
             new SearchPrompt(promptInput, out).run(words, id -> printNeighbours(client, collection, words, id));
+        }
+    }
+
+    private void printFilteredSearch(CollectionClient collection, WordVectors words) {
+        int id = words.id(SAMPLE_WORDS.getFirst()).orElse(0);
+        out.line("Nearest to '%s' where %s:", words.word(id), SAMPLE_FILTER);
+        QueryRequest request = QueryRequest.nearest(words.vector(id))
+                .where(WhereParser.parse(SAMPLE_FILTER))
+                .limit(3);
+        for (Hit hit : collection.query(request)) {
+            out.line("  %.3f  %s", hit.score(), hit.payload());
         }
     }
 
@@ -226,7 +243,9 @@ public final class Demo {
         out.line("");
         out.line("The cluster is still running. Try:");
         out.line("  ./grape status --endpoints %s", endpoints);
-        out.line("  ./grape search --endpoints %s --collection %s --id 42", endpoints, WORDS_COLLECTION);
+        out.line(
+                "  ./grape search --endpoints %s --collection %s --id 42 --where 'length > 5'",
+                endpoints, WORDS_COLLECTION);
         StringBuilder pids = new StringBuilder();
         for (int nodeId = 1; nodeId <= cluster.size(); nodeId++) {
             pids.append(' ').append(cluster.pid(nodeId));

@@ -1,13 +1,13 @@
 package io.grape.cli.demo;
 
 import io.grape.cli.demo.data.VectorFile;
+import io.grape.model.Payloads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * In-memory word embeddings. A word's id is its row number, and rows are ordered from most to least frequent.
@@ -64,9 +64,9 @@ public final class WordVectors {
         return words[id];
     }
 
-    /** Returns the point payload for an id: a JSON object with the word in the field {@code text}. */
+    /** Returns the point payload for an id: a JSON object with the word as {@code text}, and its {@code length}. */
     public byte[] payload(int id) {
-        return JsonMapper.shared().writeValueAsBytes(Map.of("text", words[id]));
+        return Payloads.toBytes(Payloads.empty().put("text", words[id]).put("length", words[id].length()));
     }
 
     /** Returns the vector with the given id. The caller must not modify it. */

@@ -2,6 +2,7 @@ package io.grape.cli.ingest;
 
 import io.grape.cli.ingest.format.InputRow;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PointId;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -12,7 +13,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonEncoding;
 import tools.jackson.core.JsonGenerator;
@@ -51,11 +51,7 @@ final class RejectFile implements Closeable {
                 object.writeNumberProperty("line", row.line());
             }
             if (row.hasId()) {
-                object.writeStringProperty(
-                        "id",
-                        row.idHigh() == 0
-                                ? Long.toUnsignedString(row.idLow())
-                                : new UUID(row.idHigh(), row.idLow()).toString());
+                object.writeStringProperty("id", new PointId(row.idHigh(), row.idLow()).toString());
             }
             object.writeStringProperty("code", code.name());
             object.writeStringProperty("reason", reason);

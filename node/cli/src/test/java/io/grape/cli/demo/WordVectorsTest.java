@@ -38,7 +38,7 @@ class WordVectorsTest {
 
         int king = words.id(" King ").orElseThrow();
         assertThat(words.word(king)).isEqualTo("king");
-        assertThat(words.payload(king)).isEqualTo("{\"text\":\"king\"}".getBytes(StandardCharsets.UTF_8));
+        assertThat(words.payload(king)).isEqualTo("{\"text\":\"king\",\"length\":4}".getBytes(StandardCharsets.UTF_8));
         assertThat(words.id("xyzzy")).isEmpty();
         assertThat(words.count()).isEqualTo(1000);
     }

@@ -4,9 +4,9 @@ import io.grape.codecs.MessageLimits;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.Sequences;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.model.PointId;
 import io.grape.vectors.model.VectorValidator;
 import java.nio.ByteOrder;
-import java.util.UUID;
 
 /**
  * Builds the rejections that several handlers share. Each method {@linkplain RequestView#reject records a message} on
@@ -112,7 +112,7 @@ public final class Rejections {
     static String describePoint(RequestView request, int point) {
         long high = request.idHigh(point);
         long low = request.idLow(point);
-        return "point " + (high == 0 ? Long.toUnsignedString(low) : new UUID(high, low).toString());
+        return "point " + new PointId(high, low);
     }
 
     private static float norm(double squaredNorm) {

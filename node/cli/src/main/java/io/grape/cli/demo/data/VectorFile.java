@@ -25,7 +25,7 @@ import java.util.zip.CRC32C;
  *              8               4  formatVersion  1
  *             12               4  encoding       VectorEncoding code
  *             16               4  count          number of rows, at least 1
- *             20               4  dimension      1 to 4096
+ *             20               4  dimension      1 to 65,536
  *             24               8  labelsOffset   64 + count * row length
  *             32               8  fileLength     total size in bytes
  *             40              24  reserved       zero
@@ -44,7 +44,7 @@ public final class VectorFile implements AutoCloseable {
     static final int FORMAT_VERSION = 1;
     static final int HEADER_LENGTH = 64;
     static final int CRC_LENGTH = 4;
-    static final int MAX_DIMENSION = 4096;
+    static final int MAX_DIMENSION = 65_536;
     static final int MAX_LABEL_LENGTH = 255;
 
     static final int FORMAT_VERSION_OFFSET = 8;

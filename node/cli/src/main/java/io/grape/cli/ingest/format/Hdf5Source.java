@@ -46,7 +46,7 @@ final class Hdf5Source implements RowSource {
             int[] shape = dataset.getDimensions();
             if (shape.length != 2 || shape[0] < 0 || shape[1] < 1 || shape[1] > InputRow.MAX_DIMENSION) {
                 throw unsupported("unsupported dataset shape " + java.util.Arrays.toString(shape)
-                        + "; expected a matrix with 1 to 4096 columns");
+                        + "; expected a matrix with 1 to " + InputRow.MAX_DIMENSION + " columns");
             }
             rows = shape[0];
             dimension = shape[1];

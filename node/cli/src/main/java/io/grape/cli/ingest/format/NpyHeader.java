@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  *
  * @param type element type
  * @param rows number of rows
- * @param dimension elements per row, 1 to 4096
+ * @param dimension elements per row, 1 to 65,536
  * @param dataOffset file offset of the first row
  */
 record NpyHeader(Type type, long rows, int dimension, long dataOffset) {

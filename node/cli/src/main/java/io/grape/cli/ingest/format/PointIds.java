@@ -1,28 +1,22 @@
 package io.grape.cli.ingest.format;
 
 import io.grape.codecs.sbe.ErrorCode;
-import java.util.UUID;
+import io.grape.model.ModelException;
+import io.grape.model.PointId;
 
 /** Parses textual point ids: unsigned 64-bit integers or UUIDs. */
 final class PointIds {
-    private static final int UUID_LENGTH = 36;
-
     private PointIds() {}
 
     static void parse(String text, InputRow row) {
         String id = text.strip();
         try {
-            if (id.length() == UUID_LENGTH) {
-                UUID uuid = UUID.fromString(id);
-                if (uuid.toString().equalsIgnoreCase(id)) {
-                    row.setId(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
-                    return;
-                }
-            } else if (!id.startsWith("+")) {
-                row.setId(0, Long.parseUnsignedLong(id));
+            if (!id.startsWith("+")) {
+                PointId parsed = PointId.parse(id);
+                row.setId(parsed.high(), parsed.low());
                 return;
             }
-        } catch (IllegalArgumentException ex) {
+        } catch (ModelException ex) {
             // The row is rejected below.
         }
         row.reject(

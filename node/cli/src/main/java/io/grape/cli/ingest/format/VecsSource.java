@@ -13,7 +13,7 @@ import java.nio.file.Path;
  * <pre>
  * Row layout, little-endian
  * offset        size  field      meaning
- *      0           4  dimension  n, 1 to 4096; identical in every row
+ *      0           4  dimension  n, 1 to 65,536; identical in every row
  *      4  n * 4 or n  elements   float32, int32 or uint8
  * </pre>
  *

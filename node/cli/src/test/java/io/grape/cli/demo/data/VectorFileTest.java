@@ -126,7 +126,7 @@ class VectorFileTest {
                 bytes -> bytes.putInt(VectorFile.COUNT_OFFSET, -1),
                 bytes -> bytes.putInt(VectorFile.COUNT_OFFSET, Integer.MAX_VALUE),
                 bytes -> bytes.putInt(VectorFile.DIMENSION_OFFSET, 0),
-                bytes -> bytes.putInt(VectorFile.DIMENSION_OFFSET, 4097),
+                bytes -> bytes.putInt(VectorFile.DIMENSION_OFFSET, 65_537),
                 bytes -> bytes.putLong(VectorFile.LABELS_OFFSET_OFFSET, 65),
                 bytes -> bytes.putLong(VectorFile.FILE_LENGTH_OFFSET, 1),
                 bytes -> bytes.put(64 + 24, (byte) 200),

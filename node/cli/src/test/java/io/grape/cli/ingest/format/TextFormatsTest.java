@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.groups.Tuple.tuple;
 
 import io.grape.codecs.GrapeException;
+import io.grape.model.PointId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -98,7 +99,7 @@ class TextFormatsTest {
                 .extracting(Rows.Row::number, Rows.Row::idHigh, Rows.Row::id, Rows.Row::vector, Rows.Row::payload)
                 .containsExactly(
                         tuple(0L, 0L, 5L, floats(1, 2.5f), "{\"text\":\"text ä\"}"),
-                        tuple(1L, 0x1234L, 0x5678L, floats(3, 4), "{\"a\": [1, {\"b\": 2}]}"),
+                        tuple(1L, PointId.of(uuid).high(), 0x5678L, floats(3, 4), "{\"a\": [1, {\"b\": 2}]}"),
                         tuple(2L, 0L, 2L, floats(5, 6), ""),
                         tuple(3L, 0L, 3L, floats(7, 8), "{\"text\":\"12.50\"}"));
         assertThat(Rows.read(file, ReadOptions.DEFAULTS, 3)).hasSize(1);

@@ -1,0 +1,79 @@
+package io.grape.cli;
+
+import io.grape.client.CollectionInfo;
+import io.grape.client.GrapeClient;
+import io.grape.model.PayloadPath;
+import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.VectorColumn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code grape collection alter}: changes a collection's schema. */
+@Command(
+        name = "alter",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Changes a collection's vectors, payload indexes, default ef or metadata.",
+            "All changes are applied as one step, removals first."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  grape collection alter films --index year=integer --drop-index genre",
+            "  grape collection alter films --default-ef 256"
+        })
+final class AlterCommand implements Callable<Integer> {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec spec;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    @Mixin
+    private final OutputOptions output = new OutputOptions();
+
+    @Mixin
+    private final SchemaOptions additions = new SchemaOptions();
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "Collection name or alias")
+    private String name = "";
+
+    @Option(names = "--drop-vector", paramLabel = "NAME", description = "Permanently remove a vector from every point")
+    private List<String> droppedVectors = new ArrayList<>();
+
+    @Option(names = "--drop-index", paramLabel = "PATH", description = "Remove a payload index")
+    private String[] droppedIndexes = {};
+
+    @Override
+    public Integer call() {
+        List<PayloadPath> paths = ArgumentException.parsing("--drop-index", () -> PayloadPath.list(droppedIndexes));
+        List<SchemaChange> changes = new ArrayList<>();
+        droppedVectors.forEach(vector -> changes.add(new SchemaChange.DropVector(vector)));
+        paths.forEach(path -> changes.add(new SchemaChange.DropIndex(path)));
+        changes.addAll(additions.changes());
+        if (changes.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "Missing a change, such as --index or --default-ef");
+        }
+        try (GrapeClient client = options.connect()) {
+            CollectionInfo collection = client.collection(name);
+            List<String> vectors = collection.schema().columns().stream()
+                    .map(VectorColumn::name)
+                    .toList();
+            Set<PayloadPath> indexes = collection.schema().indexes().keySet();
+            droppedVectors.forEach(vector -> ArgumentException.requireAmong("--drop-vector", vector, vectors));
+            paths.forEach(path -> ArgumentException.requireAmong("--drop-index", path, indexes));
+            CollectionReport.describe(
+                    new ResultPrinter(spec, output), client.on(collection).alter(changes));
+        }
+        return ExitCode.OK;
+    }
+}

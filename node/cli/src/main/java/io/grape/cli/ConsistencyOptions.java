@@ -1,0 +1,22 @@
+package io.grape.cli;
+
+import io.grape.client.CollectionClient;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import picocli.CommandLine.Option;
+
+/** The {@code --consistency} option shared by commands that read points. */
+final class ConsistencyOptions {
+    @Option(
+            names = "--consistency",
+            paramLabel = "LEVEL",
+            defaultValue = "linearizable",
+            converter = ConsistencyConverter.class,
+            description = "Read consistency: linearizable, local or at-least:INDEX. Default: ${DEFAULT-VALUE}")
+    private Consistency level = Consistency.LINEARIZABLE;
+
+    /** Opens a collection for reading. An alias is resolved once, so that all reads see the same collection. */
+    CollectionClient open(GrapeClient client, String name) {
+        return client.on(client.collection(name)).withConsistency(level);
+    }
+}

@@ -1,0 +1,93 @@
+package io.grape.cli;
+
+import io.grape.client.GrapeClient;
+import io.grape.model.json.SchemaCodec;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.Metric;
+import io.grape.model.schema.SchemaChange;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code grape collection create}: creates a collection. */
+@Command(
+        name = "create",
+        mixinStandardHelpOptions = true,
+        description = {"Creates a collection. Succeeds if one with this schema already exists.", JsonArguments.HELP},
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  grape collection create words --dimension 100 --metric cosine",
+            "  grape collection create films --vector plot=384:cosine --vector words=bm25",
+            "  grape collection create films --schema schema.json --index year=integer"
+        })
+final class CreateCommand implements Callable<Integer> {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec spec;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    @Mixin
+    private final OutputOptions output = new OutputOptions();
+
+    @Mixin
+    private final SchemaOptions additions = new SchemaOptions();
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "Collection name: 1 to 255 characters")
+    private String name = "";
+
+    @Option(names = "--dimension", description = "Number of dimensions of the unnamed vector")
+    private int dimension;
+
+    @Option(
+            names = "--metric",
+            converter = MetricConverter.class,
+            completionCandidates = MetricConverter.class,
+            description = "Distance metric of the unnamed vector: dot, cosine, euclidean or manhattan")
+    private @Nullable Metric metric;
+
+    @Option(
+            names = "--schema",
+            paramLabel = "JSON",
+            description = "Whole schema, like the member 'schema' in the output of 'describe --json'")
+    private @Nullable String json;
+
+    @Override
+    public Integer call() {
+        OptionRules.of(spec)
+                .excludes("--schema", "--dimension", "--metric")
+                .requires("--dimension", "--metric")
+                .requires("--metric", "--dimension");
+        CollectionSchema schema = baseSchema();
+        for (SchemaChange change : additions.changes()) {
+            schema = change.applyTo(schema);
+        }
+        if (json == null && schema.columns().isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "Missing vectors: give --dimension and --metric, --vector or --schema ('{}' for none)");
+        }
+        try (GrapeClient client = options.connect()) {
+            CollectionReport.describe(new ResultPrinter(spec, output), client.createCollection(name, schema));
+        }
+        return ExitCode.OK;
+    }
+
+    private CollectionSchema baseSchema() {
+        if (json == null) {
+            return metric == null ? CollectionSchema.empty() : CollectionSchema.of(dimension, metric);
+        }
+        return JsonArguments.one("--schema", json, tree -> {
+            CollectionSchema schema = SchemaCodec.decode(tree);
+            JsonArguments.rejectIgnored(tree, SchemaCodec.encode(schema));
+            return schema;
+        });
+    }
+}

@@ -1,0 +1,74 @@
+package io.grape.cli;
+
+import io.grape.client.GrapeClient;
+import io.grape.model.json.ResultCodec;
+import io.grape.model.json.Trees;
+import io.grape.model.query.FacetCount;
+import io.grape.model.query.FacetRequest;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code grape collection facet}: counts points by the values of a payload field. */
+@Command(
+        name = "facet",
+        mixinStandardHelpOptions = true,
+        description = {"Counts points by the values of a payload field, most frequent first."},
+        footerHeading = "%nExamples:%n",
+        footer = {"  grape collection facet films genre --where \"year < 2000\""})
+final class FacetCommand implements Callable<Integer> {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec spec;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    @Mixin
+    private final OutputOptions output = new OutputOptions();
+
+    @Mixin
+    private final FilterOptions filter = new FilterOptions();
+
+    @Mixin
+    private final ConsistencyOptions consistency = new ConsistencyOptions();
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "Collection name or alias")
+    private String name = "";
+
+    @Parameters(index = "1", paramLabel = "PATH", description = "Field with a keyword, integer, uuid or bool index")
+    private String path = "";
+
+    @Option(
+            names = "--limit",
+            paramLabel = "VALUES",
+            defaultValue = "10",
+            description = "Maximum number of values. Default: ${DEFAULT-VALUE}")
+    private int limit;
+
+    @Override
+    public Integer call() {
+        OptionRules.of(spec).positive("--limit");
+        FacetRequest request = ArgumentException.parsing("PATH", () -> FacetRequest.of(path))
+                .where(filter.parse())
+                .limit(limit);
+        try (GrapeClient client = options.connect()) {
+            List<FacetCount> counts = consistency.open(client, name).facet(request);
+            new ResultPrinter(spec, output)
+                    .print(
+                            () -> ResultCodec.encodeFacets(counts),
+                            () -> counts.stream().map(FacetCommand::line));
+        }
+        return ExitCode.OK;
+    }
+
+    private static String line(FacetCount facet) {
+        return String.format(Locale.ROOT, "%10d  %s", facet.count(), Trees.scalar(facet.value()));
+    }
+}

@@ -1,0 +1,106 @@
+package io.grape.cli;
+
+import io.grape.client.CollectionClient;
+import io.grape.client.GrapeClient;
+import io.grape.model.json.Input;
+import io.grape.model.json.QueryCodec;
+import io.grape.model.json.ReadCodec;
+import io.grape.model.query.GroupsRequest;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.QueryRequest;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/** {@code grape query}: runs a query given as JSON. */
+@Command(
+        name = "query",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Runs a hybrid, recommendation, grouped or any other query.",
+            "The syntax is that of Qdrant's Query API, except that with_payload defaults to true.",
+            JsonArguments.HELP
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  grape query -c films '{\"query\": {\"recommend\": {\"positive\": [1, 2]}}}'",
+            "  grape query -c films hybrid.json --where \"year < 2000\" --explain"
+        })
+final class QueryCommand implements Callable<Integer> {
+    private static final List<String> STAGE_MEMBERS =
+            List.of("query", "prefetch", "using", "filter", "params", "score_threshold", "limit", "lookup_from");
+    private static final List<String> RESULT_MEMBERS = List.of("offset", "with_payload", "with_vector");
+    private static final List<String> GROUP_MEMBERS = List.of("group_by", "group_size", "with_lookup");
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec spec;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    @Mixin
+    private final OutputOptions output = new OutputOptions();
+
+    @Mixin
+    private final FilterOptions filter = new FilterOptions();
+
+    @Mixin
+    private final ConsistencyOptions consistency = new ConsistencyOptions();
+
+    @Option(
+            names = {"-c", "--collection"},
+            required = true,
+            paramLabel = "NAME",
+            description = "Collection name or alias")
+    private String name = "";
+
+    @Parameters(paramLabel = "JSON", description = "The query")
+    private String json = "";
+
+    @Option(names = "--explain", description = "Show the strategy and the indexes that each Raft group used")
+    private boolean explain;
+
+    @Override
+    public Integer call() {
+        JsonNode body = JsonArguments.one("query", json, tree -> tree);
+        QueryRequest request =
+                ArgumentException.parsing("query", () -> decode(body)).where(filter.parse());
+        GroupsRequest grouped = GROUP_MEMBERS.stream().anyMatch(body::hasNonNull)
+                ? ArgumentException.parsing("query", () -> ReadCodec.decodeGroups(body, request))
+                : null;
+        OptionRules.of(spec).noEffectIf(grouped != null, "with group_by", "--explain");
+        ResultPrinter printer = new ResultPrinter(spec, output);
+        try (GrapeClient client = options.connect()) {
+            CollectionClient collection = consistency.open(client, name);
+            if (grouped == null) {
+                printer.hits(request, collection.query(request), explain);
+            } else {
+                printer.groups(grouped, collection.queryGroups(grouped));
+            }
+        }
+        return ExitCode.OK;
+    }
+
+    private static QueryRequest decode(JsonNode body) {
+        checkMembers(Input.of(body), Stream.concat(RESULT_MEMBERS.stream(), GROUP_MEMBERS.stream()));
+        QueryRequest request = QueryCodec.decode(body);
+        return body.hasNonNull("with_payload") ? request : request.withPayload(PayloadSelector.ALL);
+    }
+
+    /** The codec ignores unknown members, so a misspelt filter would otherwise match every point. */
+    private static void checkMembers(Input stage, Stream<String> extraMembers) {
+        stage.allowOnly(Stream.concat(STAGE_MEMBERS.stream(), extraMembers).toArray(String[]::new));
+        if (stage.has("params")) {
+            stage.get("params").allowOnly("hnsw_ef", "exact");
+        }
+        stage.get("prefetch").oneOrMany(prefetch -> prefetch).forEach(prefetch -> checkMembers(prefetch, Stream.of()));
+    }
+}

@@ -1,0 +1,164 @@
+package io.grape.cli;
+
+import io.grape.cli.recall.RecallMeter;
+import io.grape.cli.recall.RecallReport;
+import io.grape.client.CollectionClient;
+import io.grape.client.CollectionInfo;
+import io.grape.client.GrapeClient;
+import io.grape.model.Vector;
+import io.grape.model.filter.Filter;
+import io.grape.model.json.PointCodec;
+import io.grape.model.schema.CollectionSchema;
+import io.grape.model.schema.VectorSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code grape collection recall}: compares approximate with exact search and recommends an ef. */
+@Command(
+        name = "recall",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Measures recall and latency for several ef values, and recommends one.",
+            "Each query is compared with an exact search; equal scores count as hits.",
+            "Concurrent writes distort the result. Exits with 1 if no ef reaches the target."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  grape collection recall words",
+            "  grape collection recall words -k 100 --target 0.99 --queries queries.jsonl"
+        })
+final class RecallCommand implements Callable<Integer> {
+    private static final int PROGRESS_INTERVAL_SECONDS = 10;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec spec;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    @Mixin
+    private final OutputOptions output = new OutputOptions();
+
+    @Mixin
+    private final FilterOptions filter = new FilterOptions();
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "Collection name or alias")
+    private String name = "";
+
+    @Option(names = "--using", paramLabel = "VECTOR", description = "Dense vector to search. Default: the unnamed one")
+    private String using = Vector.DEFAULT_NAME;
+
+    @Option(names = "-k", defaultValue = "10", description = "Results per search. Default: ${DEFAULT-VALUE}")
+    private int k;
+
+    @Option(
+            names = "--ef",
+            split = ",",
+            paramLabel = "EF",
+            description = "Values to measure. Default: powers of two, until the target is reached")
+    private List<Integer> efs = new ArrayList<>();
+
+    @Option(
+            names = "--target",
+            paramLabel = "RECALL",
+            defaultValue = "0.95",
+            description = "Required recall. Default: ${DEFAULT-VALUE}")
+    private double target;
+
+    @Option(
+            names = "--samples",
+            paramLabel = "POINTS",
+            defaultValue = "200",
+            description = "Number of random stored points to use as queries. Default: ${DEFAULT-VALUE}")
+    private int samples;
+
+    @Option(
+            names = "--queries",
+            paramLabel = "JSON",
+            description = "File of query vectors, one JSON array per line, to use instead of stored points")
+    private @Nullable String queries;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            defaultValue = "120",
+            description = "Maximum time to wait for background indexing. Default: ${DEFAULT-VALUE}")
+    private int waitSeconds;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        checkOptions();
+        Filter condition = filter.parse();
+        List<Vector> vectors =
+                queries == null ? List.of() : JsonArguments.many("queries", queries, PointCodec::decodeVector);
+        try (GrapeClient client = options.connect()) {
+            CollectionClient collection = client.on(client.collection(name));
+            if (collection.collection().schema().column(using).spec().kind() != VectorSpec.Kind.DENSE) {
+                throw new ArgumentException(
+                        "searches on vector '" + using + "' are always exact; choose a dense vector with --using");
+            }
+            awaitIndexing(collection);
+            RecallMeter meter = new RecallMeter(collection, using, condition, k);
+            RecallReport report =
+                    meter.run(vectors.isEmpty() ? meter.sample(samples) : RecallMeter.probes(vectors), efs, target);
+            new ResultPrinter(spec, output)
+                    .print(() -> report.json(this::alterCommand), () -> report.lines(this::alterCommand).stream());
+            return report.reachesTarget() ? ExitCode.OK : ExitCode.CHECK_FAILED;
+        }
+    }
+
+    private void checkOptions() {
+        OptionRules.of(spec)
+                .positive("-k", "--samples", "--target")
+                .notNegative("--wait")
+                .excludes("--queries", "--samples");
+        if (target > 1) {
+            throw new ArgumentException("--target must be at most 1, but is " + target);
+        }
+        if (k >= CollectionSchema.MAX_EF) {
+            throw new ArgumentException("-k must be less than " + CollectionSchema.MAX_EF + ", but is " + k);
+        }
+        for (int ef : efs) {
+            if (ef < k || ef > CollectionSchema.MAX_EF) {
+                throw new ArgumentException(
+                        "--ef must be from k (" + k + ") to " + CollectionSchema.MAX_EF + ", but is " + ef);
+            }
+        }
+    }
+
+    private void awaitIndexing(CollectionClient collection) throws InterruptedException {
+        for (int second = 0; second < waitSeconds; second++) {
+            CollectionInfo state = collection.describe();
+            if (RecallReport.isIndexed(state.points(), state.unindexedVectors())) {
+                return;
+            }
+            if (second % PROGRESS_INTERVAL_SECONDS == 0) {
+                spec.commandLine()
+                        .getErr()
+                        .printf(Locale.ROOT, "Waiting for %,d vectors to be indexed%n", state.unindexedVectors());
+            }
+            TimeUnit.SECONDS.sleep(1);
+        }
+    }
+
+    private String alterCommand(int ef) {
+        return Stream.concat(
+                        Stream.of("grape", "collection", "alter", name, "--default-ef", Integer.toString(ef)),
+                        options.arguments().stream())
+                .map(word -> word.matches("[\\w.,:/-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
+    }
+}

@@ -1,0 +1,119 @@
+package io.grape.cli;
+
+import io.grape.client.GrapeClient;
+import io.grape.client.UpdateResult;
+import io.grape.model.PointId;
+import io.grape.model.json.UpdateCodec;
+import io.grape.model.update.Selector;
+import io.grape.model.update.Update;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code grape update}: changes payloads and vectors, or applies a batch of operations. */
+@Command(
+        name = "update",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Changes the payloads or vectors of points, by id or by filter.",
+            "Changes are applied in the order given.",
+            JsonArguments.HELP
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  grape update -c films --where \"year < 2000\" --set '{\"classic\": true}'",
+            "  grape update -c films 7 --increment views=1 --unset draft --if-version 12",
+            "  grape update -c films --batch operations.json"
+        })
+final class UpdateCommand implements Callable<Integer> {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec spec;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    @Mixin
+    private final OutputOptions output = new OutputOptions();
+
+    @Mixin
+    private final FilterOptions filter = new FilterOptions();
+
+    @Mixin
+    private final VersionOptions version = new VersionOptions();
+
+    @Option(
+            names = {"-c", "--collection"},
+            required = true,
+            paramLabel = "NAME",
+            description = "Collection name or alias")
+    private String name = "";
+
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "ID",
+            description = "Point ids: unsigned integers or UUIDs",
+            converter = PointIdConverter.class)
+    private List<PointId> ids = new ArrayList<>();
+
+    @ArgGroup(exclusive = true, multiplicity = "0..*", heading = "Changes:%n")
+    private List<PointChange> changes = new ArrayList<>();
+
+    @Option(
+            names = "--batch",
+            paramLabel = "JSON",
+            description = "Operations in Qdrant's batch syntax, each of which selects its own points")
+    private @Nullable String batch;
+
+    @Override
+    public Integer call() {
+        List<Update> operations = batch == null ? fromOptions() : fromBatch(batch);
+        try (GrapeClient client = options.connect()) {
+            UpdateResult result = client.on(name).update(operations);
+            String summary = operations.size() == 1
+                    ? "Updated " + result.changed() + " points"
+                    : "Applied " + operations.size() + " operations, which made " + result.changed() + " changes";
+            new ResultPrinter(spec, output).written(result, summary);
+        }
+        return ExitCode.OK;
+    }
+
+    private List<Update> fromOptions() {
+        if (changes.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "Missing a change, such as --set, or --batch");
+        }
+        if (filter.isGiven() && changes.size() > 1) {
+            throw new ArgumentException("a filter accepts one change, not " + changes.size()
+                    + ", because the first could alter which points match; use --batch for a sequence");
+        }
+        Selector selector = filter.selector(ids);
+        List<Update> operations = new ArrayList<>();
+        changes.forEach(change -> operations.add(change.toUpdate(selector)));
+        operations.set(0, version.guard(operations.getFirst()));
+        return operations;
+    }
+
+    private List<Update> fromBatch(String json) {
+        OptionRules.of(spec).excludes("--batch", "--where", "--filter", "--if-version");
+        if (!ids.isEmpty() || !changes.isEmpty()) {
+            throw new ArgumentException("--batch cannot be combined with ids or other changes; put them in the batch");
+        }
+        return JsonArguments.many("operations", json, tree -> {
+            Update update = UpdateCodec.decode(tree);
+            ObjectNode encoded = UpdateCodec.encode(update);
+            JsonArguments.rejectIgnored(tree, encoded);
+            encoded.forEachEntry((kind, body) -> JsonArguments.rejectIgnored(tree.get(kind), body, "batch", "vectors"));
+            return update;
+        });
+    }
+}

@@ -1,0 +1,93 @@
+package io.grape.cli;
+
+import io.grape.client.GrapeClient;
+import io.grape.client.UpdateResult;
+import io.grape.model.Point;
+import io.grape.model.PointId;
+import io.grape.model.json.Input;
+import io.grape.model.json.PointCodec;
+import io.grape.model.json.Trees;
+import io.grape.model.update.Update;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code grape upsert}: inserts or replaces points given as JSON. */
+@Command(
+        name = "upsert",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Inserts or replaces points.",
+            "With a filter, an existing point is replaced only if it matches.",
+            "All points are read into memory and checked first; for large files, see 'grape ingest'.",
+            JsonArguments.HELP
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  grape upsert -c films '{\"id\": 7, \"vector\": [1, 0, 0], \"payload\": {\"a\": 1}}'",
+            "  grape upsert -c films points.jsonl --mode insert_only"
+        })
+final class UpsertCommand implements Callable<Integer> {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec spec;
+
+    @Mixin
+    private final ClientOptions options = new ClientOptions();
+
+    @Mixin
+    private final OutputOptions output = new OutputOptions();
+
+    @Mixin
+    private final FilterOptions filter = new FilterOptions();
+
+    @Mixin
+    private final VersionOptions version = new VersionOptions();
+
+    @Option(
+            names = {"-c", "--collection"},
+            required = true,
+            paramLabel = "NAME",
+            description = "Collection name or alias")
+    private String name = "";
+
+    @Parameters(
+            paramLabel = "JSON",
+            description = "Objects with id, vector and payload: one, an array, or one per line")
+    private String json = "";
+
+    @Option(names = "--mode", description = "upsert (default), insert_only or update_only; other points are skipped")
+    private Update.Mode mode = Update.Mode.UPSERT;
+
+    @Override
+    public Integer call() {
+        OptionRules.of(spec)
+                .noEffectIf(mode == Update.Mode.INSERT_ONLY, "with --mode insert_only", "--where", "--filter");
+        List<Point> points = JsonArguments.many("points", json, UpsertCommand::decode);
+        Update upsert = version.guard(new Update.Upsert(points, mode, filter.parse()));
+        try (GrapeClient client = options.connect()) {
+            UpdateResult result = client.on(name).update(upsert);
+            String summary = "Inserted " + result.inserted() + " and replaced " + result.replaced() + " of "
+                    + points.size() + " points";
+            new ResultPrinter(spec, output).written(result, summary);
+        }
+        return ExitCode.OK;
+    }
+
+    /** Also accepts the output of {@code collection scroll}, which has versions and quotes numeric ids. */
+    private static Point decode(JsonNode tree) {
+        Input.of(tree).allowOnly("id", "vector", "payload", "version");
+        ObjectNode point = (ObjectNode) tree;
+        if (point.path("id").isString()) {
+            point.set("id", PointCodec.encodeId(PointId.parse(point.get("id").stringValue())));
+        }
+        return PointCodec.decodePoint(point.has("vector") ? point : point.set("vector", Trees.object()));
+    }
+}
