@@ -8,7 +8,7 @@ import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
-import io.grape.client.PointBatch;
+import io.grape.model.Point;
 import io.grape.model.schema.Metric;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,8 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,7 @@ class DocsExamplesTest {
             boolean inShellBlock = false;
             boolean isSkipped = false;
             String previousLine = "";
+            StringBuilder command = new StringBuilder();
             for (String line : Files.readAllLines(page)) {
                 if (!inShellBlock && line.equals("```sh")) {
                     inShellBlock = true;
@@ -60,10 +62,13 @@ class DocsExamplesTest {
                             && previousLine.length() > SKIP_MARKER.length() + "-->".length();
                 } else if (inShellBlock && line.startsWith("```")) {
                     inShellBlock = false;
+                    assertThat(command).as("unfinished command in %s", page).isEmpty();
                 } else if (inShellBlock && !isSkipped && !line.isBlank()) {
-                    examples.add(new Example(
-                            root.relativize(page),
-                            line.replaceFirst("\\s+#.*", "").strip()));
+                    command.append(line).append('\n');
+                    if (!line.endsWith("\\") && ShellWords.split(command.toString()) != null) {
+                        examples.add(new Example(root.relativize(page), command.toString()));
+                        command.setLength(0);
+                    }
                 }
                 previousLine = line;
             }
@@ -98,7 +103,9 @@ class DocsExamplesTest {
                 .connectTimeout(Duration.ofSeconds(60))
                 .build())) {
             CollectionInfo films = client.createCollection("films", 3, Metric.COSINE);
-            client.upsert(films, new PointBatch(3).add(1, new float[] {1, 0, 0}).add(2, new float[] {0, 1, 0}));
+            client.on(films)
+                    .upsert(Point.of(1, new float[] {1, 0, 0}, Map.of("year", 1979)), Point.of(2, new float[] {0, 1, 0
+                    }));
         }
     }
 
@@ -110,7 +117,7 @@ class DocsExamplesTest {
     }
 
     private List<String> arguments(String line, String endpoint) {
-        List<String> arguments = new ArrayList<>(Arrays.asList(line.split("\\s+")));
+        List<String> arguments = Objects.requireNonNull(ShellWords.split(line));
         assertThat(arguments.removeFirst()).as(line).isIn("grape", "./grape");
         arguments.replaceAll(this::resolveFile);
         int optionIndex = Math.max(arguments.indexOf("--endpoints"), arguments.indexOf("-e"));
@@ -149,6 +156,7 @@ class DocsExamplesTest {
                 int exitCode = GrapeCli.run(
                         writer, writer, arguments(example.line(), endpoint).toArray(String[]::new));
                 assertThat(exitCode).as("%s%n%s", example, output).isZero();
+                assertThat(output.toString()).as("%s", example).doesNotContainPattern("^(0 hits|(Updated|Deleted) 0 )");
             }
         }
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -60,8 +61,8 @@ class HelpExamplesTest {
     void everyExampleParses() {
         for (CommandLine command : commands(rootCommand())) {
             for (String line : examples(command)) {
-                String argumentText = PROGRAM.split(line)[1].split("[|>#)]")[0].strip();
-                String[] arguments = argumentText.isEmpty() ? new String[0] : argumentText.split("\\s+");
+                String[] arguments = Objects.requireNonNull(ShellWords.split(PROGRAM.split(line)[1]), line)
+                        .toArray(String[]::new);
                 assertThat(rootCommand().parseArgs(arguments).errors()).as(line).isEmpty();
             }
         }

@@ -3,11 +3,17 @@ package io.grape.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.ClientConfig;
+import io.grape.client.CollectionClient;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.cluster.MemberConfig;
+import io.grape.model.Point;
+import io.grape.model.query.Hit;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.schema.AliasAction;
+import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.AeronSettings;
 import io.grape.node.config.GroupSettings;
@@ -24,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +53,20 @@ class EmbeddedGrapeTest {
                 .stripIndent();
         assertThat(Files.readString(Path.of("../..", "docs/how-to/embed.md")))
                 .contains("```java\n" + snippet + "\n```");
+    }
+
+    @Test
+    void largeMessagesAndAliasesWorkOverSharedMemory() {
+        try (EmbeddedGrape grape = EmbeddedGrape.start(directory)) {
+            grape.client().createCollection("books-v1", CollectionSchema.empty());
+            grape.client().updateAliases(AliasAction.create("books", "books-v1"));
+            CollectionClient books = grape.client().on("books");
+            Point book = Point.of(1).payload(Map.of("text", "x".repeat(3 << 20)));
+            books.upsert(book);
+            assertThat(books.retrieve(RetrieveRequest.of(1)))
+                    .extracting(Hit::payload)
+                    .containsExactly(book.payload());
+        }
     }
 
     @Test

@@ -46,7 +46,7 @@ class ReadmeTest {
         }
         assertThat(printed.toString(StandardCharsets.UTF_8).lines())
                 .hasSize(2)
-                .allMatch(line -> line.matches("0\\.9\\d+ \\{\"title\":\"(Alien|Blade Runner)\"}"));
+                .allMatch(line -> line.matches("0\\.9\\d+ \"(Alien|Blade Runner)\""));
     }
 
     @Test
