@@ -26,7 +26,8 @@ final class ModuleDependencies {
             Map.entry("node/cluster", Set.of("node/store")),
             Map.entry("node/server", Set.of("node/cluster", "transport")),
             Map.entry("node/runtime", Set.of("node/server", "client")),
-            Map.entry("node/cli", Set.of("node/runtime")),
+            Map.entry("node/gateway", Set.of("client")),
+            Map.entry("node/cli", Set.of("node/runtime", "node/gateway")),
             Map.entry("simulation", Set.of("node/cli")),
             Map.entry("benchmarks", Set.of("simulation")));
 
@@ -57,7 +58,7 @@ final class ModuleDependencies {
         int dot = suffix.indexOf('.');
         String name = dot < 0 ? suffix : suffix.substring(0, dot);
         return switch (name) {
-            case "store", "cluster", "server", "cli" -> "node/" + name;
+            case "store", "cluster", "server", "gateway", "cli" -> "node/" + name;
             case "node" -> "node/runtime";
             default -> name;
         };

@@ -7,10 +7,12 @@ import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.client.ReplicaPlacement;
+import io.grape.gateway.Gateway;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.raft.core.BootstrapPolicy;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -144,14 +146,14 @@ final class AotCacheCommand implements Callable<Integer> {
     /** Adds a node, rebalances onto it, then drains and removes it. */
     private static void growAndShrink(GrapeClient client, NodeConfig joining) throws IOException {
         client.admin().addNode(joining.nodeId(), joining.endpoint());
-        try (GrapeNode node = GrapeNode.launch(joining)) {
+        try (ServedNode node = ServedNode.launch(joining, BootstrapPolicy.ALL_MEMBERS)) {
             Await.until("a group for the new node", TIMEOUT, () -> isSettledWith(client, NODES + 1));
             client.shards().run();
             Await.until(
                     "rebalancing to finish",
                     TIMEOUT,
                     () -> !client.shards().rebalance().isRunning());
-            fetchHttpEndpoints(node);
+            fetchHttpEndpoints(node.awaitGateway().orElseThrow());
             client.admin().drain(joining.nodeId());
             Await.until(
                     "the new node to drain",
@@ -178,9 +180,9 @@ final class AotCacheCommand implements Callable<Integer> {
         return serving == groups && placement.isSettled();
     }
 
-    private static void fetchHttpEndpoints(GrapeNode node) throws IOException {
+    private static void fetchHttpEndpoints(Gateway gateway) throws IOException {
         for (String path : HTTP_PATHS) {
-            try (InputStream in = URI.create(node.httpUrl() + path).toURL().openStream()) {
+            try (InputStream in = URI.create(gateway.httpUrl() + path).toURL().openStream()) {
                 in.transferTo(OutputStream.nullOutputStream());
             }
         }

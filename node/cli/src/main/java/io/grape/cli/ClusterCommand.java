@@ -100,10 +100,11 @@ final class ClusterCommand implements Runnable {
             PrintWriter out = spec.commandLine().getOut();
             for (int nodeId = 1; nodeId <= nodes; nodeId++) {
                 out.printf(
-                        "node %d  %s  http://%s  pid %d  log %s%n",
+                        "node %d  %s  http %s  grpc %s  pid %d  log %s%n",
                         nodeId,
                         cluster.endpoint(nodeId),
-                        cluster.endpoint(nodeId),
+                        cluster.httpUrl(nodeId),
+                        cluster.grpcUrl(nodeId),
                         cluster.pid(nodeId),
                         cluster.log(nodeId));
             }

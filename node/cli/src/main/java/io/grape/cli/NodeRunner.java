@@ -1,9 +1,10 @@
 package io.grape.cli;
 
-import io.grape.node.GrapeNode;
+import io.grape.gateway.Gateway;
 import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.BootstrapPolicy;
 import java.io.PrintWriter;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -20,12 +21,12 @@ final class NodeRunner {
      * @param out receives the startup banner
      */
     static int run(NodeConfig config, BootstrapPolicy bootstrapPolicy, PrintWriter out) throws InterruptedException {
-        try (GrapeNode node = GrapeNode.launch(config, bootstrapPolicy)) {
+        try (ServedNode served = ServedNode.launch(config, bootstrapPolicy)) {
             // On SIGTERM or SIGINT, the JVM waits for this hook to close the node before exiting.
-            Runtime.getRuntime().addShutdownHook(new Thread(node::close, "stop-node"));
-            printBanner(node, out);
+            Runtime.getRuntime().addShutdownHook(new Thread(served::close, "stop-node"));
+            printBanner(config, served.awaitGateway(), out);
             runStartupGc();
-            node.awaitShutdown();
+            served.node().awaitShutdown();
         }
         return ExitCode.OK;
     }
@@ -40,16 +41,18 @@ final class NodeRunner {
         System.gc();
     }
 
-    private static void printBanner(GrapeNode node, PrintWriter out) {
-        NodeConfig config = node.config();
-        String http = node.httpUrl();
+    private static void printBanner(NodeConfig config, Optional<Gateway> gateway, PrintWriter out) {
         String members = config.members().stream()
                 .map(member -> member.nodeId() + "=" + member.endpoint())
                 .collect(Collectors.joining(", "));
         out.println("node      " + config.nodeId() + " (pid "
                 + ProcessHandle.current().pid() + ")");
         out.println("endpoint  " + config.endpoint() + " (UDP)");
-        out.println("http      " + (http == null ? "none" : http));
+        out.println("http      " + gateway.map(Gateway::httpUrl).orElse("none"));
+        gateway.ifPresent(started -> {
+            out.println("grpc      " + started.grpcUrl());
+            out.println("console   " + started.httpUrl() + "/dashboard");
+        });
         out.println("members   " + members);
         out.println("data      " + config.dataDirectory().toAbsolutePath().normalize());
         out.println("sync      " + config.syncPolicy().configName());

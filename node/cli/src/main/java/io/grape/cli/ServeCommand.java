@@ -5,6 +5,8 @@ import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.raft.core.BootstrapPolicy;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,28 @@ final class ServeCommand implements Callable<Integer> {
             names = "--port",
             description = "UDP port, when running without --config. Default: " + NodeConfig.DEFAULT_PORT)
     private @Nullable Integer port;
+
+    @Option(
+            names = "--http-port",
+            paramLabel = "PORT",
+            description =
+                    "TCP port for REST, the console and metrics. Default: 6333, or a free port with another --port")
+    private @Nullable Integer httpPort;
+
+    @Option(
+            names = "--grpc-port",
+            paramLabel = "PORT",
+            description = "TCP port for gRPC. Default: 6334, or a free port with another --port")
+    private @Nullable Integer grpcPort;
+
+    @Option(
+            names = "--http-host",
+            paramLabel = "ADDRESS",
+            description = "Bind address for HTTP and gRPC. Default: 127.0.0.1")
+    private @Nullable String httpHost;
+
+    @Option(names = "--insecure", description = "Allow HTTP and gRPC beyond loopback without API keys")
+    private boolean insecure;
 
     @Option(
             names = "--unsafe-bootstrap-with-quorum",
@@ -89,14 +113,32 @@ final class ServeCommand implements Callable<Integer> {
             return NodeConfigFile.single(
                     dataDirectory == null ? Path.of("grape-data") : dataDirectory,
                     port == null ? NodeConfig.DEFAULT_PORT : port,
-                    System.getenv());
+                    overrides());
         }
         if (dataDirectory != null || port != null) {
             throw new ParameterException(
                     spec.commandLine(),
                     "--data and --port cannot be used with --config; set them in the configuration file");
         }
-        return NodeConfigFile.load(configFile, System.getenv());
+        return NodeConfigFile.load(configFile, overrides());
+    }
+
+    /** Returns the environment, with the variables that options take precedence over replaced. */
+    private Map<String, String> overrides() {
+        Map<String, String> variables = new HashMap<>(System.getenv());
+        if (httpPort != null) {
+            variables.put("GRAPE_HTTP_PORT", httpPort.toString());
+        }
+        if (grpcPort != null) {
+            variables.put("GRAPE_HTTP_GRPC_PORT", grpcPort.toString());
+        }
+        if (httpHost != null) {
+            variables.put("GRAPE_HTTP_HOST", ConfigPrinter.formatValue(httpHost));
+        }
+        if (insecure) {
+            variables.put("GRAPE_HTTP_INSECURE", "true");
+        }
+        return variables;
     }
 
     private BootstrapPolicy bootstrapPolicy() {

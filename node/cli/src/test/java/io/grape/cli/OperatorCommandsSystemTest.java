@@ -27,7 +27,7 @@ class OperatorCommandsSystemTest {
         int port = TestPorts.free();
         String endpoint = "localhost:" + port;
         try (GrapeNode node = GrapeNode.launch(NodeConfig.single(directory.resolve("data"), port))) {
-            assertThat(node.httpUrl()).isNull();
+
             String[] create = {
                 "collection", "create", "words", "--dimension", "2", "--metric", "euclidean", "-e", endpoint
             };

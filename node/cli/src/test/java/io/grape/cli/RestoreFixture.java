@@ -16,10 +16,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +39,6 @@ final class RestoreFixture implements AutoCloseable {
     private final int initialMembers;
     private final Map<Integer, String> endpoints = new TreeMap<>();
     private final Map<Integer, GrapeNode> running = new TreeMap<>();
-    private final HttpClient http = HttpClient.newHttpClient();
 
     /** @param initialMembers number of initial members; nodes with higher ids are configured as joining */
     RestoreFixture(Path directory, int initialMembers) {
@@ -99,7 +94,6 @@ final class RestoreFixture implements AutoCloseable {
                     cluster: {shards: 8, members: [%s]}
                     data: {directory: '%s'}
                     journal: {segment-mib: 16}
-                    http: {port: 0}
                     """.formatted(nodeId, members, data(nodeId));
             try {
                 Path file = Files.writeString(directory.resolve("node.yaml"), text);
@@ -172,11 +166,7 @@ final class RestoreFixture implements AutoCloseable {
     }
 
     String page(int nodeId, String path) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(node(nodeId).httpUrl() + path))
-                .build();
-        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                .join()
-                .body();
+        return node(nodeId).statusPages().get(path, "").body();
     }
 
     void awaitPage(int nodeId, String path, String text) {
@@ -195,6 +185,5 @@ final class RestoreFixture implements AutoCloseable {
     @Override
     public void close() {
         running.values().forEach(GrapeNode::close);
-        http.close();
     }
 }

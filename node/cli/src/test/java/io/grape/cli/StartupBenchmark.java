@@ -13,10 +13,6 @@ import io.grape.node.config.NodeConfigFile;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -242,14 +238,8 @@ public final class StartupBenchmark {
 
     /** Waits for indexing to finish, because a typical restart has no indexing backlog. */
     private static void awaitIndexed(GrapeNode node) throws Exception {
-        HttpRequest metrics =
-                HttpRequest.newBuilder(URI.create(node.httpUrl() + "/metrics")).build();
-        try (HttpClient http = HttpClient.newHttpClient()) {
-            while (!http.send(metrics, HttpResponse.BodyHandlers.ofString())
-                    .body()
-                    .contains("grape_unindexed_points 0.0")) {
-                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
-            }
+        while (!node.statusPages().get("/metrics", "").body().contains("grape_unindexed_points 0.0")) {
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
         }
     }
 

@@ -5,7 +5,9 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Host;
+import io.grape.gateway.http.HttpServer;
 import io.grape.gateway.http.Route;
+import io.grape.gateway.rest.RestRoutes;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,15 +44,16 @@ public final class Gateway implements AutoCloseable {
 
     private synchronized void open(Backend backend) {
         closers.push(backend::close);
-        // HTTP
+        HttpServer http = HttpServer.start(settings, backend, routes(backend));
+        closers.push(http::close);
+        httpPort = http.port();
 
         grpcPort = settings.grpcPort();
     }
 
     /** Returns the route table of the HTTP server. */
     static List<Route> routes(Backend backend) {
-        List<Route> routes = new ArrayList<>();
-        // REST
+        List<Route> routes = new ArrayList<>(RestRoutes.of(backend.host()));
 
         return routes;
     }

@@ -9,6 +9,8 @@ import io.grape.node.config.NodeConfigFile;
 import io.grape.server.security.ApiKey;
 import io.grape.server.security.KeyAuthenticator;
 import io.grape.server.security.KeyFile;
+import io.grape.server.status.StatusPages;
+import io.grape.shards.health.ShardView;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -103,6 +105,16 @@ public final class TestCluster implements AutoCloseable {
             }
 
             @Override
+            public int nodeId() {
+                return id;
+            }
+
+            @Override
+            public ShardView shards() {
+                return node(id).statusPages().shardView();
+            }
+
+            @Override
             public Role authenticate(String key) {
                 return authenticator == null ? Role.ADMIN : authenticator.roleOf(key);
             }
@@ -114,7 +126,8 @@ public final class TestCluster implements AutoCloseable {
 
             @Override
             public Host.Page page(String path, String query) {
-                return new Host.Page(200, "application/json", "{}");
+                StatusPages.Page page = node(id).statusPages().get(path, query);
+                return new Host.Page(page.status(), page.contentType(), page.body());
             }
         };
     }

@@ -5,12 +5,14 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.BootstrapPolicy;
+import io.grape.server.status.StatusPages;
 import io.grape.store.checkpoint.CheckpointCounters;
 import io.grape.transport.SourceAddress;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -73,7 +75,7 @@ public final class GrapeNode implements AutoCloseable {
         try {
             NodeTelemetry telemetry = new NodeTelemetry(config, node.fatalHandler, version());
             node.telemetry = telemetry;
-            node.resources.push(telemetry);
+
             node.builder = NodeBuilder.start(
                     config, bootstrapPolicy, environment, node.fatalHandler, node.resources, telemetry);
         } catch (RuntimeException | Error ex) {
@@ -99,12 +101,13 @@ public final class GrapeNode implements AutoCloseable {
         return config;
     }
 
-    /** Returns the URL of the HTTP server, or null if it is disabled. */
-    public @Nullable String httpUrl() {
-        return telemetry == null ? null : telemetry.url();
+    /** Returns the probes, metrics and status pages, for a gateway or an embedding application to serve. */
+    public StatusPages statusPages() {
+        return Objects.requireNonNull(telemetry).pages();
     }
 
-    static String version() {
+    /** Returns the version of Grape. */
+    public static String version() {
         String version = GrapeNode.class.getPackage().getImplementationVersion();
         return version == null ? "development" : version;
     }

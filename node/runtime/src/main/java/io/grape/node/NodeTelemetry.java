@@ -2,14 +2,10 @@ package io.grape.node;
 
 import io.grape.codecs.FaultException;
 import io.grape.node.config.NodeConfig;
-import io.grape.node.config.SecuritySettings;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalSyncAgent;
 import io.grape.raft.pipeline.ReadySlots;
 import io.grape.server.events.Events;
-import io.grape.server.http.HttpEndpoint;
-import io.grape.server.http.HttpSettings;
-import io.grape.server.http.NodeHealth;
 import io.grape.server.metrics.AeronCounters;
 import io.grape.server.metrics.CheckpointMetrics;
 import io.grape.server.metrics.GroupMetrics;
@@ -26,8 +22,9 @@ import io.grape.server.metrics.QueryMetrics;
 import io.grape.server.metrics.RequestMetrics;
 import io.grape.server.metrics.ShardMetrics;
 import io.grape.server.metrics.StoreMetrics;
-import io.grape.server.security.KeyAuthenticator;
 import io.grape.server.session.SessionRegistry;
+import io.grape.server.status.NodeHealth;
+import io.grape.server.status.StatusPages;
 import io.grape.shards.health.ShardView;
 import io.grape.store.Scrubber;
 import io.grape.store.checkpoint.CheckpointStep;
@@ -35,21 +32,18 @@ import io.grape.store.state.DiskSpaceMonitor;
 import io.grape.store.state.NodeBudget;
 import io.grape.transport.NodeTransport;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntPredicate;
-import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's metrics, health probes and HTTP endpoint. Created first so that probes work during startup; other
- * components are registered as they are created.
+ * A node's metrics, health probes and status pages. Components are registered as they are created.
  *
  * <p>Set up by the thread that starts the node. The objects that it returns document their own thread safety.
  */
-final class NodeTelemetry implements AutoCloseable {
+final class NodeTelemetry {
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final MetricRegistrar registrar = new MetricRegistrar(registry);
     private final RequestMetrics requests = new RequestMetrics(SystemNanoClock.INSTANCE);
@@ -58,8 +52,7 @@ final class NodeTelemetry implements AutoCloseable {
     private final NodeBudget budget;
     private final LatencyRecorder syncLatency = new LatencyRecorder();
     private final String syncPolicy;
-    private final @Nullable KeyAuthenticator authenticator;
-    private final @Nullable HttpEndpoint endpoint;
+    private final StatusPages pages;
     private volatile @Nullable ShardView shards;
     private volatile List<GroupView> groups = List.of();
     private volatile IntPredicate isServed = groupId -> true;
@@ -75,18 +68,7 @@ final class NodeTelemetry implements AutoCloseable {
         syncPolicy = config.syncPolicy().configName();
         new NodeMetrics(config.nodeId(), version, health::isReady).register(registrar);
         requests.register(registrar);
-        HttpSettings settings = config.operation().http();
-        SecuritySettings security = config.operation().security();
-        Path keysFile = security.httpRequiresAuth() && settings.enabled() ? security.keysFile() : null;
-        authenticator = keysFile == null ? null : KeyAuthenticator.open(keysFile);
-        HttpEndpoint.Context context =
-                new HttpEndpoint.Context(config.nodeId(), health, registry, () -> shards, authenticator);
-        try {
-            endpoint = settings.enabled() ? HttpEndpoint.open(settings, config.port(), context) : null;
-        } catch (RuntimeException ex) {
-            CloseHelper.quietClose(authenticator);
-            throw ex;
-        }
+        pages = new StatusPages(nodeId, health, registry, () -> shards);
     }
 
     void register(QueryMetrics queries) {
@@ -185,19 +167,7 @@ final class NodeTelemetry implements AutoCloseable {
         health.markStopping();
     }
 
-    /** Returns the URL of the HTTP server, or null if it is disabled. */
-    @Nullable
-    String url() {
-        return endpoint == null ? null : endpoint.url();
-    }
-
-    @Override
-    public void close() {
-        if (endpoint != null) {
-            endpoint.close();
-        }
-        if (authenticator != null) {
-            authenticator.close();
-        }
+    StatusPages pages() {
+        return pages;
     }
 }

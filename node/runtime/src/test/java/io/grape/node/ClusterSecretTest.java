@@ -10,11 +10,11 @@ import io.grape.client.PointBatch;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.model.schema.Metric;
+import io.grape.node.config.HttpSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.OperationSettings;
 import io.grape.node.config.SecuritySettings;
 import io.grape.server.TestPorts;
-import io.grape.server.http.HttpSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ class ClusterSecretTest {
                 defaults.limits(),
                 defaults.groups(),
                 defaults.index(),
-                new OperationSettings(HttpSettings.disabled(), new SecuritySettings(null, 10, file, false))));
+                new OperationSettings(HttpSettings.disabled(), new SecuritySettings(null, 10, file))));
     }
 
     @Test

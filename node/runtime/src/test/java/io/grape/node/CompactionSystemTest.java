@@ -10,15 +10,9 @@ import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.NodeConfig;
-import io.grape.node.config.OperationSettings;
 import io.grape.server.TestPorts;
-import io.grape.server.http.HttpSettings;
 import io.grape.store.testing.Wait;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +32,6 @@ class CompactionSystemTest {
 
     private static final long[] IDS = LongStream.range(0, POINTS).toArray();
 
-    private final HttpClient http = HttpClient.newHttpClient();
     private final int port = TestPorts.free();
 
     @TempDir
@@ -46,8 +39,7 @@ class CompactionSystemTest {
 
     @Test
     void reclaimsSpaceDuringConcurrentReadsAndWrites() throws Exception {
-        NodeConfig config = NodeConfig.single(directory, port)
-                .withOperation(new OperationSettings(new HttpSettings(true, HttpSettings.LOOPBACK, 0, null, null)));
+        NodeConfig config = NodeConfig.single(directory, port);
         int round = 0;
         try (GrapeNode node = GrapeNode.launch(config);
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
@@ -100,18 +92,13 @@ class CompactionSystemTest {
     }
 
     private double deletedRows(GrapeNode node) {
-        try {
-            HttpRequest request = HttpRequest.newBuilder(URI.create(node.httpUrl() + "/metrics"))
-                    .build();
-            return http.send(request, HttpResponse.BodyHandlers.ofString())
-                    .body()
-                    .lines()
-                    .filter(line -> line.startsWith("grape_store_deleted_rows "))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
-                    .sum();
-        } catch (IOException | InterruptedException ex) {
-            throw new AssertionError("cannot fetch metrics", ex);
-        }
+        return node.statusPages()
+                .get("/metrics", "")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("grape_store_deleted_rows "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
+                .sum();
     }
 
     /** Returns the names of group 1's store directories. */

@@ -9,19 +9,12 @@ import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.NodeConfig;
-import io.grape.node.config.OperationSettings;
 import io.grape.server.TestPorts;
-import io.grape.server.http.HttpSettings;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class NodeMetricsSystemTest {
-    private final HttpClient http = HttpClient.newHttpClient();
 
     @TempDir
     private Path directory;
@@ -29,8 +22,7 @@ class NodeMetricsSystemTest {
     @Test
     void metricsReflectNodeActivity() throws Exception {
         int port = TestPorts.free();
-        NodeConfig config = NodeConfig.single(directory, port)
-                .withOperation(new OperationSettings(new HttpSettings(true, HttpSettings.LOOPBACK, 0, null, null)));
+        NodeConfig config = NodeConfig.single(directory, port);
         try (GrapeNode node = GrapeNode.launch(config);
                 GrapeClient client = GrapeClient.connect(ClientConfig.of("localhost:" + port))) {
             CollectionInfo points = client.createCollection("points", 2, Metric.EUCLIDEAN);
@@ -59,8 +51,6 @@ class NodeMetricsSystemTest {
     }
 
     private String get(GrapeNode node, String path) throws Exception {
-        HttpRequest request =
-                HttpRequest.newBuilder(URI.create(node.httpUrl() + path)).build();
-        return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        return node.statusPages().get(path, "").body();
     }
 }

@@ -17,15 +17,11 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.GroupSettings;
+import io.grape.node.config.HttpSettings;
 import io.grape.node.config.OperationSettings;
 import io.grape.node.config.SecuritySettings;
-import io.grape.server.http.HttpSettings;
 import io.grape.store.testing.Wait;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -173,11 +169,7 @@ class QuarantineSystemTest {
 
     private TestNodes start(int count, int groups, int scrubMibPerSecond) {
         var operation = new OperationSettings(
-                new HttpSettings(true, HttpSettings.LOOPBACK, 0, null, null),
-                SecuritySettings.none(),
-                BalanceSettings.defaults(),
-                2,
-                scrubMibPerSecond);
+                HttpSettings.disabled(), SecuritySettings.none(), BalanceSettings.defaults(), 2, scrubMibPerSecond);
         TestNodes nodes = new TestNodes(
                 directory,
                 new CheckpointSettings(1_000, 1024, 1, 0, 256),
@@ -234,13 +226,6 @@ class QuarantineSystemTest {
     }
 
     private static String page(TestNodes nodes, int nodeId, String path) {
-        try (HttpClient http = HttpClient.newHttpClient()) {
-            HttpRequest request = HttpRequest.newBuilder(
-                            URI.create(nodes.node(nodeId).httpUrl()).resolve(path))
-                    .build();
-            return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                    .join()
-                    .body();
-        }
+        return nodes.node(nodeId).statusPages().get(path, "").body();
     }
 }

@@ -2,6 +2,7 @@ package io.grape.gateway.core;
 
 import io.grape.client.ClientConfig;
 import io.grape.codecs.Role;
+import io.grape.shards.health.ShardView;
 import org.jspecify.annotations.Nullable;
 
 /** The node that runs a gateway. Implementations are thread-safe, and are called while the node is still starting. */
@@ -17,6 +18,13 @@ public interface Host {
 
     /** Returns Grape's version. */
     String version();
+
+    /** Returns the id of the node. */
+    int nodeId();
+
+    /** Returns the node's view of the shards, or null while it is starting. */
+    @Nullable
+    ShardView shards();
 
     /**
      * Returns the role of an API key, or null if the key is invalid.

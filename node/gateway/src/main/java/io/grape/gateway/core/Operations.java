@@ -77,6 +77,16 @@ public final class Operations {
         return result.positions().stream().mapToLong(Position::index).max().orElse(0);
     }
 
+    /** Commits one operation. */
+    public static UpdateResult update(CollectionClient collection, Update operation) {
+        UpdateResult result = collection.update(operation);
+        if (result.positions().isEmpty()) {
+            // An operation without points reaches no node, but must still fail if the collection was dropped.
+            collection.describe();
+        }
+        return result;
+    }
+
     /**
      * Commits operations one after another, and returns a result for each.
      *
@@ -85,7 +95,7 @@ public final class Operations {
     public static List<UpdateResult> updateInOrder(CollectionClient collection, List<Update> operations) {
         List<UpdateResult> results = new ArrayList<>();
         try {
-            operations.forEach(operation -> results.add(collection.update(operation)));
+            operations.forEach(operation -> results.add(update(collection, operation)));
             return results;
         } catch (GrapeException ex) {
             ApiException failure = ApiException.of(ex);

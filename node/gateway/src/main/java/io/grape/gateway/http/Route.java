@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
  *
  * @param method the HTTP method
  * @param path segments, each a literal or a {@code {name}} that matches any one segment
- * @param role the least role that may call the route, or null if it needs no key; such a route receives no body
+ * @param role the least role that may call the route, or null if it needs no key
  * @param handler produces the reply; it may block, and whatever it throws is sent in the error envelope
  */
 public record Route(String method, String path, @Nullable Role role, Function<Call, Reply> handler) {

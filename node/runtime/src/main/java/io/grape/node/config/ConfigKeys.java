@@ -364,25 +364,32 @@ public final class ConfigKeys {
                     "http",
                     "enabled",
                     "true or false",
-                    "Serve metrics, health probes and status pages",
+                    "Serve REST, gRPC, the console, metrics and health probes",
                     config -> config.operation().http().enabled()),
             new ConfigKey(
                     "http",
                     "host",
                     "address",
-                    "Bind address of the HTTP server",
+                    "Bind address of the HTTP and gRPC servers",
                     config -> config.operation().http().host()),
             new ConfigKey(
                     "http",
                     "port",
                     "TCP port",
-                    "HTTP server port; -1 uses the node's UDP port number, and 0 picks a free port",
+                    "HTTP port; 0 picks a free port; -1 is 6333 on a node with the default UDP port, "
+                            + "and otherwise the UDP port's number if that is free",
                     config -> config.operation().http().port()),
+            new ConfigKey(
+                    "http",
+                    "grpc-port",
+                    "TCP port",
+                    "gRPC port; 0 picks a free port; -1 is 6334 on a node with the default UDP port, and otherwise 0",
+                    config -> config.operation().http().grpcPort()),
             new ConfigKey(
                     "http",
                     "tls-keystore",
                     FILE,
-                    "PKCS #12 keystore with the TLS certificate and key; if unset, TLS is disabled",
+                    "PKCS #12 keystore with the TLS certificate and key for both ports; if unset, TLS is disabled",
                     config -> text(config.operation().http().keyStore())),
             new ConfigKey(
                     "http",
@@ -392,11 +399,16 @@ public final class ConfigKeys {
                     config -> text(config.operation().http().passwordFile())),
             new ConfigKey(
                     "http",
-                    "require-auth",
+                    "insecure",
                     "true or false",
-                    "Require an API key from security.keys-file (Authorization: Bearer KEY) "
-                            + "for all HTTP endpoints except health probes",
-                    config -> config.operation().security().httpRequiresAuth()),
+                    "Listen beyond loopback even though security.keys-file is not set",
+                    config -> config.operation().http().insecure()),
+            new ConfigKey(
+                    "http",
+                    "allowed-hosts",
+                    "list of host names",
+                    "Domain names under which a node without API keys accepts HTTP requests",
+                    config -> config.operation().http().allowedHosts()),
             new ConfigKey(
                     "security",
                     "keys-file",

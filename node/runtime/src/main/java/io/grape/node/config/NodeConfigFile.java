@@ -6,7 +6,6 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.file.IoErrors;
 import io.grape.raft.journal.SyncPolicy;
-import io.grape.server.http.HttpSettings;
 import io.grape.shards.ring.ConsistentHashRing;
 import io.grape.shards.table.NodeSpec;
 import io.grape.store.config.IndexSettings;
@@ -320,12 +319,18 @@ public final class NodeConfigFile {
 
     private HttpSettings http() {
         HttpSettings defaults = HttpSettings.defaults();
+        if (!(orElse(value("http", "allowed-hosts"), List.of()) instanceof List<?> hosts)) {
+            throw NodeConfig.invalid("http.allowed-hosts: must be a list of host names");
+        }
         return new HttpSettings(
                 flag("http", "enabled", defaults.enabled()),
                 String.valueOf(orElse(value("http", "host"), defaults.host())),
                 integer("http", "port", defaults.port()),
+                integer("http", "grpc-port", defaults.grpcPort()),
                 file("http", "tls-keystore"),
-                file("http", "tls-password-file"));
+                file("http", "tls-password-file"),
+                flag("http", "insecure", defaults.insecure()),
+                hosts.stream().map(String::valueOf).toList());
     }
 
     private BalanceSettings balance() {
@@ -340,8 +345,7 @@ public final class NodeConfigFile {
         return new SecuritySettings(
                 file("security", "keys-file"),
                 integer("security", "failures-per-s", SecuritySettings.none().failuresPerSecond()),
-                file("security", "cluster-secret-file"),
-                flag("http", "require-auth", SecuritySettings.none().httpRequiresAuth()));
+                file("security", "cluster-secret-file"));
     }
 
     private boolean flag(String section, String key, boolean defaultValue) {

@@ -1,12 +1,11 @@
 package io.grape.node.config;
 
 import io.grape.cluster.monitor.BalanceSettings;
-import io.grape.server.http.HttpSettings;
 
 /**
  * A node's operational settings.
  *
- * @param http the endpoint for metrics, health probes and status pages
+ * @param http the HTTP and gRPC servers
  * @param security client and peer authentication
  * @param balance rebalancing and consistency checks
  * @param queryWorkers number of threads that read points, or 0 to derive it from the available processors

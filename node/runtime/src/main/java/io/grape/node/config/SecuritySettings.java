@@ -9,13 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param keysFile file of hashed API keys, or null to give all clients full access
  * @param failuresPerSecond maximum authentication failures per second that receive a response
  * @param clusterSecretFile file whose first line is the shared cluster secret, or null to disable peer authentication
- * @param httpRequiresAuth whether HTTP endpoints other than health probes require an API key
  */
 public record SecuritySettings(
         @Nullable Path keysFile,
         int failuresPerSecond,
-        @Nullable Path clusterSecretFile,
-        boolean httpRequiresAuth) {
+        @Nullable Path clusterSecretFile) {
     private static final int DEFAULT_FAILURES_PER_SECOND = 10;
 
     /** Validates the settings. */
@@ -23,13 +21,10 @@ public record SecuritySettings(
         if (failuresPerSecond < 1 || failuresPerSecond > 1_000) {
             throw NodeConfig.invalid("security.failures-per-s must be between 1 and 1000, but is " + failuresPerSecond);
         }
-        if (httpRequiresAuth && keysFile == null) {
-            throw NodeConfig.invalid("http.require-auth: requires security.keys-file to be set");
-        }
     }
 
     /** Returns settings with all authentication disabled. */
     public static SecuritySettings none() {
-        return new SecuritySettings(null, DEFAULT_FAILURES_PER_SECOND, null, false);
+        return new SecuritySettings(null, DEFAULT_FAILURES_PER_SECOND, null);
     }
 }

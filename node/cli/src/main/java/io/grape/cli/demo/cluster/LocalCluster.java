@@ -4,6 +4,8 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +32,7 @@ public final class LocalCluster implements AutoCloseable {
     private final ClusterSpec spec;
     private final Hosts hosts;
     private final List<Integer> ports;
+    private final List<Integer> grpcPorts = new CopyOnWriteArrayList<>();
     private final boolean detachable;
     private final List<NodeProcess> processes = new CopyOnWriteArrayList<>();
     private final ShutdownHook shutdownHook = ShutdownHook.add("end-local-cluster", this::stopAll);
@@ -62,7 +65,20 @@ public final class LocalCluster implements AutoCloseable {
         return cluster;
     }
 
+    private int freePort() throws IOException {
+        // Ports of stopped nodes appear to be free.
+        List<Integer> free = FreePorts.find(ports.size() + grpcPorts.size() + 1);
+        free.removeAll(ports);
+        free.removeAll(grpcPorts);
+        return free.getFirst();
+    }
+
+    private String httpSection(int nodeId) {
+        return "http: { port: " + ports.get(nodeId - 1) + ", grpc-port: " + grpcPorts.get(nodeId - 1) + " }";
+    }
+
     private NodeProcess prepare(int nodeId) throws IOException {
+        grpcPorts.add(freePort());
         Path directory = Files.createDirectories(spec.directory().resolve("node-" + nodeId));
         List<String> command = new ArrayList<>(hosts.command(nodeId, spec.program()));
         command.addAll(
@@ -86,12 +102,11 @@ public final class LocalCluster implements AutoCloseable {
     public int addJoiningNode() throws IOException {
         Path templateFile = NodeProcess.configFile(spec.directory().resolve("node-" + spec.nodes()));
         int nodeId = processes.size() + 1;
-        List<Integer> freePorts = FreePorts.find(ports.size() + 1);
-        freePorts.removeAll(ports); // ports of stopped nodes appear to be free
-        ports.add(freePorts.getFirst());
+        ports.add(freePort());
         NodeProcess process = prepare(nodeId);
         String memberEntry = "    - { id: " + nodeId + ", endpoint: \"" + endpoint(nodeId) + "\", joining: true }\n";
         String configText = Files.readString(templateFile)
+                .replace(httpSection(spec.nodes()), httpSection(nodeId))
                 .replace("  id: " + spec.nodes() + "\n", "  id: " + nodeId + "\n")
                 .replace(
                         dataDirectory(spec.nodes()).toString(),
@@ -109,13 +124,15 @@ public final class LocalCluster implements AutoCloseable {
         return """
                 node:
                   id: %d
+                %s
                 cluster:
                   members:
                 %sdata:
                   directory: '%s'
                 sync:
                   policy: %s
-                """.formatted(nodeId, members, dataDirectory.toString().replace("'", "''"), spec.syncPolicy());
+                """.formatted(
+                nodeId, httpSection(nodeId), members, dataDirectory.toString().replace("'", "''"), spec.syncPolicy());
     }
 
     /** Permanently stops a node that was removed from the cluster and excludes it from {@link #nodeIds}. */
@@ -141,6 +158,32 @@ public final class LocalCluster implements AutoCloseable {
     /** Returns a node's endpoint as host:port. */
     public String endpoint(int nodeId) {
         return hosts.address(nodeId) + ":" + ports.get(nodeId - 1);
+    }
+
+    /** Returns the base URL of a node's REST API and console. Its port has the same number as the UDP port. */
+    public String httpUrl(int nodeId) {
+        return "http://127.0.0.1:" + ports.get(nodeId - 1);
+    }
+
+    /** Returns the URL of a node's gRPC API. */
+    public String grpcUrl(int nodeId) {
+        return "http://127.0.0.1:" + grpcPorts.get(nodeId - 1);
+    }
+
+    /** Waits until every node accepts HTTP and gRPC connections, which may be later than it accepts native ones. */
+    public void awaitGateways(Duration timeout) {
+        Await.until("the HTTP and gRPC servers", timeout, () -> {
+            requireRunning();
+            return nodeIds().stream().allMatch(id -> accepts(ports.get(id - 1)) && accepts(grpcPorts.get(id - 1)));
+        });
+    }
+
+    private static boolean accepts(int port) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return socket.isConnected();
+        } catch (IOException ex) {
+            return false;
+        }
     }
 
     /** Returns the endpoints of the current nodes in ascending id order. */

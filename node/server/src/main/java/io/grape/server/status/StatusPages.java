@@ -1,4 +1,4 @@
-package io.grape.server.http;
+package io.grape.server.status;
 
 import io.grape.server.metrics.GroupView;
 import io.grape.shards.ShardGroup;
@@ -8,6 +8,8 @@ import io.grape.shards.health.ShardHealth;
 import io.grape.shards.health.ShardView;
 import io.grape.shards.health.ShardView.Migration;
 import io.grape.shards.load.ShardLoad;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,9 +18,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Renders the JSON probes and status pages from this node's view of the cluster. Thread-safe. */
-final class StatusPages {
+public final class StatusPages {
+    private static final int OK = 200;
+    private static final int NOT_FOUND = 404;
+    private static final int UNAVAILABLE = 503;
+    private static final String SHARD_PREFIX = "/shards/";
     private static final Pattern TOP_PARAMETER = Pattern.compile("(?:.*&)?top=([0-9]{1,4})(?:&.*)?");
     private static final int DEFAULT_TOP = 20;
     private static final int MAX_TOP = 100;
@@ -26,22 +33,79 @@ final class StatusPages {
     private final int nodeId;
     private final NodeHealth health;
     private final Supplier<@Nullable ShardView> shards;
+    private final MetricsPage metrics;
 
-    StatusPages(int nodeId, NodeHealth health, Supplier<@Nullable ShardView> shards) {
+    /**
+     * A rendered page.
+     *
+     * @param status HTTP status code
+     * @param contentType media type of the body
+     * @param body the text
+     */
+    public record Page(int status, String contentType, String body) {}
+
+    /** Creates the pages of a node; {@code shards} supplies null until the node has started. */
+    public StatusPages(
+            int nodeId, NodeHealth health, PrometheusRegistry registry, Supplier<@Nullable ShardView> shards) {
         this.nodeId = nodeId;
         this.health = health;
         this.shards = shards;
+        this.metrics = new MetricsPage(registry);
     }
 
-    int liveness(String subPath, String query, JsonGenerator json) {
+    /** Returns the pages of a node that has not finished starting. */
+    public static StatusPages starting(int nodeId) {
+        return new StatusPages(nodeId, new NodeHealth(() -> null), new PrometheusRegistry(), () -> null);
+    }
+
+    /** Returns the node's view of the shards, or null while it is starting. */
+    public @Nullable ShardView shardView() {
+        return shards.get();
+    }
+
+    /**
+     * Renders a page.
+     *
+     * @param path for example {@code /metrics} or {@code /readyz}
+     * @param query the query string, or an empty string
+     */
+    public Page get(String path, String query) {
+        if (path.equals("/metrics")) {
+            return new Page(OK, MetricsPage.CONTENT_TYPE, metrics.render());
+        }
+        StringWriter body = new StringWriter();
+        int status;
+        try (JsonGenerator json = JsonMapper.shared().createGenerator(body)) {
+            status = switch (path) {
+                case "/livez" -> liveness(json);
+                case "/readyz" -> readiness(json);
+                case "/startupz" -> startup(json);
+                case "/cluster/health" -> cluster(json);
+                case "/shards" -> shards(json);
+                case "/migrations" -> migrations(json);
+                case "/metrics/shards" -> busiestShards(query, json);
+                default ->
+                    path.startsWith(SHARD_PREFIX) ? shard(path.substring(SHARD_PREFIX.length()), json) : notFound(json);
+            };
+        }
+        return new Page(status, "application/json", body.toString());
+    }
+
+    private static void writeStringArray(JsonGenerator json, String name, List<String> values) {
+        json.writeArrayPropertyStart(name);
+        values.forEach(json::writeString);
+        json.writeEndArray();
+    }
+
+    private int liveness(JsonGenerator json) {
         return writeProbe(json, health.livenessFailures());
     }
 
-    int readiness(String subPath, String query, JsonGenerator json) {
+    private int readiness(JsonGenerator json) {
         return writeProbe(json, health.readinessFailures());
     }
 
-    int startup(String subPath, String query, JsonGenerator json) {
+    private int startup(JsonGenerator json) {
         return writeProbe(json, health.hasStarted() ? List.of() : List.of("the node is starting"));
     }
 
@@ -49,12 +113,12 @@ final class StatusPages {
         json.writeStartObject();
         json.writeNumberProperty("node", nodeId);
         json.writeStringProperty("status", reasons.isEmpty() ? "ok" : "unavailable");
-        JsonPage.writeStringArray(json, "reasons", reasons);
+        writeStringArray(json, "reasons", reasons);
         json.writeEndObject();
-        return reasons.isEmpty() ? JsonPage.OK : JsonPage.UNAVAILABLE;
+        return reasons.isEmpty() ? OK : UNAVAILABLE;
     }
 
-    int cluster(String subPath, String query, JsonGenerator json) {
+    private int cluster(JsonGenerator json) {
         ShardView view = shards.get();
         List<String> reasons = new ArrayList<>(health.readinessFailures());
         if (view != null) {
@@ -63,7 +127,7 @@ final class StatusPages {
         json.writeStartObject();
         json.writeNumberProperty("node", nodeId);
         json.writeStringProperty("health", clusterHealth(view, reasons).name().toLowerCase(Locale.ROOT));
-        JsonPage.writeStringArray(json, "reasons", reasons);
+        writeStringArray(json, "reasons", reasons);
         json.writeNumberProperty("tableEpoch", view == null ? 0 : view.table().epoch());
         json.writeArrayPropertyStart("groups");
         for (GroupView group : health.groups()) {
@@ -79,7 +143,7 @@ final class StatusPages {
         }
         json.writeEndArray();
         json.writeEndObject();
-        return JsonPage.OK;
+        return OK;
     }
 
     /** Returns the worst locally known health. A node that is not ready counts as degraded. */
@@ -95,7 +159,7 @@ final class StatusPages {
         return ClusterHealth.of(states);
     }
 
-    int shards(String subPath, String query, JsonGenerator json) {
+    private int shards(JsonGenerator json) {
         ShardView view = shards.get();
         if (view == null) {
             return writeStartingError(json);
@@ -120,10 +184,10 @@ final class StatusPages {
         }
         json.writeEndArray();
         json.writeEndObject();
-        return JsonPage.OK;
+        return OK;
     }
 
-    int shard(String subPath, String query, JsonGenerator json) {
+    private int shard(String subPath, JsonGenerator json) {
         ShardView view = shards.get();
         if (view == null) {
             return writeStartingError(json);
@@ -134,10 +198,10 @@ final class StatusPages {
             json.writeStartObject();
             json.writeStringProperty("error", "shard id must be between 0 and " + (table.shardCount() - 1));
             json.writeEndObject();
-            return JsonPage.NOT_FOUND;
+            return NOT_FOUND;
         }
         shard(json, view, table, shard);
-        return JsonPage.OK;
+        return OK;
     }
 
     private static void shard(JsonGenerator json, ShardView view, ShardTable table, int shard) {
@@ -178,7 +242,7 @@ final class StatusPages {
         json.writeEndObject();
     }
 
-    int migrations(String subPath, String query, JsonGenerator json) {
+    private int migrations(JsonGenerator json) {
         ShardView view = shards.get();
         if (view == null) {
             return writeStartingError(json);
@@ -199,10 +263,10 @@ final class StatusPages {
         }
         json.writeEndArray();
         json.writeEndObject();
-        return JsonPage.OK;
+        return OK;
     }
 
-    int busiestShards(String subPath, String query, JsonGenerator json) {
+    private int busiestShards(String query, JsonGenerator json) {
         ShardView view = shards.get();
         if (view == null) {
             return writeStartingError(json);
@@ -223,20 +287,20 @@ final class StatusPages {
         }
         json.writeEndArray();
         json.writeEndObject();
-        return JsonPage.OK;
+        return OK;
     }
 
-    static int notFound(JsonGenerator json) {
+    private static int notFound(JsonGenerator json) {
         json.writeStartObject();
-        json.writeStringProperty("error", "not found; available paths: " + HttpEndpoint.PATHS);
+        json.writeStringProperty("error", "no such page");
         json.writeEndObject();
-        return JsonPage.NOT_FOUND;
+        return NOT_FOUND;
     }
 
     private static int writeStartingError(JsonGenerator json) {
         json.writeStartObject();
         json.writeStringProperty("error", "the node is starting");
         json.writeEndObject();
-        return JsonPage.UNAVAILABLE;
+        return UNAVAILABLE;
     }
 }

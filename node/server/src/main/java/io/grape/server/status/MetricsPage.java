@@ -1,9 +1,6 @@
-package io.grape.server.http;
+package io.grape.server.status;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
-import io.prometheus.metrics.config.PrometheusProperties;
-import io.prometheus.metrics.exporter.httpserver.MetricsHandler;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmClassLoadingMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmCompilationMetrics;
@@ -17,37 +14,40 @@ import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricFamilyDescriptor;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 
 /**
- * Serves {@code /metrics}: Grape's metrics and the Prometheus client's standard {@code jvm_*} and {@code process_*}
+ * Renders {@code /metrics}: Grape's metrics and the Prometheus client's standard {@code jvm_*} and {@code process_*}
  * metrics.
  *
  * <p>JVM metrics are registered on the first scrape, because loading their management beans would add about 100 ms to
  * startup. They still count from JVM start, except for {@code jvm_memory_pool_allocated_bytes_total}. Thread-safe.
  */
-final class MetricsPage implements HttpHandler {
+final class MetricsPage {
+    static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
+
     private final PrometheusRegistry registry;
-    private @Nullable MetricsHandler handler;
+    private boolean hasJvmMetrics;
 
     MetricsPage(PrometheusRegistry registry) {
         this.registry = registry;
     }
 
-    @Override
-    public void handle(HttpExchange exchange) throws IOException {
-        handler().handle(exchange);
-    }
-
-    synchronized MetricsHandler handler() {
-        MetricsHandler current = handler;
-        if (current == null) {
+    synchronized String render() {
+        if (!hasJvmMetrics) {
             registerJvm();
-            current = new MetricsHandler(PrometheusProperties.get(), registry);
-            handler = current;
+            hasJvmMetrics = true;
         }
-        return current;
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        try {
+            PrometheusTextFormatWriter.create().write(text, registry.scrape());
+        } catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+        return text.toString(StandardCharsets.UTF_8);
     }
 
     /** Avoids {@code JvmMetrics}, which retains every registry forever and would leak closed nodes. */

@@ -1,4 +1,4 @@
-package io.grape.server.http;
+package io.grape.server.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +12,7 @@ class RegistryLeakTest {
     /** A leaked registry would retain the node's ring buffers and counters through its collectors. */
     private static WeakReference<PrometheusRegistry> newScrapedRegistry() {
         PrometheusRegistry registry = new PrometheusRegistry();
-        assertThat(new MetricsPage(registry).handler()).isNotNull();
+        assertThat(new MetricsPage(registry).render()).contains("jvm_");
         assertThat(registry.scrape().size()).isGreaterThan(10);
         return new WeakReference<>(registry);
     }

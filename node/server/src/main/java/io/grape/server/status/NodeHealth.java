@@ -1,4 +1,4 @@
-package io.grape.server.http;
+package io.grape.server.status;
 
 import io.grape.server.metrics.GroupView;
 import java.util.ArrayList;

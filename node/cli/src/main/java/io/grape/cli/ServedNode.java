@@ -1,0 +1,148 @@
+package io.grape.cli;
+
+import io.grape.client.ClientConfig;
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.Role;
+import io.grape.gateway.Gateway;
+import io.grape.gateway.core.GatewaySettings;
+import io.grape.gateway.core.Host;
+import io.grape.gateway.core.Tls;
+import io.grape.node.GrapeNode;
+import io.grape.node.config.HttpSettings;
+import io.grape.node.config.NodeConfig;
+import io.grape.raft.core.BootstrapPolicy;
+import io.grape.server.security.KeyAuthenticator;
+import io.grape.server.status.StatusPages;
+import io.grape.shards.health.ShardView;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.agrona.CloseHelper;
+import org.jspecify.annotations.Nullable;
+
+/** A node together with its gateway, unless that is disabled. Thread-safe. */
+final class ServedNode implements Host, AutoCloseable {
+    private static final int HTTP_PORT = 6333;
+    private static final int GRPC_PORT = 6334;
+
+    private final int nodeId;
+    private final @Nullable KeyAuthenticator keys;
+    private volatile StatusPages pages;
+    private volatile @Nullable GrapeNode node;
+    private volatile CompletableFuture<Optional<Gateway>> gateway = CompletableFuture.completedFuture(Optional.empty());
+
+    private ServedNode(int nodeId, @Nullable KeyAuthenticator keys) {
+        this.nodeId = nodeId;
+        this.keys = keys;
+        this.pages = StatusPages.starting(nodeId);
+    }
+
+    /** Starts the node. The gateway starts beside it, so that probes answer during recovery and Raft does not wait. */
+    static ServedNode launch(NodeConfig config, BootstrapPolicy bootstrapPolicy) {
+        Path keysFile = config.operation().security().keysFile();
+        ServedNode served = new ServedNode(config.nodeId(), keysFile == null ? null : KeyAuthenticator.open(keysFile));
+        try {
+            if (config.operation().http().enabled()) {
+                GatewaySettings settings = settings(config);
+                Gateway.checkExposure(settings, served);
+                served.gateway = CompletableFuture.supplyAsync(
+                        () -> Optional.of(Gateway.start(settings, served)),
+                        task -> Thread.ofPlatform().name("grape-gateway-start").start(task));
+            }
+            GrapeNode node = GrapeNode.launch(config, bootstrapPolicy);
+            served.node = node;
+            served.pages = node.statusPages();
+            return served;
+        } catch (RuntimeException | Error ex) {
+            served.close();
+            throw ex;
+        }
+    }
+
+    static GatewaySettings settings(NodeConfig config) {
+        HttpSettings http = config.operation().http();
+        boolean hasDefaultPort = config.port() == NodeConfig.DEFAULT_PORT;
+        int httpPort = http.port();
+        if (httpPort == HttpSettings.AUTOMATIC) {
+            // The number of the UDP port is unique on this machine and survives restarts.
+            httpPort = hasDefaultPort
+                    ? HTTP_PORT
+                    : config.port() != http.grpcPort() && isFree(http.host(), config.port()) ? config.port() : 0;
+        }
+        int grpcPort = http.grpcPort() != HttpSettings.AUTOMATIC ? http.grpcPort() : hasDefaultPort ? GRPC_PORT : 0;
+        Tls tls =
+                http.keyStore() == null ? null : new Tls(http.keyStore(), Objects.requireNonNull(http.passwordFile()));
+        return new GatewaySettings(
+                http.host(),
+                httpPort,
+                grpcPort,
+                tls,
+                http.insecure(),
+                http.allowedHosts(),
+                GatewaySettings.Limits.defaults());
+    }
+
+    private static boolean isFree(String host, int port) {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.bind(new InetSocketAddress(host, port));
+            return true;
+        } catch (IOException ex) {
+            return false;
+        }
+    }
+
+    GrapeNode node() {
+        return Objects.requireNonNull(node);
+    }
+
+    /** Waits until the gateway listens, and throws the reason if it cannot. */
+    Optional<Gateway> awaitGateway() {
+        try {
+            return gateway.join();
+        } catch (CompletionException ex) {
+            throw ex.getCause() instanceof GrapeException cause ? cause : ex;
+        }
+    }
+
+    @Override
+    public int nodeId() {
+        return nodeId;
+    }
+
+    @Override
+    public String version() {
+        return GrapeNode.version();
+    }
+
+    @Override
+    public @Nullable ShardView shards() {
+        return pages.shardView();
+    }
+
+    @Override
+    public @Nullable Role authenticate(String key) {
+        return keys == null ? Role.ADMIN : keys.roleOf(key);
+    }
+
+    @Override
+    public ClientConfig.@Nullable Builder clientConfig() {
+        return node == null ? null : node().clientConfig();
+    }
+
+    @Override
+    public Host.Page page(String path, String query) {
+        StatusPages.Page page = pages.get(path, query);
+        return new Host.Page(page.status(), page.contentType(), page.body());
+    }
+
+    @Override
+    public synchronized void close() {
+        // The gateway's clients use the node's media driver, so they stop first.
+        CloseHelper.closeAll(gateway.exceptionally(_ -> Optional.empty()).join().orElse(null), node, keys);
+    }
+}

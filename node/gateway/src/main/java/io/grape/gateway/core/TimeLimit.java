@@ -1,0 +1,51 @@
+package io.grape.gateway.core;
+
+import io.grape.codecs.GrapeException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Limits the total time of several blocking calls of the client by interrupting the calling thread. */
+public final class TimeLimit {
+    private final Thread caller = Thread.currentThread();
+    private boolean isFinished;
+
+    private TimeLimit() {}
+
+    /**
+     * Runs an operation on the current thread.
+     *
+     * @throws ApiException with 408 if it fails after the limit has passed
+     */
+    public static <T> T call(Duration limit, Supplier<T> operation) {
+        TimeLimit watch = new TimeLimit();
+        CompletableFuture<Boolean> expired =
+                new CompletableFuture<Boolean>().completeOnTimeout(true, limit.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = expired.thenRun(watch::interrupt);
+        try {
+            return operation.get();
+        } catch (GrapeException | ApiException ex) {
+            throw expired.isDone()
+                    ? new ApiException(
+                            408,
+                            "Timeout: the operation did not finish within " + limit.toSeconds()
+                                    + " s, and a write may still be applied; check the cluster's health, or raise the timeout")
+                    : ex;
+        } finally {
+            watch.finish();
+            expired.complete(false);
+        }
+    }
+
+    private synchronized void interrupt() {
+        if (!isFinished) {
+            caller.interrupt();
+        }
+    }
+
+    private synchronized void finish() {
+        isFinished = true;
+        Thread.interrupted();
+    }
+}

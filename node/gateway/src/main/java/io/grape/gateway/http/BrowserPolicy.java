@@ -1,0 +1,52 @@
+package io.grape.gateway.http;
+
+import io.grape.gateway.core.ApiException;
+import io.grape.gateway.core.GatewaySettings;
+import io.grape.model.Checks;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps web pages of other origins from using the node through a visitor's browser. Immutable. */
+final class BrowserPolicy {
+    /** Addresses, and names that nobody can register in public DNS and then rebind to a private address. */
+    private static final Pattern PRIVATE_HOST =
+            Pattern.compile("[0-9.]+|\\[.*]|[^.]*|.*\\.(localhost|local|internal|svc)");
+
+    private final Set<String> allowedHosts;
+    private final boolean requiresKeys;
+
+    BrowserPolicy(GatewaySettings settings, boolean requiresKeys) {
+        this.allowedHosts = Stream.concat(Stream.of(settings.host()), settings.allowedHosts().stream())
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
+        this.requiresKeys = requiresKeys;
+    }
+
+    /** Throws with 403 unless the Host and Origin headers are acceptable. */
+    void check(String authority, @Nullable String origin) {
+        // The scheme may differ behind a proxy that terminates TLS.
+        if (origin != null
+                && !origin.equalsIgnoreCase("http://" + authority)
+                && !origin.equalsIgnoreCase("https://" + authority)) {
+            throw new ApiException(
+                    403,
+                    "Forbidden: the origin " + Checks.quote(origin) + " differs from the host "
+                            + Checks.quote(authority) + "; call Grape from a server instead of a web page");
+        }
+        int colon = authority.lastIndexOf(':');
+        String host = (colon > authority.lastIndexOf(']') ? authority.substring(0, colon) : authority)
+                .toLowerCase(Locale.ROOT);
+        if (!requiresKeys
+                && !allowedHosts.contains(host)
+                && !PRIVATE_HOST.matcher(host).matches()) {
+            throw new ApiException(
+                    403,
+                    "Forbidden: a node without API keys does not answer to the name " + Checks.quote(host)
+                            + "; add it to http.allowed-hosts, or set security.keys-file");
+        }
+    }
+}

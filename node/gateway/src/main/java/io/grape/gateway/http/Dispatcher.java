@@ -1,0 +1,249 @@
+package io.grape.gateway.http;
+
+import io.grape.codecs.Role;
+import io.grape.gateway.core.Admission;
+import io.grape.gateway.core.ApiException;
+import io.grape.gateway.core.Backend;
+import io.grape.gateway.core.GatewaySettings;
+import io.grape.gateway.core.Operations;
+import io.grape.model.Checks;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.stream.Collectors;
+import java.util.zip.GZIPInputStream;
+import org.eclipse.jetty.http.HttpException;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.handler.ErrorHandler;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.Fields;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+
+/** Takes each request through the browser checks, routing, authorization and admission to its route. Thread-safe. */
+final class Dispatcher extends Handler.Abstract.NonBlocking {
+    private final ThreadFactory threads =
+            Thread.ofVirtual().name("grape-request").factory();
+    private final Backend backend;
+    private final Router router;
+    private final SlowClientMonitor slowClients;
+    private final BrowserPolicy browsers;
+    private final Semaphore bufferBytes;
+    private final int maxBodyBytes;
+
+    Dispatcher(GatewaySettings settings, Backend backend, Router router, SlowClientMonitor slowClients) {
+        this.backend = backend;
+        this.router = router;
+        this.slowClients = slowClients;
+        browsers = new BrowserPolicy(settings, backend.requiresKeys());
+        maxBodyBytes = settings.limits().maxBodyBytes();
+        bufferBytes = new Semaphore(Math.clamp(settings.limits().memoryBytes() / 2, maxBodyBytes, Integer.MAX_VALUE));
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) {
+        threads.newThread(() -> new Exchange(request).serve(response, callback)).start();
+        return true;
+    }
+
+    /** Puts the errors that Jetty detects, such as a malformed header, in the error envelope. */
+    static boolean sendProtocolError(Request request, Response response, Callback callback) throws IOException {
+        // Jetty reports any garbled request line as an unsupported version.
+        int status = response.getStatus() == 505 ? 400 : response.getStatus();
+        Reply reply = Reply.error(
+                new ApiException(status, "HTTP error: " + request.getAttribute(ErrorHandler.ERROR_MESSAGE)), 0);
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        reply.body().writeTo(body);
+        setHeaders(response, reply);
+        response.write(true, ByteBuffer.wrap(body.toByteArray()), callback);
+        return true;
+    }
+
+    private static void setHeaders(Response response, Reply reply) {
+        response.setStatus(reply.status());
+        response.getHeaders()
+                .put(HttpHeader.CACHE_CONTROL, "no-store")
+                .put("X-Content-Type-Options", "nosniff")
+                .put("Cross-Origin-Resource-Policy", "same-origin");
+        reply.headers().forEach(response.getHeaders()::put);
+    }
+
+    /** One request. It is admitted when it first needs its body or the cluster, so probes and metrics never wait. */
+    private final class Exchange implements Call {
+        private final long startNs = System.nanoTime();
+        private final Request request;
+        private final Connection connection;
+        private final String key;
+        private List<String> segments = List.of();
+        private List<String> pattern = List.of();
+        private Fields query = Fields.EMPTY;
+        private JsonNode body = MissingNode.getInstance();
+        private Admission.@Nullable Permit permit;
+
+        Exchange(Request request) {
+            this.request = request;
+            connection = request.getConnectionMetaData().getConnection();
+            key = Backend.key(
+                    request.getHeaders().get("api-key"), request.getHeaders().get(HttpHeader.AUTHORIZATION));
+        }
+
+        void serve(Response response, Callback callback) {
+            slowClients.suspend(connection);
+            try {
+                Reply reply = reply();
+                slowClients.start(connection);
+                setHeaders(response, reply);
+                if (!request.consumeAvailable()) {
+                    response.getHeaders().put(HttpHeader.CONNECTION, "close");
+                }
+                ReplyStream out = new ReplyStream(response, bytes -> slowClients.onTransferred(connection, bytes));
+                reply.body().writeTo(out);
+                out.finish();
+                slowClients.start(connection);
+                callback.succeeded();
+            } catch (IOException | JacksonIOException disconnected) {
+                callback.failed(new EofException(disconnected));
+            } catch (RuntimeException | Error ex) {
+                callback.failed(ex);
+            } finally {
+                if (permit != null) {
+                    permit.close();
+                }
+            }
+        }
+
+        private Reply reply() {
+            try {
+                return dispatch();
+            } catch (RuntimeException ex) {
+                return Reply.error(ApiException.of(ex), elapsedSeconds());
+            }
+        }
+
+        private Reply dispatch() {
+            browsers.check(
+                    Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.HOST), ""),
+                    request.getHeaders().get(HttpHeader.ORIGIN));
+            String path = Objects.requireNonNullElse(request.getHttpURI().getPath(), "");
+            String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
+            segments = Router.segments(path);
+            List<Router.Entry> candidates = router.find(segments);
+            for (Router.Entry candidate : candidates) {
+                Route route = candidate.route();
+                if (route.method().equals(method)) {
+                    if (route.role() != null) {
+                        backend.authorize(key, route.role());
+                    }
+                    pattern = candidate.pattern();
+                    query = parseQuery();
+                    return route.handler().apply(this);
+                }
+            }
+            backend.authorize(key, Role.READ);
+            if (candidates.isEmpty()) {
+                throw new ApiException(
+                        404,
+                        "Not found: no route matches " + Checks.quote(path)
+                                + "; try /collections, /dashboard, /metrics or /cluster/health");
+            }
+            String allowed = candidates.stream()
+                    .map(entry -> entry.route().method())
+                    .distinct()
+                    .collect(Collectors.joining(", "));
+            return Reply.error(
+                            new ApiException(405, "Method not allowed: use " + allowed + " instead of " + method),
+                            elapsedSeconds())
+                    .withHeader("Allow", allowed);
+        }
+
+        private Fields parseQuery() {
+            try {
+                return Request.extractQueryParameters(request);
+            } catch (RuntimeException ex) {
+                throw new ApiException(400, "Format error in query parameters: they must be percent-encoded UTF-8");
+            }
+        }
+
+        private Admission.Permit admit() {
+            if (permit != null) {
+                return permit;
+            }
+            JsonBody.checkLength(request.getLength(), maxBodyBytes);
+            try (JsonBody text = new JsonBody(bufferBytes)) {
+                slowClients.start(connection);
+                text.read(content(), maxBodyBytes, bytes -> slowClients.onTransferred(connection, bytes));
+                slowClients.suspend(connection);
+                permit = backend.admission().admit(text.treeBytes());
+                body = text.parse();
+                return permit;
+            } catch (IOException | HttpException.RuntimeException ex) {
+                throw new ApiException(400, "Payload error: the body cannot be read: " + ex.getMessage());
+            }
+        }
+
+        private InputStream content() throws IOException {
+            String encoding =
+                    Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.CONTENT_ENCODING), "identity");
+            return switch (encoding.toLowerCase(Locale.ROOT)) {
+                case "identity" -> Content.Source.asInputStream(request);
+                case "gzip" -> new GZIPInputStream(Content.Source.asInputStream(request));
+                default ->
+                    throw new ApiException(
+                            415,
+                            "Payload error: the content encoding " + Checks.quote(encoding)
+                                    + " is not supported; use gzip or none");
+            };
+        }
+
+        @Override
+        public String path(String name) {
+            return segments.get(pattern.indexOf("{" + name + "}"));
+        }
+
+        @Override
+        public @Nullable String query(String name) {
+            return query.getValue(name);
+        }
+
+        @Override
+        public JsonNode body() {
+            admit();
+            return body;
+        }
+
+        @Override
+        public Role role() {
+            return backend.authorize(key, Role.READ);
+        }
+
+        @Override
+        public Operations operations() {
+            admit();
+            return backend.operations(key);
+        }
+
+        @Override
+        public void reserve(long heapBytes) {
+            admit().grow(heapBytes);
+        }
+
+        @Override
+        public double elapsedSeconds() {
+            return (System.nanoTime() - startNs) / 1e9;
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.grape.gateway.http;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.gateway.core.Backend;
+import io.grape.gateway.core.GatewaySettings;
+import io.grape.gateway.core.Tls;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Objects;
+import javax.net.ssl.SSLContext;
+import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.SslConnectionFactory;
+import org.eclipse.jetty.util.component.LifeCycle;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+
+/** Serves a route table with Jetty. Thread-safe. */
+public final class HttpServer implements AutoCloseable {
+    /** Jetty's threads only accept connections, run TLS and parse headers. */
+    private static final int MAX_THREADS = 16;
+
+    private final Server server;
+    private final int port;
+
+    private HttpServer(Server server, int port) {
+        this.server = server;
+        this.port = port;
+    }
+
+    /**
+     * Binds the port and starts serving.
+     *
+     * @throws GrapeException with {@code PORT_IN_USE}, or {@code INVALID_CONFIGURATION} if the key store is unusable
+     */
+    public static HttpServer start(GatewaySettings settings, Backend backend, List<Route> routes) {
+        QueuedThreadPool threads = new QueuedThreadPool(MAX_THREADS, 2);
+        threads.setName("grape-http");
+        threads.setDaemon(true);
+        threads.setReservedThreads(0);
+        Server server = new Server(threads);
+        SlowClientMonitor slowClients =
+                new SlowClientMonitor(server.getScheduler(), settings.limits().clientTimeout());
+        ServerConnector connector = connector(server, settings, slowClients);
+        server.addConnector(connector);
+        server.addBean(new NetworkConnectionLimit(settings.limits().maxConnections(), connector));
+        server.setHandler(new Dispatcher(settings, backend, new Router(routes), slowClients));
+        server.setErrorHandler(Dispatcher::sendProtocolError);
+        try {
+            connector.open();
+        } catch (IOException ex) {
+            throw new GrapeException(
+                    ErrorCode.PORT_IN_USE,
+                    "cannot listen on " + settings.url(settings.httpPort()) + " ("
+                            + Objects.requireNonNullElse(ex.getCause(), ex).getMessage()
+                            + "); stop the process that uses the port, or change --http-port (http.port)",
+                    ex);
+        }
+        LifeCycle.start(server);
+        slowClients.run();
+        return new HttpServer(server, connector.getLocalPort());
+    }
+
+    private static ServerConnector connector(Server server, GatewaySettings settings, SlowClientMonitor slowClients) {
+        HttpConfiguration config = new HttpConfiguration();
+        config.setSendServerVersion(false);
+        // Names may contain any character. Router splits the raw path before decoding it, so no path is ambiguous.
+        config.setUriCompliance(UriCompliance.UNSAFE);
+
+        // The cache takes about 100 KiB per connection.
+        config.setHeaderCacheSize(0);
+        config.addCustomizer(new SecureRequestCustomizer(false));
+        HttpConnectionFactory http = new HttpConnectionFactory(config);
+        http.addBean(slowClients);
+        ServerConnector connector = settings.tls() == null
+                ? new ServerConnector(server, 1, 1, http)
+                : new ServerConnector(
+                        server, 1, 1, new SslConnectionFactory(tls(settings.tls()), http.getProtocol()), http);
+        connector.setHost(settings.host());
+        connector.setPort(settings.httpPort());
+        connector.setAcceptQueueSize(settings.limits().maxConnections());
+        // SlowClientMonitor takes the place of the idle timeout.
+        connector.setIdleTimeout(0);
+        return connector;
+    }
+
+    private static SslContextFactory.Server tls(Tls tls) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(tls.keyManagers().getKeyManagers(), null, null);
+            SslContextFactory.Server factory = new SslContextFactory.Server();
+            factory.setSslContext(context);
+            return factory;
+        } catch (GeneralSecurityException ex) {
+            throw new IllegalStateException("the JDK does not provide TLS", ex);
+        }
+    }
+
+    /** Returns the bound port. */
+    public int port() {
+        return port;
+    }
+
+    @Override
+    public void close() {
+        LifeCycle.stop(server);
+    }
+}

@@ -1,0 +1,107 @@
+package io.grape.gateway.rest;
+
+import static io.grape.gateway.rest.RestCall.COLLECTION;
+import static io.grape.gateway.rest.RestCall.route;
+
+import io.grape.client.CollectionInfo;
+import io.grape.codecs.Role;
+import io.grape.gateway.core.Operations;
+import io.grape.gateway.core.TuningOptions;
+import io.grape.gateway.http.Route;
+import io.grape.model.PayloadPath;
+import io.grape.model.json.SchemaCodec;
+import io.grape.model.json.Trees;
+import io.grape.model.schema.SchemaChange;
+import io.grape.model.schema.VectorSpec;
+import java.util.List;
+import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Routes for collections, their schemas and their aliases. */
+final class CollectionRoutes {
+    private CollectionRoutes() {}
+
+    static List<Route> all() {
+        return List.of(
+                route("GET", "/collections", Role.READ, CollectionRoutes::list),
+                route("GET", COLLECTION, Role.READ, call -> call.operations().describe(call.name())),
+                route("PUT", COLLECTION, Role.ADMIN, CollectionRoutes::create),
+                route("PATCH", COLLECTION, Role.ADMIN, CollectionRoutes::update),
+                route(
+                        "DELETE",
+                        COLLECTION,
+                        Role.ADMIN,
+                        call -> Trees.scalar(call.operations().drop(call.name()))),
+                route(
+                        "GET",
+                        COLLECTION + "/exists",
+                        Role.READ,
+                        call -> Trees.object().put("exists", call.operations().exists(call.name()))),
+                route("POST", "/collections/aliases", Role.ADMIN, CollectionRoutes::updateAliases),
+                route(
+                        "GET",
+                        "/aliases",
+                        Role.READ,
+                        call -> aliases(call.client().listCollections())),
+                route(
+                        "GET",
+                        COLLECTION + "/aliases",
+                        Role.READ,
+                        call -> aliases(List.of(call.client().collection(call.name())))),
+                alter("PUT", "/index", call -> SchemaCodec.decodeCreateIndex(TuningOptions.check(call.body()))),
+                alter(
+                        "DELETE",
+                        "/index/{field}",
+                        call -> new SchemaChange.DropIndex(call.path("field", PayloadPath::parse))),
+                alter("PUT", "/vectors/{vector}", CollectionRoutes::addVector),
+                alter("DELETE", "/vectors/{vector}", call -> call.path("vector", SchemaChange.DropVector::new)));
+    }
+
+    private static Route alter(String method, String path, Function<RestCall, SchemaChange> decoder) {
+        return route(method, COLLECTION + path, Role.ADMIN, call -> {
+            SchemaChange change = decoder.apply(call);
+            return call.updated(Operations.alter(call.collection(), change));
+        });
+    }
+
+    private static SchemaChange addVector(RestCall call) {
+        VectorSpec spec = SchemaCodec.decodeVector(TuningOptions.check(call.body()));
+        return call.path("vector", name -> new SchemaChange.AddVector(name, spec));
+    }
+
+    private static JsonNode list(RestCall call) {
+        return Trees.object(
+                "collections",
+                Trees.array(
+                        call.client().listCollections(), info -> Trees.object().put("name", info.name())));
+    }
+
+    private static JsonNode create(RestCall call) {
+        call.client().createNewCollection(call.name(), SchemaCodec.decode(TuningOptions.check(call.body())));
+        return Trees.scalar(true);
+    }
+
+    private static JsonNode update(RestCall call) {
+        List<SchemaChange> changes = SchemaCodec.decodeUpdate(TuningOptions.check(call.body()));
+        call.collection().alter(changes);
+        return Trees.scalar(true);
+    }
+
+    private static JsonNode updateAliases(RestCall call) {
+        call.client().updateAliases(SchemaCodec.decodeAliasActions(call.body()));
+        return Trees.scalar(true);
+    }
+
+    private static JsonNode aliases(List<CollectionInfo> collections) {
+        ObjectNode result = Trees.object();
+        ArrayNode aliases = result.putArray("aliases");
+        for (CollectionInfo info : collections) {
+            info.aliases()
+                    .forEach(alias ->
+                            aliases.addObject().put("alias_name", alias).put("collection_name", info.name()));
+        }
+        return result;
+    }
+}

@@ -1,0 +1,153 @@
+package io.grape.gateway.rest;
+
+import io.grape.client.CollectionClient;
+import io.grape.client.QueryResult;
+import io.grape.client.ScrollPage;
+import io.grape.codecs.Role;
+import io.grape.gateway.core.ApiException;
+import io.grape.gateway.core.Operations;
+import io.grape.gateway.http.Route;
+import io.grape.model.PointId;
+import io.grape.model.filter.Filter;
+import io.grape.model.json.Input;
+import io.grape.model.json.PointCodec;
+import io.grape.model.json.QueryCodec;
+import io.grape.model.json.ReadCodec;
+import io.grape.model.json.ResultCodec;
+import io.grape.model.json.Trees;
+import io.grape.model.query.DistanceMatrix;
+import io.grape.model.query.FacetRequest;
+import io.grape.model.query.GroupsRequest;
+import io.grape.model.query.Hit;
+import io.grape.model.query.MatrixRequest;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.ScrollRequest;
+import io.grape.model.query.VectorSelector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Routes that read and search points. */
+final class ReadRoutes {
+    private ReadRoutes() {}
+
+    static List<Route> all() {
+        List<Route> routes = new ArrayList<>(List.of(
+                RestCall.route("GET", RestCall.POINTS + "/{id}", Role.READ, ReadRoutes::get),
+                RestCall.route("POST", RestCall.COLLECTION + "/facet", Role.READ, ReadRoutes::facet),
+                post("", call -> retrieve(call, ReadCodec.decodeRetrieve(call.body()))),
+                post("/scroll", ReadRoutes::scroll),
+                post("/count", ReadRoutes::count),
+                post("/search/matrix/pairs", call -> ResultCodec.encodeMatrixPairs(matrix(call))),
+                post("/search/matrix/offsets", call -> ResultCodec.encodeMatrixOffsets(matrix(call))),
+                post("/query/groups", call -> groups(call, QueryCodec::decode)),
+                post("/search/groups", call -> groups(call, QueryCodec::decodeSearch)),
+                post("/recommend/groups", call -> groups(call, QueryCodec::decodeRecommend))));
+        routes.addAll(queries("/query", QueryCodec::decode, hits -> Trees.object("points", hits)));
+        routes.addAll(queries("/search", QueryCodec::decodeSearch, hits -> hits));
+        routes.addAll(queries("/recommend", QueryCodec::decodeRecommend, hits -> hits));
+        routes.addAll(queries("/discover", QueryCodec::decodeDiscover, hits -> hits));
+        return routes;
+    }
+
+    private static Route post(String path, Function<RestCall, JsonNode> operation) {
+        return RestCall.route("POST", RestCall.POINTS + path, Role.READ, operation);
+    }
+
+    /** Returns the single and the batch route of one query syntax. */
+    private static List<Route> queries(
+            String path, Function<JsonNode, QueryRequest> decoder, UnaryOperator<JsonNode> shape) {
+        return List.of(
+                post(path, call -> shape.apply(query(call, decoder.apply(call.body())))),
+                post(path + "/batch", call -> Trees.array(batch(call, decoder), shape)));
+    }
+
+    private static JsonNode query(RestCall call, QueryRequest request) {
+        return hits(
+                request,
+                call.collection(request.limit(), request.withPayload(), request.withVectors())
+                        .query(request));
+    }
+
+    private static List<JsonNode> batch(RestCall call, Function<JsonNode, QueryRequest> decoder) {
+        List<QueryRequest> requests = Input.of(call.body()).get("searches").list(in -> decoder.apply(in.node()));
+        CollectionClient collection = call.collection();
+        call.reserve(requests.stream()
+                .mapToLong(request -> Operations.resultBytes(
+                        collection, request.limit(), request.withPayload(), request.withVectors()))
+                .sum());
+        List<QueryResult> results = collection.queryBatch(requests);
+        return IntStream.range(0, requests.size())
+                .mapToObj(i -> hits(requests.get(i), results.get(i)))
+                .toList();
+    }
+
+    private static JsonNode hits(QueryRequest request, QueryResult result) {
+        return Trees.array(
+                result.hits(), hit -> ResultCodec.encodeHit(hit, request.withPayload(), request.withVectors()));
+    }
+
+    private static JsonNode groups(RestCall call, Function<JsonNode, QueryRequest> decoder) {
+        QueryRequest query = decoder.apply(call.body());
+        GroupsRequest request = ReadCodec.decodeGroups(call.body(), query);
+        CollectionClient collection =
+                call.collection((long) query.limit() * request.groupSize(), query.withPayload(), query.withVectors());
+        return ResultCodec.encodeGroups(collection.queryGroups(request), request);
+    }
+
+    private static JsonNode get(RestCall call) {
+        PointId id = call.path("id", PointId::parse);
+        JsonNode points = retrieve(call, new RetrieveRequest(List.of(id), PayloadSelector.ALL, VectorSelector.ALL));
+        if (points.isEmpty()) {
+            throw new ApiException(404, "Not found: No point with id " + id + " found");
+        }
+        return points.get(0);
+    }
+
+    private static JsonNode retrieve(RestCall call, RetrieveRequest request) {
+        if (request.ids().isEmpty()) {
+            // No node would be asked, so a dropped collection would go unnoticed.
+            call.collection().describe();
+        }
+        List<Hit> points = call.collection(request.ids().size(), request.withPayload(), request.withVectors())
+                .retrieve(request);
+        return records(points, request.withPayload(), request.withVectors());
+    }
+
+    private static JsonNode scroll(RestCall call) {
+        ScrollRequest request = ReadCodec.decodeScroll(call.body());
+        ScrollPage page = call.collection(request.limit(), request.withPayload(), request.withVectors())
+                .scroll(request);
+        ObjectNode result =
+                Trees.object("points", records(page.points(), request.withPayload(), request.withVectors()));
+        return result.set(
+                "next_page_offset",
+                page.nextOffset() == null ? result.nullNode() : PointCodec.encodeId(page.nextOffset()));
+    }
+
+    private static JsonNode records(List<Hit> points, PayloadSelector payload, VectorSelector vectors) {
+        return Trees.array(points, point -> ResultCodec.encodeRecord(point, payload, vectors));
+    }
+
+    private static JsonNode count(RestCall call) {
+        Filter filter = ReadCodec.decodeCount(call.body());
+        return Trees.object().put("count", call.collection().count(filter).points());
+    }
+
+    private static JsonNode facet(RestCall call) {
+        FacetRequest request = ReadCodec.decodeFacet(call.body());
+        return ResultCodec.encodeFacets(call.collection().facet(request));
+    }
+
+    private static DistanceMatrix matrix(RestCall call) {
+        MatrixRequest request = ReadCodec.decodeMatrix(call.body());
+        return call.collection((long) request.sample() * request.limit(), PayloadSelector.NONE, VectorSelector.NONE)
+                .matrix(request);
+    }
+}

@@ -1,0 +1,131 @@
+package io.grape.gateway.rest;
+
+import io.grape.client.CollectionClient;
+import io.grape.client.GrapeClient;
+import io.grape.codecs.Role;
+import io.grape.codecs.sbe.ErrorCode;
+import io.grape.gateway.core.ApiException;
+import io.grape.gateway.core.Operations;
+import io.grape.gateway.core.TimeLimit;
+import io.grape.gateway.http.Call;
+import io.grape.gateway.http.Route;
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import io.grape.model.json.Input;
+import io.grape.model.json.Trees;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.VectorSelector;
+import io.grape.model.schema.Names;
+import java.time.Duration;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** A request with the parameters that Qdrant's operations share. Confined to the request's thread. */
+final class RestCall {
+    static final String COLLECTION = "/collections/{name}";
+    static final String POINTS = COLLECTION + "/points";
+
+    private static final Pattern BOOLEAN = Pattern.compile("true|false");
+    private static final Pattern ORDERING = Pattern.compile("weak|medium|strong");
+    private static final Pattern CONSISTENCY = Pattern.compile("majority|quorum|all|[0-9]{1,18}");
+    private static final Pattern SECONDS = Pattern.compile("[0-9]{1,18}");
+
+    private final Call call;
+    private final boolean waits;
+    private final @Nullable Duration timeout;
+
+    private RestCall(Call call) {
+        this.call = call;
+        waits = "true".equals(parameter("wait", BOOLEAN, "true or false"));
+        // Raft satisfies every ordering and consistency level.
+        parameter("ordering", ORDERING, "weak, medium or strong");
+        parameter("consistency", CONSISTENCY, "a number of replicas, majority, quorum or all");
+        String seconds = parameter("timeout", SECONDS, "a whole number of seconds");
+        timeout = seconds == null ? null : Duration.ofSeconds(Math.min(Long.parseLong(seconds), Integer.MAX_VALUE));
+    }
+
+    /** Returns a route that validates the parameters, enforces the timeout and wraps the result in the envelope. */
+    static Route route(String method, String path, Role role, Function<RestCall, JsonNode> operation) {
+        return Route.json(method, path, role, call -> new RestCall(call).run(operation));
+    }
+
+    private JsonNode run(Function<RestCall, JsonNode> operation) {
+        if (timeout == null) {
+            return operation.apply(this);
+        }
+        // Receiving the body and connecting must not be interrupted.
+        call.operations();
+        return TimeLimit.call(timeout, () -> operation.apply(this));
+    }
+
+    private @Nullable String parameter(String name, Pattern syntax, String expected) {
+        String value = call.query(name);
+        if (value != null && !syntax.matcher(value).matches()) {
+            throw new ApiException(
+                    400,
+                    "Format error in query parameters: " + name + " is " + Checks.quote(value) + ", but must be "
+                            + expected);
+        }
+        if (value != null && value.chars().allMatch(c -> c == '0')) {
+            throw new ApiException(
+                    422, "Validation error in query parameters: " + name + " is 0, but must be at least 1");
+        }
+        return value;
+    }
+
+    /** Decodes a path segment, attributing any error to the path. */
+    <T> T path(String name, Function<String, T> decoder) {
+        try {
+            return decoder.apply(call.path(name));
+        } catch (ModelException ex) {
+            boolean parses = ex.code() == ErrorCode.VALIDATION_FAILED;
+            throw new ApiException(
+                    parses ? 422 : 400,
+                    (parses ? "Validation" : "Format") + " error in path parameters: " + ex.getMessage());
+        }
+    }
+
+    String name() {
+        return path("name", name -> {
+            Names.checkCollection(name);
+            return name;
+        });
+    }
+
+    JsonNode body() {
+        if (!call.body().isObject()) {
+            throw Input.of(call.body()).expected("a JSON object");
+        }
+        return call.body();
+    }
+
+    Operations operations() {
+        return call.operations();
+    }
+
+    GrapeClient client() {
+        return operations().client();
+    }
+
+    CollectionClient collection() {
+        return operations().collection(name(), timeout);
+    }
+
+    /** Returns the collection once the heap has room for a result of the given number of points. */
+    CollectionClient collection(long points, PayloadSelector payload, VectorSelector vectors) {
+        CollectionClient collection = collection();
+        reserve(Operations.resultBytes(collection, points, payload, vectors));
+        return collection;
+    }
+
+    void reserve(long heapBytes) {
+        call.reserve(heapBytes);
+    }
+
+    /** Returns Qdrant's {@code UpdateResult}. The write is committed whichever status the client asked for. */
+    JsonNode updated(long operationId) {
+        return Trees.object().put("operation_id", operationId).put("status", waits ? "completed" : "acknowledged");
+    }
+}

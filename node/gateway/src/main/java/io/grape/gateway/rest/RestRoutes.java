@@ -1,0 +1,73 @@
+package io.grape.gateway.rest;
+
+import io.grape.codecs.Role;
+import io.grape.gateway.core.Backend;
+import io.grape.gateway.core.Host;
+import io.grape.gateway.http.Reply;
+import io.grape.gateway.http.Route;
+import io.grape.model.json.Trees;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Assembles Qdrant's REST API with the node's probes, metrics and status pages. */
+public final class RestRoutes {
+    private RestRoutes() {}
+
+    /** Returns the routes. */
+    public static List<Route> of(Host host) {
+        return Stream.of(
+                        service(host),
+                        CollectionRoutes.all(),
+                        WriteRoutes.all(),
+                        ReadRoutes.all(),
+                        UnsupportedRoutes.all())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Route> service(Host host) {
+        return List.of(
+                new Route(
+                        "GET",
+                        "/",
+                        null,
+                        _ -> Reply.json(
+                                200,
+                                Trees.object()
+                                        .put("title", Backend.TITLE)
+                                        .put("version", Backend.QDRANT_VERSION)
+                                        .put("grape_version", host.version()))),
+                probe(host, "/healthz", "/livez", "healthz check passed"),
+                probe(host, "/livez", "/livez", "livez check passed"),
+                probe(host, "/readyz", "/readyz", "all shards are ready"),
+                probe(host, "/startupz", "/startupz", "startupz check passed"),
+                page(host, "/metrics"),
+                page(host, "/cluster/health"),
+                page(host, "/shards"),
+                page(host, "/migrations"),
+                new Route(
+                        "GET",
+                        "/metrics/shards",
+                        Role.READ,
+                        call -> reply(host.page(
+                                "/metrics/shards", call.query("top") == null ? "" : "top=" + call.query("top")))),
+                new Route(
+                        "GET", "/shards/{id}", Role.READ, call -> reply(host.page("/shards/" + call.path("id"), ""))));
+    }
+
+    private static Route probe(Host host, String path, String pagePath, String success) {
+        return new Route("GET", path, null, _ -> {
+            Host.Page page = host.page(pagePath, "");
+            return page.status() == 200 ? Reply.text(200, success) : reply(page);
+        });
+    }
+
+    private static Route page(Host host, String path) {
+        return new Route("GET", path, Role.READ, _ -> reply(host.page(path, "")));
+    }
+
+    private static Reply reply(Host.Page page) {
+        return Reply.of(page.status(), page.contentType(), page.body().getBytes(StandardCharsets.UTF_8));
+    }
+}

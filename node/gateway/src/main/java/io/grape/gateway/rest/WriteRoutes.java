@@ -1,0 +1,44 @@
+package io.grape.gateway.rest;
+
+import io.grape.codecs.Role;
+import io.grape.gateway.core.Operations;
+import io.grape.gateway.http.Route;
+import io.grape.model.json.Trees;
+import io.grape.model.json.UpdateCodec;
+import io.grape.model.update.Update;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+
+/** Routes that change points. */
+final class WriteRoutes {
+    private WriteRoutes() {}
+
+    static List<Route> all() {
+        return List.of(
+                write("PUT", "", "upsert"),
+                write("POST", "/delete", "delete"),
+                write("POST", "/payload", "set_payload"),
+                write("PUT", "/payload", "overwrite_payload"),
+                write("POST", "/payload/delete", "delete_payload"),
+                write("POST", "/payload/clear", "clear_payload"),
+                write("POST", "/payload/increment", "increment"),
+                write("POST", "/payload/append", "append"),
+                write("PUT", "/vectors", "update_vectors"),
+                write("POST", "/vectors/delete", "delete_vectors"),
+                RestCall.route("POST", RestCall.POINTS + "/batch", Role.WRITE, WriteRoutes::batch));
+    }
+
+    private static Route write(String method, String path, String operation) {
+        return RestCall.route(method, RestCall.POINTS + path, Role.WRITE, call -> {
+            Update update = UpdateCodec.decode(operation, call.body());
+            return call.updated(Operations.operationId(Operations.update(call.collection(), update)));
+        });
+    }
+
+    private static JsonNode batch(RestCall call) {
+        List<Update> operations = UpdateCodec.decodeBatch(call.body());
+        return Trees.array(
+                Operations.updateInOrder(call.collection(), operations),
+                result -> call.updated(Operations.operationId(result)));
+    }
+}

@@ -1,0 +1,61 @@
+package io.grape.node.config;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Settings of the HTTP and gRPC servers that {@code grape serve} runs beside the node.
+ *
+ * @param enabled whether to start the servers
+ * @param host bind address
+ * @param port HTTP port, {@link #AUTOMATIC}, or 0 for any free port
+ * @param grpcPort gRPC port, {@link #AUTOMATIC}, or 0 for any free port
+ * @param keyStore PKCS #12 file with the certificate and private key, or null for plain text
+ * @param passwordFile file whose first line is the key store password
+ * @param insecure whether to listen beyond loopback even without API keys
+ * @param allowedHosts further host names under which the HTTP server may be addressed
+ */
+public record HttpSettings(
+        boolean enabled,
+        String host,
+        int port,
+        int grpcPort,
+        @Nullable Path keyStore,
+        @Nullable Path passwordFile,
+        boolean insecure,
+        List<String> allowedHosts) {
+    /** Selects Qdrant's port if the node has the default UDP port, and otherwise a free one. */
+    public static final int AUTOMATIC = -1;
+
+    private static final String LOOPBACK = "127.0.0.1";
+
+    /** Validates the settings. */
+    public HttpSettings {
+        checkPort("http.port", port);
+        checkPort("http.grpc-port", grpcPort);
+        if (host.isBlank()) {
+            throw NodeConfig.invalid("http.host must not be empty");
+        }
+        if ((keyStore == null) != (passwordFile == null)) {
+            throw NodeConfig.invalid("http.tls-keystore and http.tls-password-file must be set together");
+        }
+        allowedHosts = List.copyOf(allowedHosts);
+    }
+
+    private static void checkPort(String key, int port) {
+        if (port < AUTOMATIC || port > 65_535) {
+            throw NodeConfig.invalid(key + " must be between -1 and 65535, but was " + port);
+        }
+    }
+
+    /** Returns settings for plain text on loopback. */
+    public static HttpSettings defaults() {
+        return new HttpSettings(true, LOOPBACK, AUTOMATIC, AUTOMATIC, null, null, false, List.of());
+    }
+
+    /** Returns settings without servers. */
+    public static HttpSettings disabled() {
+        return new HttpSettings(false, LOOPBACK, AUTOMATIC, AUTOMATIC, null, null, false, List.of());
+    }
+}
