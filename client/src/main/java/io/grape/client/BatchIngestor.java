@@ -104,7 +104,7 @@ public final class BatchIngestor implements AutoCloseable {
      *
      * @param id unsigned numeric id
      * @param vector vector with the collection's dimension; copied
-     * @param payload opaque bytes to store with the point, or {@code null}; copied
+     * @param payload JSON object in UTF-8, or {@code null}; copied
      * @throws GrapeException with {@code DIMENSION_MISMATCH} or {@code PAYLOAD_TOO_LARGE} if the point is invalid and
      *     was not added, or with {@code BACK_PRESSURE} or {@code CLIENT_CLOSED} if a batch could not be submitted
      */

@@ -1,12 +1,12 @@
 package io.grape.transport;
 
 import io.grape.codecs.FrameValidator;
+import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.FragmentDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.platform.HotPath;
-import io.grape.platform.MemoryBudget;
 import java.util.HashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;

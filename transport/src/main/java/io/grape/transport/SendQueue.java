@@ -2,9 +2,9 @@ package io.grape.transport;
 
 import io.aeron.Publication;
 import io.aeron.ReservedValueSupplier;
+import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.sbe.FragmentEncoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
-import io.grape.platform.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;

@@ -1,9 +1,9 @@
 package io.grape.client.session;
 
+import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.FragmentDecoder;
 import io.grape.platform.HotPath;
-import io.grape.platform.MemoryBudget;
 import io.grape.transport.MessageAssembler;
 import io.grape.transport.SendOutcome;
 import java.util.concurrent.TimeUnit;

@@ -3,9 +3,9 @@ package io.grape.raft.pipeline;
 import com.lmax.disruptor.EventPoller;
 import com.lmax.disruptor.RingBuffer;
 import com.lmax.disruptor.YieldingWaitStrategy;
+import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.MessageLimits;
 import io.grape.platform.HotPath;
-import io.grape.platform.MemoryBudget;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

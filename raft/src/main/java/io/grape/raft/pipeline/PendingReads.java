@@ -1,8 +1,8 @@
 package io.grape.raft.pipeline;
 
+import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.MessageLimits;
 import io.grape.platform.HotPath;
-import io.grape.platform.MemoryBudget;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.jspecify.annotations.Nullable;

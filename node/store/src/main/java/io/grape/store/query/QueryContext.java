@@ -1,9 +1,9 @@
 package io.grape.store.query;
 
+import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
-import io.grape.platform.MemoryBudget;
 import io.grape.store.config.NodeLimits;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;

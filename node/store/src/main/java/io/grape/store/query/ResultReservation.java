@@ -1,9 +1,9 @@
 package io.grape.store.query;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.platform.MemoryBudget;
 
 /**
  * One handler's share of the node's memory for results under construction. It keeps concurrent large reads from

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.MemoryBudget;
 import io.grape.codecs.sbe.ErrorCode;
-import io.grape.platform.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
 class ResultReservationTest {

@@ -1,4 +1,4 @@
-package io.grape.platform;
+package io.grape.codecs;
 
 import java.util.concurrent.atomic.AtomicLong;
 
