@@ -58,7 +58,7 @@ class GrapeClientStylesScenario extends ClientFixture {
                 ingestor.add(id, new float[] {id, 1}, id % 50 == 0 ? largePayload : null);
             }
             assertThatThrownBy(() -> ingestor.add(1000, new float[2], new byte[64 * 1024]))
-                    .hasMessageContaining("exceeds the maximum message length");
+                    .hasMessageContaining("exceeds the maximum point size of 65536 bytes");
             ingestor.flush();
             assertThat(ingestor.acknowledged() + ingestor.failed()).isEqualTo(205);
             assertThat(ingestor.acknowledged()).isEqualTo(acknowledged.size());
@@ -322,13 +322,13 @@ class GrapeClientStylesScenario extends ClientFixture {
             assertThatThrownBy(() -> client.upsert(WORDS, new PointBatch(2))).hasMessageContaining("no point");
             assertThatThrownBy(() -> client.upsert(WORDS, new PointBatch(3).add(1, new float[3])))
                     .hasMessageContaining("has 3 dimensions");
-            assertThatThrownBy(() ->
-                            client.upsert(WORDS, batch(LongStream.range(0, 101).toArray())))
+            assertThatThrownBy(() -> client.sequenced()
+                            .upsertAsync(WORDS, batch(LongStream.range(0, 101).toArray()), 1))
                     .hasMessageContaining("the maximum is 100");
             assertThatThrownBy(() -> client.upsert(WORDS, new PointBatch(2).add(1, new float[2], new byte[70_000])))
-                    .hasMessageContaining("maximum message length is 65536");
+                    .hasMessageContaining("the maximum is 65536");
             assertThatThrownBy(() -> client.delete(WORDS)).hasMessageContaining("at least one id");
-            assertThatThrownBy(() -> client.get(WORDS, new long[70_000], false, Consistency.LOCAL))
+            assertThatThrownBy(() -> client.sequenced().deleteAsync(WORDS, new long[70_000], 1))
                     .hasMessageContaining("70000 points");
             assertThatThrownBy(() -> client.search(WORDS, new float[3], 1, Consistency.LOCAL))
                     .hasMessageContaining("query has 3");

@@ -14,6 +14,7 @@ class RetryPolicyTest {
     private static final Set<ErrorCode> RETRIED = EnumSet.of(
             ErrorCode.NOT_LEADER,
             ErrorCode.NOT_OWNER,
+            ErrorCode.QUARANTINED,
             ErrorCode.MIGRATING,
             ErrorCode.BACK_PRESSURE,
             ErrorCode.NODE_STOPPING,
