@@ -64,6 +64,9 @@
         <jackson.version>3.2.4</jackson.version>
         <jetty.version>12.1.15</jetty.version>
         <prometheus.version>1.10.0</prometheus.version>
+        <grpc.version>1.85.1</grpc.version>
+        <guava.version>33.6.0-jre</guava.version>
+        <qdrant.version>1.19.0</qdrant.version>
         <fastcsv.version>4.1.0</fastcsv.version>
         <hardwood.version>1.0.1.Final</hardwood.version>
         <snappy.version>1.1.10.8</snappy.version>
@@ -151,6 +154,9 @@
             <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv.version}</version></dependency>
             <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId><version>${hardwood.version}</version></dependency>
             <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
+            <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
+            <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
+            <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId><version>${qdrant.version}</version></dependency>
             <dependency><groupId>io.jhdf</groupId><artifactId>jhdf</artifactId><version>${jhdf.version}</version></dependency>
             <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
             <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>

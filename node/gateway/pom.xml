@@ -15,6 +15,12 @@
         <dependency><groupId>io.grape</groupId><artifactId>grape-client</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-platform</artifactId></dependency>
         <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId></dependency>
+        <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
+        <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
+        <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
+        <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
+        <!-- For the generated classes of Qdrant's API. -->
+        <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId></dependency>
         <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
         <dependency><groupId>io.grape</groupId><artifactId>grape-runtime</artifactId><scope>test</scope></dependency>

@@ -5,6 +5,7 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Host;
+import io.grape.gateway.grpc.GrpcServer;
 import io.grape.gateway.http.HttpServer;
 import io.grape.gateway.http.Route;
 import io.grape.gateway.rest.RestRoutes;
@@ -48,7 +49,9 @@ public final class Gateway implements AutoCloseable {
         closers.push(http::close);
         httpPort = http.port();
 
-        grpcPort = settings.grpcPort();
+        GrpcServer grpc = GrpcServer.start(settings, backend);
+        closers.push(grpc::close);
+        grpcPort = grpc.port();
     }
 
     /** Returns the route table of the HTTP server. */

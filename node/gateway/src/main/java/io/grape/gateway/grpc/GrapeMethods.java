@@ -1,0 +1,108 @@
+package io.grape.gateway.grpc;
+
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import com.google.protobuf.Descriptors;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DynamicMessage;
+import io.grape.client.UpdateResult;
+import io.grape.codecs.Role;
+import io.grape.gateway.admin.AdminJson;
+import io.grape.gateway.admin.AdminService;
+import io.grape.gateway.core.Host;
+import io.grape.gateway.core.Operations;
+import io.grape.model.json.UpdateCodec;
+import io.grape.model.update.Update;
+import io.qdrant.client.grpc.JsonWithInt.Value;
+import io.qdrant.client.grpc.Points;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The methods of {@code grape.proto}.
+ *
+ * <p>They use dynamic messages and a checked-in descriptor, so that the build does not need the native {@code protoc}.
+ * {@code GrapeProtoTest} in {@code integrations/tests} checks and regenerates the descriptor.
+ */
+final class GrapeMethods {
+    private static final FileDescriptor PROTO = load();
+
+    private final Host host;
+
+    GrapeMethods(Host host) {
+        this.host = host;
+    }
+
+    List<Rpc> all() {
+        return List.of(
+                update(
+                        "CompareAndSet",
+                        call -> UpdateCodec.decode(call.get("operation").node())
+                                .ifVersion(call.get("if_version").integer())),
+                update("Increment", call -> UpdateCodec.decode("increment", call.body())),
+                update("Append", call -> UpdateCodec.decode("append", call.body())),
+                report("GetState", Role.READ, AdminService::cluster),
+                report("ListMembers", Role.READ, admin -> Map.of("members", admin.members())),
+                report("GetShards", Role.READ, AdminService::shards),
+                report("PlanRebalance", Role.ADMIN, AdminService::planRebalance),
+                report("RunRebalance", Role.ADMIN, AdminService::runRebalance),
+                report("GetRebalance", Role.ADMIN, AdminService::rebalanceStatus),
+                change(
+                        "AddNode",
+                        call -> admin(call)
+                                .addNode(nodeId(call), call.get("endpoint").string())),
+                change("DrainNode", call -> admin(call).drainNode(nodeId(call))),
+                change(
+                        "RemoveNode",
+                        call -> admin(call)
+                                .removeNode(nodeId(call), call.get("force").bool())));
+    }
+
+    private static Rpc update(String method, Function<RpcCall, Update> decoder) {
+        return rpc("Updates", method, Role.WRITE, call -> {
+            UpdateResult result = Operations.update(call.collection(), decoder.apply(call));
+            call.reply("operation_id", Operations.operationId(result));
+            call.reply("changed", result.changed());
+        });
+    }
+
+    private Rpc report(String method, Role role, Function<AdminService, Object> report) {
+        return rpc("Cluster", method, role, call -> call.reply(AdminJson.encode(report.apply(admin(call)))));
+    }
+
+    private static Rpc change(String method, Consumer<RpcCall> handler) {
+        return rpc("Cluster", method, Role.ADMIN, handler);
+    }
+
+    private AdminService admin(RpcCall call) {
+        return new AdminService(call.operations().client(), host.nodeId(), Objects.requireNonNull(host.shards()));
+    }
+
+    private static int nodeId(RpcCall call) {
+        return call.get("node_id").count();
+    }
+
+    private static Rpc rpc(String service, String name, Role role, Consumer<RpcCall> handler) {
+        Descriptors.MethodDescriptor method = PROTO.findServiceByName(service).findMethodByName(name);
+        return new Rpc(
+                method,
+                DynamicMessage.getDefaultInstance(method.getInputType()),
+                DynamicMessage.getDefaultInstance(method.getOutputType()),
+                role,
+                handler);
+    }
+
+    private static FileDescriptor load() {
+        try (InputStream in = GrapeMethods.class.getResourceAsStream("grape.binpb")) {
+            return FileDescriptor.buildFrom(
+                    FileDescriptorSet.parseFrom(in).getFile(0),
+                    new FileDescriptor[] {Value.getDescriptor().getFile(), Points.getDescriptor()});
+        } catch (IOException | Descriptors.DescriptorValidationException ex) {
+            throw new IllegalStateException("the descriptor of grape.proto is invalid", ex);
+        }
+    }
+}

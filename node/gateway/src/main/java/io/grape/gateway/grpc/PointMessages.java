@@ -1,0 +1,142 @@
+package io.grape.gateway.grpc;
+
+import com.google.common.primitives.Floats;
+import com.google.common.primitives.Ints;
+import io.grape.model.PointId;
+import io.grape.model.Vector;
+import io.grape.model.query.DistanceMatrix;
+import io.grape.model.query.FacetCount;
+import io.grape.model.query.Hit;
+import io.grape.model.query.HitGroup;
+import io.qdrant.client.grpc.Common;
+import io.qdrant.client.grpc.Points;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/** Converts the results of reads to messages. Results can be large, so they do not pass through a tree. */
+final class PointMessages {
+    private PointMessages() {}
+
+    static Common.PointId id(PointId id) {
+        Common.PointId.Builder message = Common.PointId.newBuilder();
+        return (id.isUuid() ? message.setUuid(id.toString()) : message.setNum(id.number())).build();
+    }
+
+    static List<Points.ScoredPoint> scored(List<Hit> hits) {
+        return hits.stream().map(PointMessages::scoredPoint).toList();
+    }
+
+    static List<Points.RetrievedPoint> retrieved(List<Hit> hits) {
+        return hits.stream().map(PointMessages::retrievedPoint).toList();
+    }
+
+    static Points.GroupsResult groups(List<HitGroup> groups) {
+        Points.GroupsResult.Builder result = Points.GroupsResult.newBuilder();
+        for (HitGroup group : groups) {
+            Points.PointGroup.Builder message = result.addGroupsBuilder().addAllHits(scored(group.hits()));
+            switch (group.key()) {
+                case Long number when number >= 0 -> message.getIdBuilder().setUnsignedValue(number);
+                case Long number -> message.getIdBuilder().setIntegerValue(number);
+                default -> message.getIdBuilder().setStringValue(group.key().toString());
+            }
+            if (group.lookup() != null) {
+                message.setLookup(retrievedPoint(group.lookup()));
+            }
+        }
+        return result.build();
+    }
+
+    static Points.FacetHit facet(FacetCount count) {
+        Points.FacetHit.Builder hit = Points.FacetHit.newBuilder().setCount(count.count());
+        switch (count.value()) {
+            case Long number -> hit.getValueBuilder().setIntegerValue(number);
+            case Boolean bool -> hit.getValueBuilder().setBoolValue(bool);
+            default -> hit.getValueBuilder().setStringValue(count.value().toString());
+        }
+        return hit.build();
+    }
+
+    static Points.SearchMatrixPairs pairs(DistanceMatrix matrix) {
+        Points.SearchMatrixPairs.Builder result = Points.SearchMatrixPairs.newBuilder();
+        for (DistanceMatrix.Pair pair : matrix.pairs()) {
+            result.addPairsBuilder().setA(id(pair.a())).setB(id(pair.b())).setScore(pair.score());
+        }
+        return result.build();
+    }
+
+    static Points.SearchMatrixOffsets offsets(DistanceMatrix matrix) {
+        Points.SearchMatrixOffsets.Builder result = Points.SearchMatrixOffsets.newBuilder();
+        matrix.ids().forEach(id -> result.addIds(id(id)));
+        PointId[] sorted = matrix.ids().toArray(PointId[]::new);
+        for (DistanceMatrix.Pair pair : matrix.pairs()) {
+            result.addOffsetsRow(Arrays.binarySearch(sorted, pair.a()))
+                    .addOffsetsCol(Arrays.binarySearch(sorted, pair.b()))
+                    .addScores(pair.score());
+        }
+        return result.build();
+    }
+
+    private static Points.ScoredPoint scoredPoint(Hit hit) {
+        Points.ScoredPoint.Builder point = Points.ScoredPoint.newBuilder()
+                .setId(id(hit.id()))
+                .setScore(hit.score())
+                .setVersion(hit.version());
+        if (!hit.payload().isEmpty()) {
+            point.putAllPayload(Values.members(hit.payload()));
+        }
+        if (!hit.vectors().isEmpty()) {
+            point.setVectors(vectors(hit.vectors()));
+        }
+        if (hit.orderValue() != null) {
+            point.setOrderValue(orderValue(hit.orderValue()));
+        }
+        return point.build();
+    }
+
+    private static Points.RetrievedPoint retrievedPoint(Hit hit) {
+        Points.RetrievedPoint.Builder point =
+                Points.RetrievedPoint.newBuilder().setId(id(hit.id())).putAllPayload(Values.members(hit.payload()));
+        if (!hit.vectors().isEmpty()) {
+            point.setVectors(vectors(hit.vectors()));
+        }
+        if (hit.orderValue() != null) {
+            point.setOrderValue(orderValue(hit.orderValue()));
+        }
+        return point.build();
+    }
+
+    private static Points.OrderValue orderValue(Number number) {
+        Points.OrderValue.Builder value = Points.OrderValue.newBuilder();
+        return (number instanceof Long ? value.setInt(number.longValue()) : value.setFloat(number.doubleValue()))
+                .build();
+    }
+
+    private static Points.VectorsOutput vectors(Map<String, Vector> vectors) {
+        Points.VectorsOutput.Builder output = Points.VectorsOutput.newBuilder();
+        Vector lone = vectors.size() == 1 ? vectors.get(Vector.DEFAULT_NAME) : null;
+        if (lone instanceof Vector.Dense || lone instanceof Vector.Multi) {
+            return output.setVector(vector(lone)).build();
+        }
+        vectors.forEach((name, vector) -> output.getVectorsBuilder().putVectors(name, vector(vector)));
+        return output.build();
+    }
+
+    private static Points.VectorOutput vector(Vector vector) {
+        Points.VectorOutput.Builder output = Points.VectorOutput.newBuilder();
+        switch (vector) {
+            case Vector.Dense dense -> output.getDenseBuilder().addAllData(Floats.asList(dense.values()));
+            case Vector.Sparse sparse ->
+                output.getSparseBuilder()
+                        .addAllIndices(Ints.asList(sparse.indices()))
+                        .addAllValues(Floats.asList(sparse.values()));
+            case Vector.Multi multi -> {
+                for (float[] row : multi.rows()) {
+                    output.getMultiDenseBuilder().addVectorsBuilder().addAllData(Floats.asList(row));
+                }
+            }
+            case Vector.Text _ -> throw new IllegalArgumentException("text is stored as a sparse vector");
+        }
+        return output.build();
+    }
+}

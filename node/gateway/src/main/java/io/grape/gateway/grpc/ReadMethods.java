@@ -1,0 +1,128 @@
+package io.grape.gateway.grpc;
+
+import com.google.protobuf.Message;
+import io.grape.client.CollectionClient;
+import io.grape.client.ScrollPage;
+import io.grape.codecs.Role;
+import io.grape.model.filter.Filter;
+import io.grape.model.json.QueryCodec;
+import io.grape.model.json.ReadCodec;
+import io.grape.model.query.DistanceMatrix;
+import io.grape.model.query.FacetRequest;
+import io.grape.model.query.GroupsRequest;
+import io.grape.model.query.MatrixRequest;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.query.RetrieveRequest;
+import io.grape.model.query.ScrollRequest;
+import io.grape.model.query.VectorSelector;
+import io.grpc.MethodDescriptor;
+import io.qdrant.client.grpc.Points;
+import io.qdrant.client.grpc.PointsGrpc;
+import java.util.List;
+import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+
+/** The methods of {@code qdrant.Points} that read. */
+final class ReadMethods {
+    private ReadMethods() {}
+
+    static List<Rpc> all() {
+        return List.of(
+                query(PointsGrpc.getQueryMethod(), QueryCodec::decode),
+                query(PointsGrpc.getSearchMethod(), QueryCodec::decodeSearch),
+                query(PointsGrpc.getRecommendMethod(), QueryCodec::decodeRecommend),
+                query(PointsGrpc.getDiscoverMethod(), QueryCodec::decodeDiscover),
+                batch(PointsGrpc.getQueryBatchMethod(), QueryCodec::decode),
+                batch(PointsGrpc.getSearchBatchMethod(), QueryCodec::decodeSearch),
+                batch(PointsGrpc.getRecommendBatchMethod(), QueryCodec::decodeRecommend),
+                batch(PointsGrpc.getDiscoverBatchMethod(), QueryCodec::decodeDiscover),
+                groups(PointsGrpc.getQueryGroupsMethod(), QueryCodec::decode),
+                groups(PointsGrpc.getSearchGroupsMethod(), QueryCodec::decodeSearch),
+                groups(PointsGrpc.getRecommendGroupsMethod(), QueryCodec::decodeRecommend),
+                matrix(PointsGrpc.getSearchMatrixPairsMethod(), PointMessages::pairs),
+                matrix(PointsGrpc.getSearchMatrixOffsetsMethod(), PointMessages::offsets),
+                Rpc.of(PointsGrpc.getGetMethod(), Role.READ, ReadMethods::retrieve),
+                Rpc.of(PointsGrpc.getScrollMethod(), Role.READ, ReadMethods::scroll),
+                Rpc.of(PointsGrpc.getCountMethod(), Role.READ, ReadMethods::count),
+                Rpc.of(PointsGrpc.getFacetMethod(), Role.READ, ReadMethods::facet));
+    }
+
+    private static Rpc query(MethodDescriptor<?, ?> stub, Function<JsonNode, QueryRequest> decoder) {
+        return Rpc.of(stub, Role.READ, call -> {
+            QueryRequest request = decoder.apply(call.body());
+            call.result(PointMessages.scored(
+                    collection(call, request, 1).query(request).hits()));
+        });
+    }
+
+    private static Rpc batch(MethodDescriptor<?, ?> stub, Function<JsonNode, QueryRequest> decoder) {
+        return Rpc.of(stub, Role.READ, call -> {
+            List<QueryRequest> requests = call.get("searches").list(search -> decoder.apply(search.node()));
+            CollectionClient collection = call.collection();
+            for (QueryRequest request : requests) {
+                collection = collection(call, request, 1);
+            }
+            call.result(collection.queryBatch(requests).stream()
+                    .map(result -> Points.BatchResult.newBuilder()
+                            .addAllResult(PointMessages.scored(result.hits()))
+                            .build())
+                    .toList());
+        });
+    }
+
+    private static Rpc groups(MethodDescriptor<?, ?> stub, Function<JsonNode, QueryRequest> decoder) {
+        return Rpc.of(stub, Role.READ, call -> {
+            GroupsRequest request = ReadCodec.decodeGroups(call.body(), decoder.apply(call.body()));
+            call.result(PointMessages.groups(
+                    collection(call, request.query(), request.groupSize()).queryGroups(request)));
+        });
+    }
+
+    private static CollectionClient collection(RpcCall call, QueryRequest request, long groupSize) {
+        return call.collection(
+                groupSize * (request.limit() + (long) request.offset()), request.withPayload(), request.withVectors());
+    }
+
+    private static Rpc matrix(MethodDescriptor<?, ?> stub, Function<DistanceMatrix, Message> encoder) {
+        return Rpc.of(stub, Role.READ, call -> {
+            MatrixRequest request = ReadCodec.decodeMatrix(call.body());
+            long pairs = (long) request.sample() * request.limit();
+            call.result(encoder.apply(call.collection(pairs, PayloadSelector.NONE, VectorSelector.NONE)
+                    .matrix(request)));
+        });
+    }
+
+    private static void retrieve(RpcCall call) {
+        RetrieveRequest request = ReadCodec.decodeRetrieve(call.body());
+        CollectionClient collection =
+                call.collection(request.ids().size(), request.withPayload(), request.withVectors());
+        call.result(PointMessages.retrieved(collection.retrieve(request)));
+    }
+
+    private static void scroll(RpcCall call) {
+        ScrollRequest request = ReadCodec.decodeScroll(call.body());
+        ScrollPage page = call.collection(request.limit(), request.withPayload(), request.withVectors())
+                .scroll(request);
+        call.result(PointMessages.retrieved(page.points()));
+        if (page.nextOffset() != null) {
+            call.reply("next_page_offset", PointMessages.id(page.nextOffset()));
+        }
+    }
+
+    private static void count(RpcCall call) {
+        Filter filter = ReadCodec.decodeCount(call.body());
+        call.result(Points.CountResult.newBuilder()
+                .setCount(call.collection().count(filter).points())
+                .build());
+    }
+
+    private static void facet(RpcCall call) {
+        FacetRequest request = ReadCodec.decodeFacet(call.body());
+        call.reply(
+                "hits",
+                call.collection().facet(request).stream()
+                        .map(PointMessages::facet)
+                        .toList());
+    }
+}

@@ -1,0 +1,60 @@
+package io.grape.gateway.grpc;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.WireFormat;
+import io.grape.gateway.core.Backend;
+import io.grape.model.Checks;
+import io.grape.model.ModelException;
+import java.io.IOException;
+
+/** Inspects a serialized request before it is parsed, because two bytes on the wire can become hundreds on the heap. */
+final class RequestScanner {
+    /** The limit of protobuf's parser. */
+    private static final int MAX_DEPTH = 100;
+
+    // Each value exists as a message, as a tree and as a model object.
+    private static final int HEAP_PER_BYTE = 6;
+    private static final int HEAP_PER_SCALAR = 64;
+    private static final int HEAP_PER_MESSAGE = 256;
+
+    private RequestScanner() {}
+
+    /**
+     * Returns the estimated heap use of the decoded request, in bytes.
+     *
+     * @throws ModelException for an unknown field, which may be a condition or option from a later version of the API
+     * @throws IOException if the bytes are not a protobuf message
+     */
+    static long heapBytes(byte[] request, Descriptor type) throws IOException {
+        return (long) HEAP_PER_BYTE * request.length + scan(CodedInputStream.newInstance(request), type, 1);
+    }
+
+    private static long scan(CodedInputStream in, Descriptor type, int depth) throws IOException {
+        Checks.range("nesting depth of messages", depth, 1, MAX_DEPTH);
+        long bytes = HEAP_PER_MESSAGE;
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            int wireType = WireFormat.getTagWireType(tag);
+            if (field != null && field.isPackable() && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+                int length = in.readRawVarint32();
+                in.skipRawBytes(length);
+                // Vectors stay packed.
+                bytes += field.getType() == FieldDescriptor.Type.INT64 ? (long) length * HEAP_PER_SCALAR : 0;
+            } else if (field == null || wireType != field.getLiteType().getWireType()) {
+                throw ModelException.badRequest(
+                        type.getName() + " has the unknown field " + WireFormat.getTagFieldNumber(tag)
+                                + "; use only the features of Qdrant " + Backend.QDRANT_VERSION);
+            } else if (field.getType() == FieldDescriptor.Type.MESSAGE) {
+                int outer = in.pushLimit(in.readRawVarint32());
+                bytes += scan(in, field.getMessageType(), depth + 1);
+                in.popLimit(outer);
+            } else {
+                in.skipField(tag);
+                bytes += HEAP_PER_SCALAR;
+            }
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,47 @@
+package io.grape.gateway.grpc;
+
+import com.google.protobuf.Descriptors;
+import com.google.protobuf.Message;
+import io.grape.codecs.Role;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One unary method.
+ *
+ * @param method its definition
+ * @param request the empty request
+ * @param response the empty response
+ * @param role the role that it requires, or null if it needs no API key
+ * @param handler executes a call and fills in its response; may block
+ */
+record Rpc(
+        Descriptors.MethodDescriptor method,
+        Message request,
+        Message response,
+        @Nullable Role role,
+        Consumer<RpcCall> handler) {
+    /** Defines a method that has generated message classes. */
+    static Rpc of(MethodDescriptor<?, ?> stub, @Nullable Role role, Consumer<RpcCall> handler) {
+        var schema = (ProtoMethodDescriptorSupplier) Objects.requireNonNull(stub.getSchemaDescriptor());
+        return new Rpc(
+                schema.getMethodDescriptor(),
+                prototype(stub.getRequestMarshaller()),
+                prototype(stub.getResponseMarshaller()),
+                role,
+                handler);
+    }
+
+    /** Returns the name on the wire, such as {@code qdrant.Points/Query}. */
+    String name() {
+        return MethodDescriptor.generateFullMethodName(method.getService().getFullName(), method.getName());
+    }
+
+    private static Message prototype(MethodDescriptor.Marshaller<?> marshaller) {
+        return (Message) Objects.requireNonNull(((PrototypeMarshaller<?>) marshaller).getMessagePrototype());
+    }
+}

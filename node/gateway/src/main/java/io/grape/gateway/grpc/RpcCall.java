@@ -1,0 +1,108 @@
+package io.grape.gateway.grpc;
+
+import com.google.protobuf.Message;
+import io.grape.client.CollectionClient;
+import io.grape.gateway.core.Operations;
+import io.grape.gateway.core.TimeLimit;
+import io.grape.model.Checks;
+import io.grape.model.json.Input;
+import io.grape.model.query.PayloadSelector;
+import io.grape.model.query.VectorSelector;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** The request and response of one executing call. Not thread-safe. */
+final class RpcCall {
+    private final Supplier<Operations> operations;
+    private final LongConsumer reserveHeap;
+    private final JsonNode body;
+    private final Message.Builder response;
+
+    RpcCall(Supplier<Operations> operations, LongConsumer reserveHeap, Message request, Message.Builder response) {
+        this.operations = operations;
+        this.reserveHeap = reserveHeap;
+        this.body = RequestTrees.of(request);
+        this.response = response;
+        for (String name : List.of("timeout", "read_consistency")) {
+            if (body.path(name).isNumber()) {
+                Checks.range(name, get(name).integer(), 1, Long.MAX_VALUE);
+            }
+        }
+    }
+
+    /** Runs a handler within the request's timeout. */
+    void run(Consumer<RpcCall> handler) {
+        Duration timeout = timeout();
+        if (timeout == null) {
+            handler.accept(this);
+        } else {
+            TimeLimit.call(timeout, () -> {
+                handler.accept(this);
+                return response;
+            });
+        }
+    }
+
+    private @Nullable Duration timeout() {
+        return get("timeout").orNull(seconds -> Duration.ofSeconds(Math.min(seconds.integer(), Integer.MAX_VALUE)));
+    }
+
+    /** Returns the request in REST syntax. */
+    JsonNode body() {
+        return body;
+    }
+
+    /** Returns a member of the {@link #body}. */
+    Input get(String name) {
+        return Input.of(body).get(name);
+    }
+
+    Operations operations() {
+        return operations.get();
+    }
+
+    String collectionName() {
+        return get("collection_name").string();
+    }
+
+    /** Returns the named collection, limited by the earlier of the request's timeout and the call's deadline. */
+    CollectionClient collection() {
+        Duration timeout = timeout();
+        Deadline deadline = Context.current().getDeadline();
+        if (deadline != null) {
+            Duration remaining = Duration.ofNanos(Math.max(1, deadline.timeRemaining(TimeUnit.NANOSECONDS)));
+            timeout = timeout == null || remaining.compareTo(timeout) < 0 ? remaining : timeout;
+        }
+        return operations().collection(collectionName(), timeout);
+    }
+
+    /** Returns the {@link #collection()} once there is heap for a result of the given size. */
+    CollectionClient collection(long points, PayloadSelector payload, VectorSelector vectors) {
+        CollectionClient collection = collection();
+        reserveHeap.accept(Operations.resultBytes(collection, Math.min(points, Integer.MAX_VALUE), payload, vectors));
+        return collection;
+    }
+
+    /** Sets the field {@code result} of the response to a scalar, a message or a list of messages. */
+    void result(Object value) {
+        reply("result", value);
+    }
+
+    /** Sets a field of the response. */
+    void reply(String field, Object value) {
+        response.setField(response.getDescriptorForType().findFieldByName(field), value);
+    }
+
+    /** Sets the fields of the response from their REST form. */
+    void reply(JsonNode tree) {
+        ReplyTrees.merge(tree, response);
+    }
+}

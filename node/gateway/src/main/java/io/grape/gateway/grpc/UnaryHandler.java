@@ -1,0 +1,165 @@
+package io.grape.gateway.grpc;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.grape.codecs.Role;
+import io.grape.gateway.core.Admission;
+import io.grape.gateway.core.Backend;
+import io.grape.model.ModelException;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.KnownLength;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.ProtoUtils;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Admits, parses, executes and answers one call. The callbacks run one at a time on virtual threads. */
+final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
+    private final Backend backend;
+    private final Rpc rpc;
+    private final ServerCall<?, Message> call;
+    private final String key;
+    private boolean hasRequest;
+    private Admission.@Nullable Permit permit;
+
+    private UnaryHandler(Backend backend, Rpc rpc, ServerCall<?, Message> call, String key) {
+        this.backend = backend;
+        this.rpc = rpc;
+        this.call = call;
+        this.key = key;
+    }
+
+    static ServerMethodDefinition<Supplier<byte[]>, Message> define(Backend backend, Rpc rpc) {
+        ServerCallHandler<Supplier<byte[]>, Message> handler = (call, headers) -> {
+            call.request(1);
+            return new UnaryHandler(backend, rpc, call, Authorization.key(headers));
+        };
+        Role role = rpc.role();
+        return ServerMethodDefinition.create(
+                MethodDescriptor.newBuilder(new RawRequest(), ProtoUtils.marshaller(rpc.response()))
+                        .setType(MethodDescriptor.MethodType.UNARY)
+                        .setFullMethodName(rpc.name())
+                        .build(),
+                role == null
+                        ? handler
+                        : (call, headers) -> new Authorization(backend, role).interceptCall(call, headers, handler));
+    }
+
+    @Override
+    public void onMessage(Supplier<byte[]> request) {
+        hasRequest = true;
+        try {
+            Message response = execute(request.get());
+            call.sendHeaders(new Metadata());
+            call.sendMessage(response);
+            call.close(Status.OK, new Metadata());
+        } catch (RuntimeException ex) {
+            Status cancelled = Contexts.statusFromCancelled(Context.current());
+            Failures.close(call, cancelled == null ? ex : cancelled.asRuntimeException());
+        }
+    }
+
+    @Override
+    public void onHalfClose() {
+        if (!hasRequest) {
+            Failures.close(call, ModelException.malformed("the call has no request message; send exactly one"));
+        }
+    }
+
+    @Override
+    public void onCancel() {
+        onComplete();
+    }
+
+    /** The response occupies memory until the client has read it. */
+    @Override
+    public void onComplete() {
+        if (permit != null) {
+            permit.close();
+        }
+    }
+
+    private Message execute(byte[] bytes) {
+        long startNs = System.nanoTime();
+        Message.Builder response = rpc.response().newBuilderForType();
+        RpcCall execution = new RpcCall(() -> backend.operations(key), this::reserveHeap, parse(bytes), response);
+        if (rpc.role() != null) {
+            backend.operations(key); // The shared client must not be interrupted while it connects.
+        }
+        if (Context.current().isCancelled()) {
+            throw Status.CANCELLED.asRuntimeException();
+        }
+        if (rpc.role() == Role.READ) {
+            executeUntilCancelled(execution);
+        } else {
+            execution.run(rpc.handler());
+        }
+        FieldDescriptor time = response.getDescriptorForType().findFieldByName("time");
+        return (time == null ? response : response.setField(time, (System.nanoTime() - startNs) / 1e9)).build();
+    }
+
+    /** Interrupting the client stops a read. Writes continue, so that a disconnect does not leave them half applied. */
+    private void executeUntilCancelled(RpcCall execution) {
+
+        Thread thread = Thread.currentThread();
+        Context.CancellationListener interrupt = _ -> thread.interrupt();
+        Context.current().addListener(interrupt, Runnable::run);
+        try {
+            execution.run(rpc.handler());
+        } finally {
+            Context.current().removeListener(interrupt);
+        }
+    }
+
+    private Message parse(byte[] bytes) {
+        Descriptor type = rpc.method().getInputType();
+        try {
+            long heapBytes = RequestScanner.heapBytes(bytes, type);
+            // Health checks are small, and must be answered under load.
+            if (rpc.role() != null) {
+                permit = backend.admission().admit(heapBytes);
+            }
+            return rpc.request().getParserForType().parseFrom(bytes);
+        } catch (IOException ex) {
+            throw ModelException.malformed("the request is not a " + type.getFullName() + ": " + ex.getMessage());
+        }
+    }
+
+    private void reserveHeap(long bytes) {
+        Objects.requireNonNull(permit).grow(bytes);
+    }
+
+    /** Defers errors to the handler, because grpc-java reports those of a marshaller as a fault of the server. */
+    private static final class RawRequest implements MethodDescriptor.Marshaller<Supplier<byte[]>> {
+        @Override
+        public InputStream stream(Supplier<byte[]> request) {
+            return new ByteArrayInputStream(request.get());
+        }
+
+        @Override
+        public Supplier<byte[]> parse(InputStream in) {
+            try {
+                byte[] bytes = in instanceof KnownLength ? in.readNBytes(in.available()) : in.readAllBytes();
+                return () -> bytes;
+            } catch (IOException | StatusRuntimeException ex) {
+                return () -> {
+                    throw ex instanceof StatusRuntimeException tooLarge
+                            ? tooLarge
+                            : ModelException.malformed("the request cannot be decompressed: " + ex.getMessage());
+                };
+            }
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.grape.gateway.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import io.grape.client.Rebalance;
+import io.grape.gateway.TestCluster;
+import io.grape.gateway.admin.ClusterState;
+import io.grape.gateway.admin.ShardMap;
+import io.grpc.Status;
+import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+
+class GrpcApiTest {
+    @Test
+    void callsReturnTheExpectedResponses() throws IOException {
+        SoftAssertions softly = new SoftAssertions();
+        try (TextClient client = new TextClient(TestCluster.shared().gateway(0))) {
+            for (Exchange exchange : Exchange.load("grpc-api")) {
+                softly.assertThatCode(() -> check(client, exchange))
+                        .as("%s", exchange)
+                        .doesNotThrowAnyException();
+            }
+        }
+        softly.assertAll();
+    }
+
+    @Test
+    void everyMethodIsExercisedOrUnimplemented() throws IOException {
+        List<Rpc> remaining = new ArrayList<>(TextClient.METHODS);
+        Exchange.load("unused").forEach(exchange -> remaining.remove(exchange.rpc()));
+
+        assertThat(TextClient.METHODS)
+                .filteredOn(rpc -> rpc.name().startsWith("qdrant."))
+                .hasSize(51);
+        try (TextClient client = new TextClient(TestCluster.shared().gateway(0))) {
+            assertThat(remaining).hasSize(11).allSatisfy(rpc -> {
+                Status status = client.status(rpc, new byte[0]);
+                assertThat(status.getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
+                assertThat(status.getDescription()).contains(rpc.name() + "; ");
+            });
+        }
+    }
+
+    @Test
+    void administrationMessagesMirrorTheirRecords() {
+        assertSameFields(TextClient.rpc("Cluster/GetState").method().getOutputType(), ClusterState.class);
+        assertSameFields(TextClient.rpc("Cluster/GetShards").method().getOutputType(), ShardMap.class);
+        assertSameFields(TextClient.rpc("Cluster/GetRebalance").method().getOutputType(), Rebalance.class);
+    }
+
+    private static void assertSameFields(Descriptor message, Class<?> record) {
+        Map<String, Type> components = Stream.of(record.getRecordComponents())
+                .collect(Collectors.toMap(RecordComponent::getName, RecordComponent::getGenericType));
+        assertThat(message.getFields()).map(FieldDescriptor::getJsonName).hasSameElementsAs(components.keySet());
+        for (FieldDescriptor field : message.getFields()) {
+            if (field.getType() == FieldDescriptor.Type.MESSAGE) {
+                ParameterizedType list = (ParameterizedType) components.get(field.getJsonName());
+                assertSameFields(field.getMessageType(), (Class<?>) list.getActualTypeArguments()[0]);
+            }
+        }
+    }
+
+    private static void check(TextClient client, Exchange exchange) {
+        byte[] request = exchange.request().toByteArray();
+        String expected = exchange.expected();
+        if (expected.matches("[A-Z_]+ .*")) {
+            Status status = client.status(exchange.rpc(), request);
+            assertThat(status.getCode() + " " + status.getDescription()).contains(expected.split(" ", 2));
+            return;
+        }
+        Message response = client.call(exchange.rpc(), request);
+        if (expected.startsWith("ids")) {
+            assertThat(Pattern.compile("num:( \\d+)")
+                            .matcher(response.toString())
+                            .results()
+                            .map(id -> id.group(1))
+                            .collect(Collectors.joining("", "ids", "")))
+                    .isEqualTo(expected);
+        } else if (expected.startsWith("has ")) {
+            assertThat(TextFormat.shortDebugString(response))
+                    .contains(expected.substring(4).split(" +& "));
+        } else if (!expected.isEmpty()) {
+            assertThat(stable(response)).isEqualTo(stable(TextClient.parse(response, expected)));
+        }
+    }
+
+    private static String stable(Message message) {
+        return TextFormat.shortDebugString(message)
+                .replaceAll("\\b(time|version|operation_id): \\d\\S* ?", "")
+                .strip();
+    }
+}
