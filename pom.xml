@@ -388,6 +388,13 @@
 
     <profiles>
         <profile>
+            <!-- Adds the examples and the tests with third-party clients; see integrations/README.md. -->
+            <id>integrations</id>
+            <modules>
+                <module>integrations</module>
+            </modules>
+        </profile>
+        <profile>
             <!-- Adds the tests tagged "slow" to the quick suite. -->
             <id>slow</id>
             <properties>

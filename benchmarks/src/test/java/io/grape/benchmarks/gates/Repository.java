@@ -77,7 +77,8 @@ final class Repository {
 
     private static List<String> modules(Path pom) {
         try {
-            return MODULE.matcher(Files.readString(pom))
+            // Modules that a profile adds are not compiled by the default build.
+            return MODULE.matcher(Files.readString(pom).split("<profiles>", 2)[0])
                     .results()
                     .map(result -> result.group(1))
                     .flatMap(module -> {

@@ -1,0 +1,2 @@
+/** Short programs that use Grape from Java. */
+package io.grape.examples;

@@ -1,0 +1,23 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>io.grape</groupId>
+        <artifactId>grape</artifactId>
+        <version>0.1.0-SNAPSHOT</version>
+    </parent>
+    <artifactId>grape-integrations</artifactId>
+    <name>Grape integrations</name>
+    <packaging>pom</packaging>
+    <modules>
+        <module>examples</module>
+        <module>tests</module>
+    </modules>
+    <properties>
+        <langchain4j.version>1.18.1</langchain4j.version>
+        <langchain4j-beta.version>1.18.1-beta28</langchain4j-beta.version>
+        <spring-ai.version>2.0.0</spring-ai.version>
+    </properties>
+</project>
