@@ -28,8 +28,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Operations on one collection: query, count, scroll, batch search, rename, and access to points by UUID.
@@ -44,19 +46,26 @@ public final class CollectionClient {
     private final RequestRouter router;
     private final CollectionBinding binding;
     private final Consistency readConsistency;
+    private final @Nullable LongConsumer heapListener;
 
     CollectionClient(GrapeClient client, RequestRouter router, CollectionBinding binding) {
         this.client = client;
         this.router = router;
         this.binding = binding;
         this.readConsistency = Consistency.LINEARIZABLE;
+        this.heapListener = null;
     }
 
-    private CollectionClient(CollectionClient shared, RequestRouter router, Consistency readConsistency) {
+    private CollectionClient(
+            CollectionClient shared,
+            RequestRouter router,
+            Consistency readConsistency,
+            @Nullable LongConsumer heapListener) {
         this.client = shared.client;
         this.router = router;
         this.binding = shared.binding;
         this.readConsistency = readConsistency;
+        this.heapListener = heapListener;
     }
 
     /** Returns the collection as last looked up, without a request; see {@link #describe}. */
@@ -71,7 +80,7 @@ public final class CollectionClient {
      * @return a lightweight view of the same collection
      */
     public CollectionClient withConsistency(Consistency level) {
-        return new CollectionClient(this, router, Objects.requireNonNull(level, "level"));
+        return new CollectionClient(this, router, Objects.requireNonNull(level, "level"), heapListener);
     }
 
     /**
@@ -85,7 +94,17 @@ public final class CollectionClient {
             throw ModelException.invalid("timeout is " + timeout + ", but must be positive");
         }
         long timeoutNs = Math.min(TimeUnit.NANOSECONDS.convert(timeout), Long.MAX_VALUE / 2);
-        return new CollectionClient(this, router.withTimeout(timeoutNs), readConsistency);
+        return new CollectionClient(this, router.withTimeout(timeoutNs), readConsistency, heapListener);
+    }
+
+    /**
+     * Returns a view that reports the heap which query results are about to take, so that a server can bound it.
+     *
+     * @param listener receives the estimated bytes of each part of a result; it may throw to end the read
+     * @return a lightweight view of the same collection
+     */
+    public CollectionClient withHeapListener(LongConsumer listener) {
+        return new CollectionClient(this, router, readConsistency, listener);
     }
 
     /**
@@ -252,8 +271,8 @@ public final class CollectionClient {
         client.checkNotPollingThread();
         long deadlineNs = System.nanoTime() + router.timeoutNs();
         return binding.read(
-                collection -> operation.apply(
-                        new QueryCall(client, router, collection, binding.nameHash(), readConsistency, deadlineNs)),
+                collection -> operation.apply(new QueryCall(
+                        client, router, collection, binding.nameHash(), readConsistency, deadlineNs, heapListener)),
                 deadlineNs);
     }
 

@@ -8,11 +8,13 @@ import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.QueryReplyDecoder;
 import io.grape.model.filter.Filter;
+import io.grape.model.json.TreeSize;
 import io.grape.model.query.Hit;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.stage.Stage;
 import io.grape.model.stage.StageCodec;
+import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StageResult;
 import io.grape.model.stage.StageResultCodec;
 import java.nio.ByteBuffer;
@@ -24,7 +26,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Connects the {@link Coordinator} to the cluster for one call. Blocks, and is used by one thread. */
 final class QueryCall implements StageTransport {
@@ -34,6 +38,7 @@ final class QueryCall implements StageTransport {
     private final long nameHash;
     private final Consistency consistency;
     private final long deadlineNs;
+    private final @Nullable LongConsumer heapListener;
     private final Map<Integer, Position> firstPositions = new TreeMap<>();
     private final Map<Integer, Position> lastPositions = new TreeMap<>();
 
@@ -43,13 +48,15 @@ final class QueryCall implements StageTransport {
             CollectionInfo collection,
             long nameHash,
             Consistency consistency,
-            long deadlineNs) {
+            long deadlineNs,
+            @Nullable LongConsumer heapListener) {
         this.client = client;
         this.router = router;
         this.collection = collection;
         this.nameHash = nameHash;
         this.consistency = consistency;
         this.deadlineNs = deadlineNs;
+        this.heapListener = heapListener;
     }
 
     Coordinator coordinator() {
@@ -130,7 +137,21 @@ final class QueryCall implements StageTransport {
         CollectionInfo other = new CatalogClient(client, router.withTimeout(remainingNs), remainingNs).get(name);
         return other.id() == collection.id()
                 ? this
-                : new QueryCall(client, router, other, CollectionBinding.BY_ID, consistency, deadlineNs);
+                : new QueryCall(client, router, other, CollectionBinding.BY_ID, consistency, deadlineNs, heapListener);
+    }
+
+    @Override
+    public void onRetained(List<StageHit> hits) {
+        if (heapListener != null) {
+            TreeSize payloads = new TreeSize();
+            long encodedBytes = 0;
+            for (StageHit hit : hits) {
+                payloads.add(hit.payload());
+                encodedBytes += hit.sizeBytes();
+            }
+            // Each hit exists both as a StageHit and as a Hit.
+            heapListener.accept(2 * encodedBytes + payloads.bytes());
+        }
     }
 
     @Override

@@ -162,6 +162,7 @@ final class StageRunner {
     }
 
     private void retain(List<StageHit> hits) {
+        transport.onRetained(hits);
         for (StageHit hit : hits) {
             resultBytes += hit.sizeBytes();
         }

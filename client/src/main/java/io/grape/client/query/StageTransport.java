@@ -1,6 +1,7 @@
 package io.grape.client.query;
 
 import io.grape.model.stage.Stage;
+import io.grape.model.stage.StageHit;
 import io.grape.model.stage.StageResult;
 import java.util.List;
 import java.util.Map;
@@ -15,4 +16,7 @@ public interface StageTransport {
 
     /** Throws {@code TIMED_OUT} if the call has expired or has been cancelled. */
     void checkDeadline();
+
+    /** Reports hits that the call keeps, before their payloads are parsed. May throw to end the call. */
+    default void onRetained(List<StageHit> hits) {}
 }

@@ -28,37 +28,58 @@ public final class Admission {
      * @throws ApiException with 413 if the request can never fit, or 429 if it waited too long
      */
     public Permit admit(long heapBytes) {
+        checkFits(heapBytes);
+        Permit permit = new Permit(heapBytes);
+        permit.grow(0);
+        return permit;
+    }
+
+    private static ApiException overloaded() {
+        return new ApiException(
+                429, "Rate limiting exceeded: too many or too large requests are in progress; retry later");
+    }
+
+    private void checkFits(long heapBytes) {
         if (heapBytes >> 10 > totalKib) {
             throw new ApiException(
                     413,
-                    "Payload error: the request needs about " + (heapBytes >> 20) + " MiB of heap, but the limit is "
-                            + (totalKib >> 10) + " MiB; send smaller batches or enlarge the node's heap");
+                    "Payload error: the request needs at least " + (heapBytes >> 20) + " MiB of heap, but the limit is "
+                            + (totalKib >> 10) + " MiB; send or request less data, or enlarge the node's heap");
         }
-        Permit permit = new Permit();
-        permit.grow(heapBytes);
-        return permit;
     }
 
     /** The share of one request. Not thread-safe. */
     public final class Permit implements AutoCloseable {
-        private long bytes;
+        private long usedBytes;
         private int heldKib;
 
-        private Permit() {}
+        private Permit(long usedBytes) {
+            this.usedBytes = usedBytes;
+        }
 
-        /** Waits for more memory, at most all of it, such as for a large result; throws with 429 after too long. */
+        /** Accounts for a part of the actual result without waiting; throws with 413 or 429 if it does not fit. */
+        public void charge(long heapBytes) {
+            usedBytes += heapBytes;
+            checkFits(usedBytes);
+            int missingKib = Math.max(0, (int) (usedBytes >> 10) - heldKib);
+            if (!freeKib.tryAcquire(missingKib)) {
+                throw overloaded();
+            }
+            heldKib += missingKib;
+        }
+
+        /** Waits for room for a result of the estimated size; throws with 429 after too long. */
         public void grow(long heapBytes) {
-            bytes += heapBytes;
-            int neededKib = Math.clamp(bytes >> 10, minKib, totalKib);
-            if (neededKib == heldKib) {
+            // An estimate may be far too high, so it cannot shut out all other requests.
+            int neededKib = Math.clamp((usedBytes >> 10) + Math.min(heapBytes >> 10, totalKib / 2), minKib, totalKib);
+            if (neededKib <= heldKib) {
                 return;
             }
             // Requests that waited while holding memory could deadlock.
             close();
             try {
                 if (!freeKib.tryAcquire(neededKib, timeoutNs, TimeUnit.NANOSECONDS)) {
-                    throw new ApiException(
-                            429, "Rate limiting exceeded: too many requests are in progress; retry later");
+                    throw overloaded();
                 }
                 heldKib = neededKib;
             } catch (InterruptedException ex) {

@@ -242,6 +242,11 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
         }
 
         @Override
+        public void charge(long heapBytes) {
+            admit().charge(heapBytes);
+        }
+
+        @Override
         public double elapsedSeconds() {
             return (System.nanoTime() - startNs) / 1e9;
         }

@@ -2,6 +2,7 @@ package io.grape.gateway.http;
 
 import io.grape.gateway.core.ApiException;
 import io.grape.model.ModelException;
+import io.grape.model.json.TreeSize;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,8 +19,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Buffers a request body and estimates the size of its JSON tree, which can be forty times that of the text. Buffers are
- * charged as bytes arrive, so announcing a large body reserves nothing. Not thread-safe.
+ * Buffers a request body and estimates the size of its JSON tree. Buffers are charged as bytes arrive,
+ * so announcing a large body reserves nothing. Not thread-safe.
  */
 final class JsonBody implements AutoCloseable {
     private static final int MAX_DEPTH = 160;
@@ -30,11 +31,9 @@ final class JsonBody implements AutoCloseable {
             .build());
 
     private final List<InputStream> chunks = new ArrayList<>();
+    private final TreeSize treeSize = new TreeSize();
     private final Semaphore bufferBytes;
     private int chargedBytes;
-    private long treeBytes;
-    private boolean inString;
-    private boolean escaped;
 
     /** Creates an empty body that draws on the given budget, which all requests share. */
     JsonBody(Semaphore bufferBytes) {
@@ -71,32 +70,18 @@ final class JsonBody implements AutoCloseable {
         } while (chunk.length == CHUNK_BYTES);
     }
 
-    /** Adds the approximate sizes of the nodes, maps and lists that each token creates, and of their decoded forms. */
     private void estimate(byte[] chunk) {
         for (byte b : chunk) {
             if (b == 0) {
-                // The parser would take the body for UTF-16, whose tokens this scan cannot follow.
+                // The parser would take the body for UTF-16, whose tokens the estimate cannot follow.
                 throw ModelException.malformed("the body contains a NUL byte; send JSON in UTF-8");
             }
-            if (inString) {
-                inString = escaped || b != '"';
-                escaped = !escaped && b == '\\';
-                treeBytes += 4;
-            } else {
-                inString = b == '"';
-                treeBytes += switch (b) {
-                    case '{' -> 192;
-                    case '[' -> 96;
-                    case '"', ':' -> 48;
-                    case ',' -> 40;
-                    default -> 0;
-                };
-            }
         }
+        treeSize.add(chunk);
     }
 
     long treeBytes() {
-        return treeBytes;
+        return treeSize.bytes();
     }
 
     JsonNode parse() {

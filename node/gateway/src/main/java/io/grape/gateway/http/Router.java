@@ -38,6 +38,9 @@ final class Router {
 
     /** Splits and then decodes a path, ignoring trailing slashes. */
     static List<String> segments(String rawPath) {
+        if (!rawPath.startsWith("/")) {
+            throw new ApiException(400, "HTTP error: the path must start with a slash");
+        }
         try {
             return Arrays.stream(rawPath.split("/"))
                     .skip(1)

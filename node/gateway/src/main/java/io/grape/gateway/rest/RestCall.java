@@ -110,7 +110,7 @@ final class RestCall {
     }
 
     CollectionClient collection() {
-        return operations().collection(name(), timeout);
+        return operations().collection(name(), timeout).withHeapListener(call::charge);
     }
 
     /** Returns the collection once the heap has room for a result of the given number of points. */
