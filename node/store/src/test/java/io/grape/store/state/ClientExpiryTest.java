@@ -197,7 +197,7 @@ class ClientExpiryTest {
                         client,
                         ByteBuffer.wrap(window.byteArray(), 0, length).slice().order(ByteOrder.LITTLE_ENDIAN),
                         10));
-        assertThat(table.size()).isEqualTo(3);
+        assertThat(table.size()).isEqualTo(6);
         for (long client = 1; client <= 3; client++) {
             DeduplicationWindow window = table.beginUpdate(client, client);
             assertThat(window).as("window of local client %s", client).isNotNull();
