@@ -44,25 +44,6 @@ public final class ErrorMessages {
             case COMPACTED ->
                 "the requested position has been compacted; read the points again and resume from the "
                         + "position in that response";
-            case UNSUPPORTED_VERSION ->
-                "unsupported protocol version; use a client from the same release as the server";
-            case MALFORMED_MESSAGE ->
-                "the message is truncated or inconsistent and was not processed; correct the client's encoder";
-            case MESSAGE_TOO_LARGE -> "the message exceeds the node's maximum message length; send smaller batches";
-            case UNKNOWN_COLLECTION -> "no such collection; check the name or create the collection first";
-            case COLLECTION_EXISTS ->
-                "a collection with this name already exists with a different dimension or metric; "
-                        + "drop it or choose another name";
-            case STALE_CATALOG -> "the name or alias now refers to another collection; look it up again";
-            case DIMENSION_MISMATCH ->
-                "the vector's dimension does not match the collection's; "
-                        + "check that the same embedding model is used for the whole collection";
-            case NOT_FINITE -> "a vector contains NaN or an infinite value; the whole request was rejected";
-            case INVALID_K -> "k must be between 1 and the node's configured maximum";
-            case INVALID_EF -> "ef must be between 1 and 4096, or 0 for the default";
-            case BATCH_TOO_LARGE -> "the batch exceeds the node's maximum batch size; send smaller batches";
-            case EMPTY_BATCH -> "the batch must contain at least one point";
-            case PAYLOAD_TOO_LARGE -> "a payload exceeds the maximum size of 64 KiB";
             case COLLECTION_LIMIT -> "the cluster has reached its collection limit; drop a collection first";
             case MEMORY_LIMIT ->
                 "this write and those in flight could exceed the vector storage budget; delete points,"
@@ -80,6 +61,35 @@ public final class ErrorMessages {
                 "the node still hosts or is assigned replicas; "
                         + "drain it first, or force its removal if it is permanently down";
             case INTERNAL -> "internal error; please report it as a bug and include the node's log";
+            default -> invalidRequestText(code);
+        };
+    }
+
+    private static String invalidRequestText(ErrorCode code) {
+        return switch (code) {
+            case UNSUPPORTED_VERSION ->
+                "unsupported protocol version; use a client from the same release as the server";
+            case MALFORMED_MESSAGE ->
+                "the message is truncated or inconsistent and was not processed; correct the client's encoder";
+            case MESSAGE_TOO_LARGE -> "the message exceeds the node's maximum message length; send smaller batches";
+            case UNKNOWN_COLLECTION -> "no such collection; check the name or create the collection first";
+            case COLLECTION_EXISTS ->
+                "a collection with this name already exists with a different schema; "
+                        + "drop it or choose another name";
+            case STALE_CATALOG -> "the name or alias now refers to another collection; look it up again";
+            case DIMENSION_MISMATCH ->
+                "the vector's dimension does not match the collection's; "
+                        + "check that the same embedding model is used for the whole collection";
+            case NOT_FINITE -> "a vector contains NaN or an infinite value; the whole request was rejected";
+            case INVALID_K -> "k must be between 1 and the node's configured maximum";
+            case INVALID_EF -> "ef must be between 1 and 4096, or 0 for the default";
+            case BATCH_TOO_LARGE -> "the batch exceeds the node's maximum batch size; send smaller batches";
+            case EMPTY_BATCH -> "the batch must contain at least one point";
+            case PAYLOAD_TOO_LARGE -> "a payload exceeds the node's maximum payload size; make it smaller";
+            case MALFORMED_REQUEST -> "the request body cannot be decoded; correct its syntax and field types";
+            case VALIDATION_FAILED -> "a value in the request is outside its permitted range; correct it";
+            case BAD_REQUEST -> "the request does not fit the collection's schema; change the request or the schema";
+            case UNKNOWN_VECTOR -> "the collection has no vector with this name; check the name or add the vector";
             default -> code.name();
         };
     }
