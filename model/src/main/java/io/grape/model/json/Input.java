@@ -64,7 +64,7 @@ public final class Input {
         require(node.isArray(), "an array");
         List<T> values = new ArrayList<>(node.size());
         for (int i = 0; i < node.size(); i++) {
-            values.add(decoder.apply(new Input(node.get(i), this, i)));
+            values.add(decoder.apply(element(i)));
         }
         return values;
     }
@@ -213,6 +213,10 @@ public final class Input {
 
     boolean is(String text) {
         return node.isString() && node.stringValue().equals(text);
+    }
+
+    Input element(int index) {
+        return new Input(node.get(index), this, index);
     }
 
     void require(boolean condition, String what) {

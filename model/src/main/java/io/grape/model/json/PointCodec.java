@@ -11,7 +11,6 @@ import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -140,9 +139,9 @@ public final class PointCodec {
             packed.asFloatBuffer().get(values);
             return values;
         }
-        List<Float> elements = in.list(Input::float32);
+        in.require(in.node().isArray(), "an array");
         for (int i = 0; i < values.length; i++) {
-            values[i] = elements.get(i);
+            values[i] = in.element(i).float32();
         }
         return values;
     }

@@ -132,9 +132,12 @@ class HttpSecurityTest {
         try (Gateway gateway = limited(100_000, 1 << 20, Duration.ofSeconds(30))) {
             assertThat(raw(gateway, "POST " + COUNT, "Host: a|Content-Length: 100001|Expect: 100-continue", ""))
                     .startsWith("413");
-            assertThat(cluster.send(gateway, "", "POST", COUNT, " ".repeat(8 << 20))
-                            .statusCode())
-                    .isEqualTo(413);
+            assertThat(raw(gateway, "POST " + COUNT, "Host: a|Content-Length: " + (16 << 20), " ".repeat(16 << 20)))
+                    .startsWith("413");
+            assertThat(gzipped(gateway, "{\"ids\":[" + "1,".repeat(10_000) + "1]}"))
+                    .startsWith("413");
+            assertThat(gzipped(gateway, "{\"vector\":[" + "1,".repeat(10_000) + "1]}"))
+                    .startsWith("404");
             assertThat(gzipped(gateway, " ".repeat(200_000))).startsWith("413");
             assertThat(gzipped(gateway, "[" + "{},".repeat(10_000) + "0]"))
                     .startsWith("413")

@@ -4,6 +4,7 @@ import io.grape.codecs.Role;
 import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.ApiException;
 import io.grape.gateway.core.Backend;
+import io.grape.gateway.core.DecodedSize;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Operations;
 import io.grape.model.Checks;
@@ -11,6 +12,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -36,6 +38,8 @@ import tools.jackson.databind.node.MissingNode;
 
 /** Takes each request through the browser checks, routing, authorization and admission to its route. Thread-safe. */
 final class Dispatcher extends Handler.Abstract.NonBlocking {
+    private static final long MAX_DISCARDED_BYTES = 256L << 20;
+
     private final ThreadFactory threads =
             Thread.ofVirtual().name("grape-request").factory();
     private final Backend backend;
@@ -44,6 +48,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
     private final BrowserPolicy browsers;
     private final Semaphore bufferBytes;
     private final int maxBodyBytes;
+    private final Duration clientTimeout;
 
     Dispatcher(GatewaySettings settings, Backend backend, Router router, SlowClientMonitor slowClients) {
         this.backend = backend;
@@ -51,6 +56,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
         this.slowClients = slowClients;
         browsers = new BrowserPolicy(settings, backend.requiresKeys());
         maxBodyBytes = settings.limits().maxBodyBytes();
+        clientTimeout = settings.limits().clientTimeout();
         bufferBytes = new Semaphore(Math.clamp(settings.limits().memoryBytes() / 2, maxBodyBytes, Integer.MAX_VALUE));
     }
 
@@ -87,6 +93,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
         private final long startNs = System.nanoTime();
         private final Request request;
         private final Connection connection;
+        private final InputStream input;
         private final String key;
         private List<String> segments = List.of();
         private List<String> pattern = List.of();
@@ -96,6 +103,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
 
         Exchange(Request request) {
             this.request = request;
+            input = Content.Source.asInputStream(request);
             connection = request.getConnectionMetaData().getConnection();
             key = Backend.key(
                     request.getHeaders().get("api-key"), request.getHeaders().get(HttpHeader.AUTHORIZATION));
@@ -104,22 +112,27 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
         void serve(Response response, Callback callback) {
             slowClients.suspend(connection);
             try {
-                Reply reply = reply();
+                send(response);
                 slowClients.start(connection);
-                setHeaders(response, reply);
-                if (!request.consumeAvailable()) {
-                    response.getHeaders().put(HttpHeader.CONNECTION, "close");
-                }
-                ReplyStream out = new ReplyStream(response, bytes -> slowClients.onTransferred(connection, bytes));
-                reply.body().writeTo(out);
-                out.finish();
-                slowClients.start(connection);
+                discardBody();
                 callback.succeeded();
             } catch (IOException | JacksonIOException disconnected) {
                 callback.failed(new EofException(disconnected));
             } catch (RuntimeException | Error ex) {
                 callback.failed(ex);
+            }
+        }
+
+        private void send(Response response) throws IOException {
+            try {
+                Reply reply = reply();
+                slowClients.start(connection);
+                setHeaders(response, reply);
+                ReplyStream out = new ReplyStream(response, bytes -> slowClients.onTransferred(connection, bytes));
+                reply.body().writeTo(out);
+                out.finish();
             } finally {
+                body = MissingNode.getInstance();
                 if (permit != null) {
                     permit.close();
                 }
@@ -184,14 +197,37 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
             }
             JsonBody.checkLength(request.getLength(), maxBodyBytes);
             try (JsonBody text = new JsonBody(bufferBytes)) {
-                slowClients.start(connection);
-                text.read(content(), maxBodyBytes, bytes -> slowClients.onTransferred(connection, bytes));
-                slowClients.suspend(connection);
+                receive(text);
                 permit = backend.admission().admit(text.treeBytes());
                 body = text.parse();
+                // The estimate of the tree already covers decoding an ordinary request.
+                permit.charge(Math.max(0, DecodedSize.of(body) - text.treeBytes() / 4));
                 return permit;
             } catch (IOException | HttpException.RuntimeException ex) {
                 throw new ApiException(400, "Payload error: the body cannot be read: " + ex.getMessage());
+            }
+        }
+
+        private void receive(JsonBody text) throws IOException {
+            slowClients.start(connection);
+            InputStream in = content();
+            if (text.readChunk(in, maxBodyBytes)) {
+                slowClients.suspend(connection);
+                text.reserve(request.getLength(), clientTimeout);
+                slowClients.start(connection);
+                while (text.readChunk(in, maxBodyBytes)) {
+                    slowClients.onTransferred(connection, JsonBody.CHUNK_BYTES);
+                }
+            }
+            slowClients.suspend(connection);
+        }
+
+        /** Many clients read the response only after sending the whole body, and would otherwise see a broken pipe. */
+        private void discardBody() throws IOException {
+            try (input) {
+                if (input.read() >= 0) {
+                    var _ = input.skip(MAX_DISCARDED_BYTES);
+                }
             }
         }
 
@@ -199,8 +235,8 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
             String encoding =
                     Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.CONTENT_ENCODING), "identity");
             return switch (encoding.toLowerCase(Locale.ROOT)) {
-                case "identity" -> Content.Source.asInputStream(request);
-                case "gzip" -> new GZIPInputStream(Content.Source.asInputStream(request));
+                case "identity" -> input;
+                case "gzip" -> new GZIPInputStream(input);
                 default ->
                     throw new ApiException(
                             415,

@@ -7,24 +7,22 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
-import java.util.function.IntConsumer;
+import java.util.concurrent.TimeUnit;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Buffers a request body and estimates the size of its JSON tree. Buffers are charged as bytes arrive,
- * so announcing a large body reserves nothing. Not thread-safe.
- */
+/** Buffers a request body within a shared budget, and estimates the size of its JSON tree. Not thread-safe. */
 final class JsonBody implements AutoCloseable {
     private static final int MAX_DEPTH = 160;
-    private static final int CHUNK_BYTES = 32 << 10;
+    static final int CHUNK_BYTES = 32 << 10;
     private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
             .streamReadConstraints(
                     StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
@@ -34,6 +32,7 @@ final class JsonBody implements AutoCloseable {
     private final TreeSize treeSize = new TreeSize();
     private final Semaphore bufferBytes;
     private int chargedBytes;
+    private int length;
 
     /** Creates an empty body that draws on the given budget, which all requests share. */
     JsonBody(Semaphore bufferBytes) {
@@ -49,25 +48,33 @@ final class JsonBody implements AutoCloseable {
         }
     }
 
-    void read(InputStream in, int maxBytes, IntConsumer progress) throws IOException {
-        long length = 0;
-        byte[] chunk;
-        do {
-            chunk = in.readNBytes(CHUNK_BYTES);
-            length += chunk.length;
-            checkLength(length, maxBytes);
-            // The first chunk is free, so that uploads cannot shut out searches. The connection limit bounds it.
-            int charge = chunks.isEmpty() ? 0 : chunk.length;
-            if (!bufferBytes.tryAcquire(charge)) {
+    /** Reads the next chunk, and returns whether more may follow. */
+    boolean readChunk(InputStream in, int maxBytes) throws IOException {
+        byte[] chunk = in.readNBytes(CHUNK_BYTES);
+        checkLength((long) length + chunk.length, maxBytes);
+        length += chunk.length;
+        // Bodies of unknown length could deadlock if they waited while holding part of the budget.
+        reserve(length, Duration.ZERO);
+        chunks.add(new ByteArrayInputStream(chunk));
+        estimate(chunk);
+        return chunk.length == CHUNK_BYTES;
+    }
+
+    /** Waits until the budget has room for a body of the given length. */
+    void reserve(long bodyBytes, Duration timeout) throws IOException {
+        // The first chunk is free, so that uploads cannot shut out searches. The connection limit bounds it.
+        int missing = Math.clamp(bodyBytes - CHUNK_BYTES - chargedBytes, 0, Integer.MAX_VALUE);
+        try {
+            if (!bufferBytes.tryAcquire(missing, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new ApiException(
                         429,
                         "Rate limiting exceeded: too many large bodies are in transit; retry, or send smaller batches");
             }
-            chargedBytes += charge;
-            chunks.add(new ByteArrayInputStream(chunk));
-            estimate(chunk);
-            progress.accept(chunk.length);
-        } while (chunk.length == CHUNK_BYTES);
+        } catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+            throw new IOException(ex);
+        }
+        chargedBytes += missing;
     }
 
     private void estimate(byte[] chunk) {
