@@ -15,7 +15,8 @@ COPY --from=unpack /opt/grape /opt/grape
 USER grape
 WORKDIR /var/lib/grape
 VOLUME /var/lib/grape
-EXPOSE 9410/udp 9410/tcp
+EXPOSE 9410/udp 6333/tcp 6334/tcp
+# The node listens on every interface, so it needs GRAPE_SECURITY_KEYS_FILE or "serve --insecure".
 ENV PATH=/opt/grape/bin:$PATH GRAPE_DATA_DIRECTORY=/var/lib/grape/data GRAPE_HTTP_HOST=0.0.0.0
 ENTRYPOINT ["/opt/grape/bin/grape"]
 CMD ["serve"]

@@ -3,15 +3,15 @@
 #   ./mvnw package -DskipTests -pl node/cli -am
 #   docker compose -f deploy/compose.yaml up --build
 #
-# Not for production: all nodes share one machine, and their traffic is not encrypted (docs/how-to/security.md).
+# Not for production: all nodes share one machine, without encryption or API keys (docs/how-to/security.md).
 x-node: &node
   build: { context: .., dockerfile: deploy/Dockerfile }
   image: grape
-  command: ["serve"]
+  command: ["serve", "--insecure"]
   shm_size: 512m # Aeron's term buffers
   stop_grace_period: 30s
   healthcheck:
-    test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/9410"]
+    test: ["CMD", "bash", "-c", "exec 3<>/dev/tcp/127.0.0.1/6333"]
     interval: 10s
     start_period: 60s
 x-environment: &environment
@@ -21,6 +21,7 @@ services:
     <<: *node
     environment: { <<: *environment, GRAPE_NODE_ID: "0" }
     volumes: ["grape-0:/var/lib/grape"]
+    ports: ["127.0.0.1:6333:6333", "127.0.0.1:6334:6334"]
   grape-1:
     <<: *node
     environment: { <<: *environment, GRAPE_NODE_ID: "1" }

@@ -11,7 +11,8 @@ spec:
   selector: { app: grape }
   ports:
     - { name: aeron, port: 9410, protocol: UDP }
-    - { name: http, port: 9410, protocol: TCP }
+    - { name: http, port: 6333, protocol: TCP }
+    - { name: grpc, port: 6334, protocol: TCP }
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -35,7 +36,7 @@ spec:
       labels: { app: grape }
       annotations:
         prometheus.io/scrape: "true"
-        prometheus.io/port: "9410"
+        prometheus.io/port: "6333"
     spec:
       # Service link variables would start with GRAPE_, the prefix of configuration overrides.
       enableServiceLinks: false
@@ -58,10 +59,13 @@ spec:
               value: '[{id: 0, endpoint: "grape-0.grape:9410"}, {id: 1, endpoint: "grape-1.grape:9410"}, {id: 2, endpoint: "grape-2.grape:9410"}]'
             - { name: GRAPE_DATA_DIRECTORY, value: /var/lib/grape/data }
             - { name: GRAPE_HTTP_HOST, value: 0.0.0.0 }
+            # Any pod can read and change all data. Replace this with GRAPE_SECURITY_KEYS_FILE, mounted from a Secret.
+            - { name: GRAPE_HTTP_INSECURE, value: "true" }
             - { name: GRAPE_LIMITS_NODE_BUDGET_MIB, value: "8192" }
           ports:
             - { name: aeron, containerPort: 9410, protocol: UDP }
-            - { name: http, containerPort: 9410, protocol: TCP }
+            - { name: http, containerPort: 6333, protocol: TCP }
+            - { name: grpc, containerPort: 6334, protocol: TCP }
           startupProbe:
             httpGet: { path: /startupz, port: http }
             periodSeconds: 5

@@ -6,4 +6,4 @@ rule_files:
 scrape_configs:
   - job_name: grape
     static_configs:
-      - targets: ["grape-0:9410", "grape-1:9410", "grape-2:9410"]
+      - targets: ["grape-0:6333", "grape-1:6333", "grape-2:6333"]

@@ -19,5 +19,6 @@ data:
   directory: grape-data
 
 http:
-  # Address for metrics and health probes. The TCP port defaults to the node's UDP port number.
+  # Address for REST, the console, metrics (port 6333) and gRPC (port 6334).
+  # Any address other than loopback requires security.keys-file.
   host: 127.0.0.1
