@@ -95,6 +95,7 @@ final class ClusterCommand implements Runnable {
         try (LocalCluster cluster = LocalCluster.create(clusterSpec, true)) {
             cluster.startAll();
             awaitLeader(cluster);
+            cluster.awaitGateways(START_TIMEOUT);
             ClusterRecord.of(cluster).write(directory);
             cluster.leaveRunning();
             PrintWriter out = spec.commandLine().getOut();
