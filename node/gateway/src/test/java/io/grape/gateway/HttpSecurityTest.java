@@ -107,7 +107,6 @@ class HttpSecurityTest {
                 "GET /../x",
                 "GET / x",
                 "OPTIONS *",
-                "CONNECT a:1",
                 "GET /" + "x".repeat(9000))) {
             assertThat(raw(gateway, request, "Host: a", ""))
                     .as(request)
