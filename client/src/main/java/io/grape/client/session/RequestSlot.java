@@ -79,6 +79,8 @@ public final class RequestSlot {
 
     /** Whether the outcome of an earlier attempt is unknown. */
     boolean isUncertain;
+    /** Correlation id of the last write attempt that a node could reject with {@code NOT_OWNER} without logging it. */
+    long precheckedCorrelationId;
 
     @Nullable
     NodeSession session;

@@ -198,6 +198,8 @@ final class RequestTracker implements SessionPool.Listener {
             if (slot.isUncertain) {
                 // An earlier attempt may be in the log. Epoch 0 defers the ownership check until the write is applied.
                 RequestFields.putLong(slot.buffer, RequestField.TABLE_EPOCH, 0);
+            } else {
+                slot.precheckedCorrelationId = slot.correlationId;
             }
         }
         return switch (session.offer(slot.buffer, slot.length)) {
@@ -343,18 +345,26 @@ final class RequestTracker implements SessionPool.Listener {
                 scheduleResend(slot, nowNs, false);
                 sessions.suspend(session, nowNs, "node is stopping");
             }
-            case REROUTE -> {
-                // Rerouting is safe: a node sends NOT_OWNER only if no earlier attempt can be in its log, or if the
-                // rejection itself was decided through the log.
-                slot.isMisrouted = true;
-                scheduleResend(slot, nowNs + REROUTE_DELAY_NS, false);
-                sessions.requestRoutes(session);
-            }
+            case REROUTE -> onNotOwner(slot, session);
             case RECONNECT -> {
                 scheduleResend(slot, nowNs, false);
                 sessions.reconnect(session, nowNs, "session unknown");
             }
         }
+    }
+
+    private void onNotOwner(RequestSlot slot, NodeSession session) {
+        sessions.requestRoutes(session);
+        if (slot.isWrite && slot.isUncertain && slot.correlationId == slot.precheckedCorrelationId) {
+            // This may be a delayed rejection of the first attempt, and the group may since have committed a resend.
+            // Ask again: under a new correlation id, only a reply decided through the log is accepted.
+            correlationIds.assign(slot);
+            scheduleResend(slot, nowNs, true);
+            return;
+        }
+        // No other attempt is outstanding, or the rejection was decided through the log.
+        slot.isMisrouted = true;
+        scheduleResend(slot, nowNs + REROUTE_DELAY_NS, false);
     }
 
     @Override

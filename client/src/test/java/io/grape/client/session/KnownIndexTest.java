@@ -146,6 +146,37 @@ class KnownIndexTest {
         assertThat(client.requests.strayReplies()).isOne();
     }
 
+    /**
+     * A group rejects the first attempt before appending it, then gains the shard and commits the resend. Acting on the
+     * delayed rejection could split the write and apply it again under new sequence numbers.
+     */
+    @Test
+    void notOwnerThatMayPrecedeResendIsConfirmedBeforeRerouting() {
+        client.run(10 * MS);
+        cluster.faultRates = new SimulatedCluster.FaultRates(1000, 0, 0, 0, 0);
+        client.write(1, LONG_TIMEOUT_NS);
+        client.run(MS);
+        RequestSlot slot = client.window.get(1);
+        int firstGroup = slot.groupId;
+        Rejection delayed = new Rejection(slot.attemptSessionId, slot.correlationId, ErrorCode.NOT_OWNER, 5, -1, "");
+        client.requests.onSessionOpened(client.sessions.firstOpen());
+        client.run(MS);
+        assertThat(slot.attempts).isEqualTo(2);
+        client.sessions.onTable(InitialShardTable.of(16, 2, List.of(1, 2, 3)));
+        cluster.contents.clear();
+
+        client.requests.onRejection(delayed, cluster.nowNs);
+        client.run(20 * MS);
+        assertThat(slot.groupId).isEqualTo(firstGroup);
+        assertThat(slot.attempts).isEqualTo(3);
+        assertThat(slot.sequence).isOne();
+
+        client.requests.onRejection(delayed, cluster.nowNs);
+        assertThat(slot.isMisrouted).isFalse();
+        reject(slot, ErrorCode.NOT_OWNER);
+        assertThat(slot.isMisrouted).isTrue();
+    }
+
     @Test
     void versionMismatchIsDefinitiveAfterUncertainAttempt() {
         RequestSlot slot = sendWriteWithUnknownOutcome();
