@@ -98,7 +98,9 @@ public final class GroupDigests implements CheckResult, ConsistencyCheckListener
         }
         try {
             if (current.step(maxRows)) {
-                contents = current.contents();
+                if (!current.isInvalid()) {
+                    contents = current.contents();
+                }
                 scan = null;
             }
         } catch (VectorsException ex) {

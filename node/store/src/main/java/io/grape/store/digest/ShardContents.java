@@ -1,7 +1,9 @@
 package io.grape.store.digest;
 
 import io.grape.shards.migration.ContentDigest;
+import java.util.Collections;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The digest and size of each shard of a replica at one log index. Immutable.
@@ -16,7 +18,8 @@ public record ShardContents(long index, Map<Integer, ContentDigest> digests, Map
 
     /** Copies the maps. */
     public ShardContents {
-        digests = Map.copyOf(digests);
+        // Sorted, so that the log entries that carry the digests are reproducible.
+        digests = Collections.unmodifiableMap(new TreeMap<>(digests));
         bytes = Map.copyOf(bytes);
     }
 

@@ -7,6 +7,7 @@ import io.grape.store.state.Catalog;
 import io.grape.store.state.Collection;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.PointReader.IterationResult;
+import io.grape.vectors.query.StoreView;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -27,7 +28,9 @@ final class ShardDigestScan implements AutoCloseable {
     private final Map<Integer, RowDigest> digests = new HashMap<>();
     private final Map<Integer, Long> bytes = new HashMap<>();
 
-    private record Cursor(int collectionId, PointReader reader) {}
+    private boolean isInvalid;
+
+    private record Cursor(Collection collection, PointReader reader) {}
 
     ShardDigestScan(long index, int shardBits, Catalog catalog, IntPredicate owns) {
         this.index = index;
@@ -40,7 +43,7 @@ final class ShardDigestScan implements AutoCloseable {
         for (Collection collection : catalog.all()) {
             PointReader reader = collection.store().newReader();
             reader.rewindToSnapshot();
-            remaining.add(new Cursor(collection.id(), reader));
+            remaining.add(new Cursor(collection, reader));
         }
     }
 
@@ -64,6 +67,7 @@ final class ShardDigestScan implements AutoCloseable {
             IterationResult visit = cursor.reader().next(maxRows);
             if (visit == IterationResult.END) {
                 remaining.remove().reader().close();
+                isInvalid |= hasLostColumn(cursor.collection());
             } else if (visit == IterationResult.POINT) {
                 digestRow(cursor);
             }
@@ -71,13 +75,27 @@ final class ShardDigestScan implements AutoCloseable {
         return remaining.isEmpty();
     }
 
+    /**
+     * Returns whether a vector was dropped during the scan. A drop also applies to older snapshots, so the digests then
+     * depend on how far this replica had scanned.
+     */
+    boolean isInvalid() {
+        return isInvalid;
+    }
+
+    private static boolean hasLostColumn(Collection collection) {
+        try (StoreView view = collection.store().newView()) {
+            return !view.begin().columns().containsAll(collection.columns());
+        }
+    }
+
     private void digestRow(Cursor cursor) {
         PointReader row = cursor.reader();
-        long hash = ShardHash.hash(cursor.collectionId(), row.idHigh(), row.idLow());
+        long hash = ShardHash.hash(cursor.collection().id(), row.idHigh(), row.idLow());
         int shard = ShardHash.shardOf(hash, shardBits);
         rowDigest.putLong(0, row.row().digest(), ByteOrder.LITTLE_ENDIAN);
         digests.computeIfAbsent(shard, key -> new RowDigest())
-                .beginRow(cursor.collectionId(), row.idHigh(), row.idLow(), row.version())
+                .beginRow(cursor.collection().id(), row.idHigh(), row.idLow(), row.version())
                 .update(rowDigest, 0, Long.BYTES)
                 .add();
         bytes.merge(shard, (long) row.row().valueBytes(), Long::sum);

@@ -223,6 +223,28 @@ class GroupDigestsTest {
     }
 
     @Test
+    void droppingVectorDuringScanIsNotReportedAsDivergence() {
+        start();
+        ConsistencyCheckTask task = leaderTask(replicas.getFirst());
+        task.doWork(0);
+        task.doWork(INTERVAL_NS);
+        replicas.forEach(Replica::applyAll);
+        replicas.getFirst().finishScan();
+        GroupDigests slow = replicas.getLast().digests;
+        slow.doWork(3);
+        CollectionDefinition old = CollectionDefinition.of(1, "points", 2, Metric.DOT);
+        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        append(buffer, new CatalogEntry(8, 2, List.of(old.schema(old.schema().withoutVector("")))).encode(buffer));
+        task.doWork(INTERVAL_NS + 1);
+        applyAndScan();
+        assertThat(slow.mismatches()).isZero();
+
+        runCheck(task, 3 * INTERVAL_NS);
+        assertThat(slow.comparisons()).isEqualTo(8);
+        assertThat(slow.mismatches()).isZero();
+    }
+
+    @Test
     void droppingCollectionAbandonsScan() {
         start();
         ConsistencyCheckTask task = leaderTask(replicas.getFirst());
