@@ -68,10 +68,10 @@ public final class GrapeClient implements AutoCloseable {
     private final RequestRouter router;
     private final AsyncReads asyncReads;
 
-    private GrapeClient(ClientCore core, long clientId, ClientConfig config) {
+    private GrapeClient(ClientCore core, long clientId, Duration requestTimeout) {
         this.core = core;
         this.clientId = clientId;
-        long requestTimeoutNs = config.requestTimeout().toNanos();
+        long requestTimeoutNs = requestTimeout.toNanos();
         this.router = new RequestRouter(core, true, requestTimeoutNs);
         this.asyncReads = new AsyncReads(core);
         this.catalog = new CatalogClient(this, router, requestTimeoutNs);
@@ -90,7 +90,20 @@ public final class GrapeClient implements AutoCloseable {
         SecureRandom random = new SecureRandom();
         long clientId = config.clientId() != 0 ? config.clientId() : randomClientId(random);
         ClientCore core = Connector.open(config, clientId, random);
-        return new GrapeClient(core, clientId, config);
+        return over(core, clientId, config.requestTimeout());
+    }
+
+    /**
+     * Creates a client on a session layer with its own network and clock, as the simulator does. Applications use
+     * {@link #connect}.
+     *
+     * @param core the session layer, which is closed with the client
+     * @param clientId the client id in the core's configuration
+     * @param requestTimeout time limit of each request
+     * @return a client that can send requests once the core has a shard table
+     */
+    public static GrapeClient over(ClientCore core, long clientId, Duration requestTimeout) {
+        return new GrapeClient(core, clientId, requestTimeout);
     }
 
     private static long randomClientId(SecureRandom random) {

@@ -16,6 +16,7 @@ package io.grape.simulation;
  * @param abortedMigrations shard migrations aborted
  * @param triggeredFaults faults triggered by a step of a migration or replica move
  * @param replicaMoves replica moves completed
+ * @param verifiedEdits edits of documents that reads found and checked
  */
 public record RunStats(
         long steps,
@@ -30,9 +31,10 @@ public record RunStats(
         long committedMigrations,
         long abortedMigrations,
         long triggeredFaults,
-        long replicaMoves) {
+        long replicaMoves,
+        long verifiedEdits) {
     /** Statistics with all counters at zero. */
-    public static final RunStats ZERO = new RunStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    public static final RunStats ZERO = new RunStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /** Returns the sum of these statistics and {@code other}. */
     public RunStats plus(RunStats other) {
@@ -49,6 +51,7 @@ public record RunStats(
                 committedMigrations + other.committedMigrations,
                 abortedMigrations + other.abortedMigrations,
                 triggeredFaults + other.triggeredFaults,
-                replicaMoves + other.replicaMoves);
+                replicaMoves + other.replicaMoves,
+                verifiedEdits + other.verifiedEdits);
     }
 }

@@ -11,6 +11,7 @@ import io.grape.simulation.linearizability.history.HistoryRecorder;
 import io.grape.simulation.node.NodeSettings;
 import io.grape.simulation.node.ReplicaTracer;
 import io.grape.simulation.node.SimNode;
+import io.grape.simulation.workload.Documents;
 import io.grape.simulation.workload.SimClient;
 import io.grape.simulation.workload.WorkloadListener;
 import io.grape.simulation.world.VirtualClock;
@@ -53,6 +54,7 @@ final class SimCluster implements AutoCloseable {
     private final HistoryRecorder history = new HistoryRecorder(1024);
     private final List<SimNode> nodes = new ArrayList<>();
     private final List<SimClient> clients = new ArrayList<>();
+    private final Documents documents;
     private final FaultInjector injector;
     private final MigrationOperator migrations;
     private final PlacementOperator placement;
@@ -84,6 +86,7 @@ final class SimCluster implements AutoCloseable {
         this.trace = new Trace(isTraced, clock);
         this.injector = new FaultInjector(this, network);
         this.config = config;
+        this.documents = new Documents(config.shards());
         this.groups = config.groupCapacity() + 1;
         this.restartAtNs = new long[config.totalNodes()];
         this.isAbsent = new boolean[config.totalNodes()];
@@ -114,6 +117,7 @@ final class SimCluster implements AutoCloseable {
                     clock,
                     network,
                     history,
+                    documents,
                     new Listener(),
                     root.split()));
         }
@@ -145,6 +149,11 @@ final class SimCluster implements AutoCloseable {
             addTrace(
                     () -> "client " + clientId + ": write " + sequence + " is entry " + index + " of group " + groupId);
             return checker.acknowledged(collectionId, groupId, clientId, sequence, index);
+        }
+
+        @Override
+        public boolean serves(int groupId, int collectionId, long key, long index) {
+            return checker.serves(groupId, collectionId, key, index);
         }
 
         @Override
@@ -469,6 +478,7 @@ final class SimCluster implements AutoCloseable {
                 checker.committedMigrations(),
                 checker.abortedMigrations(),
                 migrations.triggeredFaults() + placement.triggeredFaults(),
-                placement.completedMoves());
+                placement.completedMoves(),
+                documents.verifiedEdits());
     }
 }

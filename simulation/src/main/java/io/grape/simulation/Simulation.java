@@ -196,6 +196,7 @@ public final class Simulation {
                 cluster,
                 "a read of all points",
                 () -> cluster.clients().getFirst().isGoalMet());
+        await(cluster, "a read of all documents", cluster.clients().getFirst()::tryReadDocuments);
         checkHistory(cluster);
     }
 

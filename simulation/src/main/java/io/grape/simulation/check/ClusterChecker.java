@@ -101,6 +101,11 @@ public final class ClusterChecker implements NodeObserver {
         return migrations.position(groupId, collectionId, key, index);
     }
 
+    /** Returns whether a group's reads at a log index cover the point's shard. */
+    public boolean serves(int groupId, int collectionId, long key, long index) {
+        return migrations.serves(groupId, collectionId, key, index);
+    }
+
     /** Checks a fully caught-up replica after all migrations have finished. */
     public void checkFinalState(int nodeId, int groupId, ShardTable table, StateMachine state) {
         migrations.checkFinalState(nodeId, groupId, table, state);

@@ -14,6 +14,7 @@ import io.grape.store.group.OwnedShards;
 import io.grape.store.state.Collection;
 import io.grape.store.state.StateMachine;
 import io.grape.vectors.PointReader;
+import io.grape.vectors.model.Row;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -64,6 +65,7 @@ final class MigrationChecker {
     private final Map<Integer, Set<Integer>> writeGroups = new HashMap<>();
     private final Map<Integer, Set<Integer>> readGroups = new HashMap<>();
     private final Map<GroupShard, TreeMap<Long, OwnershipPeriod>> ownershipHistory = new HashMap<>();
+    private final Map<GroupShard, TreeMap<Long, Boolean>> readableHistory = new HashMap<>();
     private final Map<MigrationKey, SealedShard> sealed = new HashMap<>();
     private final Map<MigrationKey, MigrationRecord.State> closed = new HashMap<>();
     private long commits;
@@ -133,6 +135,9 @@ final class MigrationChecker {
         Set<Integer> readers = readGroups.computeIfAbsent(shard, s -> new TreeSet<>(Set.of(initialTable.groupOf(s))));
         updateSet(writers, groupId, ownership.acceptsWrites());
         updateSet(readers, groupId, ownership.owner());
+        readableHistory
+                .computeIfAbsent(new GroupShard(groupId, shard), _ -> new TreeMap<>())
+                .put(index, ownership.owner());
         if (writers.size() > 1 || (!writers.isEmpty() && !writers.equals(readers))) {
             throw new Violation(
                     Violation.Invariant.ONE_OWNER,
@@ -207,13 +212,27 @@ final class MigrationChecker {
     }
 
     private static long hash(Collection collection, PointReader reader) {
-        long hash = (collection.id() + reader.row().digest()) * PRIME;
+        // The two groups learn of a dropped vector at different times, so only the default vector is compared.
+        Row row = reader.row();
+        Row compared = new Row()
+                .reset(row.idHigh(), row.idLow(), row.version())
+                .copyValue(row, Row.PAYLOAD)
+                .copyValue(row, collection.columns().getFirst().id());
+        long hash = (collection.id() + compared.digest()) * PRIME;
         return hash ^ hash >>> 29;
     }
 
     /** Returns the group's shard epochs at the highest index that any replica has applied. */
     long[] epochsOf(int groupId) {
         return epochs[groupId];
+    }
+
+    /** Returns whether a group's reads at a log index cover the point's shard. */
+    boolean serves(int groupId, int collectionId, long key, long index) {
+        int shard = shardOf(collectionId, 0, key);
+        TreeMap<Long, Boolean> changes = readableHistory.get(new GroupShard(groupId, shard));
+        Map.Entry<Long, Boolean> last = changes == null ? null : changes.floorEntry(index);
+        return last == null ? initialTable.groupOf(shard) == groupId : last.getValue();
     }
 
     /** Returns the version that the entry at {@code index} assigns to a point. */

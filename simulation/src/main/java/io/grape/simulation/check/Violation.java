@@ -32,6 +32,8 @@ public final class Violation extends RuntimeException {
         MIGRATION_SAFETY,
         /** The client history is linearizable. */
         LINEARIZABILITY,
+        /** Reads show each acknowledged update once and in order, no rejected one, and the points that a filter matches. */
+        UPDATES_MATCH_MODEL,
         /** A healed cluster makes progress. */
         LIVENESS,
         /** A node never throws an unexpected exception or reports corruption on an intact disk. */

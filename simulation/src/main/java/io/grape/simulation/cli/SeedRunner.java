@@ -151,7 +151,7 @@ final class SeedRunner {
                 Locale.ROOT,
                 "All checks passed: %,d log entries, %,d acknowledged writes, %,d responses, %,d elections, "
                         + "%,d node starts, %,d snapshots installed, %,d migrations committed, "
-                        + "%,d migrations aborted, %,d replica moves, %,d step-triggered faults%n",
+                        + "%,d migrations aborted, %,d replica moves, %,d step-triggered faults, %,d edits verified%n",
                 total.committed(),
                 total.acknowledged(),
                 total.operations(),
@@ -161,7 +161,8 @@ final class SeedRunner {
                 total.committedMigrations(),
                 total.abortedMigrations(),
                 total.replicaMoves(),
-                total.triggeredFaults());
+                total.triggeredFaults(),
+                total.verifiedEdits());
         out.flush();
     }
 

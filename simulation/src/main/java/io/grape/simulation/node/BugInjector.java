@@ -4,21 +4,28 @@ import io.grape.codecs.sbe.Consistency;
 import io.grape.codecs.sbe.GetDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.SearchDecoder;
+import io.grape.codecs.sbe.UpdateDecoder;
+import io.grape.codecs.sbe.UpdateEncoder;
 import io.grape.codecs.sbe.UpsertDecoder;
+import io.grape.model.json.UpdateBatches;
+import io.grape.model.update.Update;
 import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionRegistry;
+import io.grape.shards.ShardTable;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.transport.ClientEgress;
 import io.grape.transport.MessageHandler;
 import io.grape.transport.NodeStreams;
 import java.nio.ByteOrder;
+import java.util.BitSet;
+import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Intercepts a node's ingress to inject the {@link Defect#STALE_READS} and {@link Defect#REPLY_BEFORE_COMMIT}
- * defects.
+ * Intercepts a node's ingress to inject the defects that affect requests before they reach the log.
  */
 final class BugInjector implements NodeStreams {
     private static final int BODY_OFFSET = MessageHeaderDecoder.ENCODED_LENGTH;
@@ -48,7 +55,10 @@ final class BugInjector implements NodeStreams {
                     UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
                     copy.putBytes(0, buffer, offset, length);
                     downgradeConsistency(copy);
-                    boolean isConsumed = handler.onMessage(copy, 0, length, stream);
+                    if (header.templateId() == UpdateDecoder.TEMPLATE_ID) {
+                        alterUpdate(copy);
+                    }
+                    boolean isConsumed = handler.onMessage(copy, 0, copy.capacity(), stream);
                     replyBeforeCommit(copy);
                     return isConsumed;
                 },
@@ -66,6 +76,35 @@ final class BugInjector implements NodeStreams {
         } else if (template == SearchDecoder.TEMPLATE_ID) {
             message.putByte(BODY_OFFSET + SearchDecoder.consistencyEncodingOffset(), local);
         }
+    }
+
+    /** All replicas apply the altered update once, so only the clients can notice these defects. */
+    private void alterUpdate(UnsafeBuffer message) {
+        UpdateDecoder update = new UpdateDecoder().wrapAndApplyHeader(message, 0, header);
+        byte[] shards = new byte[update.shardsLength()];
+        update.getShards(shards, 0, shards.length);
+        byte[] operations = new byte[update.operationsLength()];
+        update.getOperations(operations, 0, operations.length);
+        ExpandableArrayBuffer out = new ExpandableArrayBuffer();
+        out.putBytes(0, message, 0, message.capacity());
+        UpdateEncoder altered = new UpdateEncoder().wrap(out, BODY_OFFSET);
+        if (defect == Defect.UPDATE_REPEATED_BY_NEW_LEADER) {
+            altered.clientId(update.clientId() << Integer.SIZE | groups.nodeId());
+        } else if (defect == Defect.UPDATE_IGNORES_SHARDS) {
+            ShardTable table = groups.router().table();
+            BitSet widened = BitSet.valueOf(shards);
+            IntStream.range(0, table.shardCount())
+                    .filter(shard -> table.groupOf(shard) == update.groupId())
+                    .forEach(widened::set);
+            shards = widened.toByteArray();
+        } else if (defect == Defect.RESEND_LOSES_INCREMENT && update.tableEpoch() == 0) {
+            operations = UpdateBatches.join(UpdateBatches.decode(operations).stream()
+                    .filter(operation -> !(operation instanceof Update.Increment))
+                    .map(UpdateBatches::encode)
+                    .toList());
+        }
+        altered.putShards(shards, 0, shards.length).putOperations(operations, 0, operations.length);
+        message.wrap(out, 0, altered.limit());
     }
 
     private void replyBeforeCommit(DirectBuffer message) {

@@ -18,6 +18,12 @@ public enum Defect {
     STALE_READS,
     /** A replica skips one entry in a hundred. */
     SKIPPED_APPLY,
+    /** An update that is resent to a new leader is applied again. */
+    UPDATE_REPEATED_BY_NEW_LEADER,
+    /** A group applies an update to all its shards, so a part that is rerouted after a migration reaches some twice. */
+    UPDATE_IGNORES_SHARDS,
+    /** The leader omits the increments of an update that is resent after an attempt without a reply. */
+    RESEND_LOSES_INCREMENT,
     /** Disables guard 1: a sealed source resumes writes on its own, as if after a timeout. */
     UNSEALS_BY_TIMER,
     /** Disables guard 2: the destination is reported ready before its copy is complete. */

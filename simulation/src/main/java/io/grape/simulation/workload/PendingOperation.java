@@ -11,6 +11,7 @@ import io.grape.codecs.sbe.WriteReplyDecoder;
 import io.grape.simulation.check.Violation;
 import io.grape.simulation.linearizability.history.HistoryRecorder;
 import io.grape.simulation.linearizability.history.Outcome;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongUnaryOperator;
@@ -18,7 +19,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * An in-flight request and its history operations, one per point. Errors other than a version mismatch leave the
+ * An in-flight request and its history operations, one per point. Most errors leave the
  * outcome unknown, because an earlier attempt of a rejected write may have been executed.
  */
 final class PendingOperation implements ReplyHandler {
@@ -144,11 +145,13 @@ final class PendingOperation implements ReplyHandler {
         indexByGroup.forEach(client::observeIndex);
     }
 
-    /** Returns the highest position among the responding groups, which is that of the shard's most recent owner. */
+    /** Returns the position of the response that covered the point. A slower group may have owned it since. */
     private long latestPosition(long key) {
         long latest = 0;
         for (Map.Entry<Integer, Long> part : indexByGroup.entrySet()) {
-            latest = Math.max(latest, client.position(part.getKey(), key, part.getValue()));
+            if (client.isServedBy(part.getKey(), key, part.getValue())) {
+                latest = Math.max(latest, client.position(part.getKey(), key, part.getValue()));
+            }
         }
         return latest;
     }
@@ -159,6 +162,9 @@ final class PendingOperation implements ReplyHandler {
             // Retries get the same deduplicated outcome, so no attempt was executed. Only single-point writes are
             // conditional.
             history.mismatch(operationIds[0], Outcome.NOT_REPORTED, clock.nanoTime());
+        } else if (code == ErrorCode.NOT_OWNER && kind == Kind.WRITE) {
+            // The production client would now split the write and send it under new sequence numbers.
+            Arrays.stream(operationIds).forEach(id -> history.failed(id, clock.nanoTime()));
         }
         client.onCompleted(false);
     }

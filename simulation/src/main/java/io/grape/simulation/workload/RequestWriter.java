@@ -1,5 +1,6 @@
 package io.grape.simulation.workload;
 
+import io.grape.codecs.sbe.AlterCollectionEncoder;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.Consistency;
 import io.grape.codecs.sbe.CreateCollectionEncoder;
@@ -11,8 +12,11 @@ import io.grape.codecs.sbe.UpsertEncoder;
 import io.grape.model.json.CatalogCodec;
 import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.Metric;
+import io.grape.model.schema.SchemaChange;
+import io.grape.shards.ShardTable;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -23,15 +27,25 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class RequestWriter {
     private static final int DIMENSION = 2;
 
+    /** The schema of the collection that the plain requests use. */
+    static final CollectionSchema SCHEMA = CollectionSchema.of(DIMENSION, Metric.EUCLIDEAN);
+
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[4096]);
 
-    int create(MutableDirectBuffer buffer, String name) {
+    static int alter(MutableDirectBuffer buffer, int collectionId, SchemaChange change) {
+        return new AlterCollectionEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .collectionId(collectionId)
+                .changes(CatalogCodec.encodeChanges(List.of(change)))
+                .limit();
+    }
+
+    static int create(MutableDirectBuffer buffer, String name, CollectionSchema schema) {
         byte[] bytes = name.getBytes(StandardCharsets.US_ASCII);
-        CreateCollectionEncoder create = new CreateCollectionEncoder().wrapAndApplyHeader(buffer, 0, header);
-        create.mustBeNew(BooleanType.FALSE)
-                .putName(bytes, 0, bytes.length)
-                .schema(CatalogCodec.encodeSchema(CollectionSchema.of(DIMENSION, Metric.EUCLIDEAN)));
+        CreateCollectionEncoder create =
+                new CreateCollectionEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        create.mustBeNew(BooleanType.FALSE).putName(bytes, 0, bytes.length).schema(CatalogCodec.encodeSchema(schema));
         return create.limit();
     }
 
@@ -43,7 +57,7 @@ final class RequestWriter {
     int upsert(MutableDirectBuffer buffer, int collectionId, long[] keys, long value, long expectedVersion) {
         byte[] payload = ("{\"v\":" + value + "}").getBytes(StandardCharsets.US_ASCII);
         UpsertEncoder upsert = new UpsertEncoder().wrapAndApplyHeader(buffer, 0, header);
-        upsert.tableEpoch(0).collectionId(collectionId).dimension(DIMENSION);
+        upsert.tableEpoch(ShardTable.FIRST_EPOCH).collectionId(collectionId).dimension(DIMENSION);
         UpsertEncoder.PointsEncoder points = upsert.pointsCount(keys.length);
         for (long key : keys) {
             points.next()
@@ -71,7 +85,7 @@ final class RequestWriter {
 
     int delete(MutableDirectBuffer buffer, int collectionId, long[] keys, long expectedVersion) {
         DeleteEncoder delete = new DeleteEncoder().wrapAndApplyHeader(buffer, 0, header);
-        delete.tableEpoch(0).collectionId(collectionId);
+        delete.tableEpoch(ShardTable.FIRST_EPOCH).collectionId(collectionId);
         DeleteEncoder.PointsEncoder points = delete.pointsCount(keys.length);
         for (long key : keys) {
             points.next().expectedVersion(expectedVersion).id().high(0).low(key);

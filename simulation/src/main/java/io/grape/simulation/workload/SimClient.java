@@ -27,7 +27,7 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
  * A simulated client. Drives the production client core with a few concurrent random requests on a small set of
- * points, and records them in the history.
+ * points, and records them in the history. A {@link DocumentWorkload} shares its sessions.
  */
 public final class SimClient {
     /** Number of points shared by all clients, kept small to cause contention. */
@@ -46,6 +46,7 @@ public final class SimClient {
     private static final String COLLECTION = "points";
     private static final int FIRST_COLLECTION = 1;
     private static final int MAX_IN_FLIGHT = 3;
+    private static final int REQUEST_SLOTS = 128;
     private static final long MS = 1_000_000;
     private static final long ATTEMPT_TIMEOUT_NS = 250 * MS;
     private static final long TIMEOUT_NS = 1_500 * MS;
@@ -58,6 +59,7 @@ public final class SimClient {
     private final WorkloadListener listener;
     private final SimClientNetwork network;
     private final ClientCore core;
+    private final DocumentWorkload documentWorkload;
     private final RequestWriter writer = new RequestWriter();
     /** The last version read for each point, used as the expected version of conditional writes. */
     private final long[] versions = new long[KEYS + 1];
@@ -88,6 +90,7 @@ public final class SimClient {
             NanoClock globalClock,
             VirtualNetwork network,
             HistoryRecorder history,
+            Documents documents,
             WorkloadListener listener,
             SplittableRandom random) {
         this.clientId = address;
@@ -103,13 +106,14 @@ public final class SimClient {
             endpoints.add(NodeSettings.endpoint((node + address) % nodes));
         }
         SessionConfig config =
-                new SessionConfig(endpoints, clientId, 1, ATTEMPT_TIMEOUT_NS, MAX_IN_FLIGHT * KEYS, false, new byte[0]);
+                new SessionConfig(endpoints, clientId, 1, ATTEMPT_TIMEOUT_NS, REQUEST_SLOTS, false, new byte[0]);
         this.core = new ClientCore(
                 config,
                 this.network,
                 new LocalClock(globalClock, random.nextLong(1L << 50)),
                 new YieldingIdleStrategy(),
                 random.nextLong());
+        this.documentWorkload = new DocumentWorkload(core, clientId, TIMEOUT_NS, documents, random.split());
     }
 
     /** Returns the shards that contain the workload's points. */
@@ -134,6 +138,10 @@ public final class SimClient {
     /** Runs one duty cycle of the client core and sends a request if one is due. */
     public void doWork() {
         core.doWork();
+        documentWorkload.poll();
+        if (!isWorkloadStopped && collectionId != 0 && core.table() != null) {
+            documentWorkload.sendIfDue(table());
+        }
         if (isWorkloadStopped && goal != Goal.NONE && !isGoalMet && inFlight == 0) {
             sendGoalRequest();
         }
@@ -152,7 +160,7 @@ public final class SimClient {
                         new int[0],
                         RequestSlot.LEADER,
                         0,
-                        buffer -> writer.create(buffer, COLLECTION));
+                        buffer -> RequestWriter.create(buffer, COLLECTION, RequestWriter.SCHEMA));
             }
             return;
         }
@@ -325,6 +333,10 @@ public final class SimClient {
         return listener.position(groupId, collectionId, key, index);
     }
 
+    boolean isServedBy(int groupId, long key, long index) {
+        return listener.serves(groupId, collectionId, key, index);
+    }
+
     void observeIndex(int groupId, long index) {
         observedIndexes.put(groupId, Math.max(observedIndexes.get(groupId), index));
     }
@@ -346,7 +358,7 @@ public final class SimClient {
 
     /** Returns the number of requests in flight. */
     public int inFlight() {
-        return inFlight;
+        return inFlight + (documentWorkload.isBusy() ? 1 : 0);
     }
 
     /** Records the version that a read returned for a point. */
@@ -378,6 +390,11 @@ public final class SimClient {
     /** Returns whether the final operation has succeeded. */
     public boolean isGoalMet() {
         return isGoalMet;
+    }
+
+    /** Reads and checks all documents at the end of a run, and returns whether that has succeeded. Call repeatedly. */
+    public boolean tryReadDocuments() {
+        return documentWorkload.tryFinalRead(table());
     }
 
     private void sendGoalRequest() {

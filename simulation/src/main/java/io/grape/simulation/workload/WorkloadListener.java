@@ -15,4 +15,7 @@ public interface WorkloadListener {
      * Maps a group's log index to a position in the point's version order, which spans all groups that have owned it.
      */
     long position(int groupId, int collectionId, long key, long index);
+
+    /** Returns whether a group's reads at a log index cover the point's shard. */
+    boolean serves(int groupId, int collectionId, long key, long index);
 }

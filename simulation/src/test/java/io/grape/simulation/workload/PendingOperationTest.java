@@ -39,7 +39,7 @@ class PendingOperationTest {
             operationIds[i] = history.read(1, 0, keys[i], clock.nanoTime());
         }
         VirtualNetwork network = new VirtualNetwork(clock, random);
-        SimClient client = new SimClient(100, 3, clock, network, history, new NoOpListener(), random);
+        SimClient client = new SimClient(100, 3, clock, network, history, new Documents(4), new NoOpListener(), random);
         return new PendingOperation(client, history, clock, PendingOperation.Kind.READ, keys, operationIds);
     }
 
@@ -48,6 +48,11 @@ class PendingOperationTest {
         public LongUnaryOperator onAcknowledged(
                 int collectionId, int groupId, long clientId, long sequence, long index) {
             return key -> index;
+        }
+
+        @Override
+        public boolean serves(int groupId, int collectionId, long key, long index) {
+            return true;
         }
 
         @Override

@@ -1,0 +1,54 @@
+package io.grape.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.simulation.check.Violation;
+import io.grape.simulation.node.Defect;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Verifies that updates are applied exactly once, and that the document workload would notice if they were not. */
+class UpdatesScenario {
+    private static final SimulationConfig MIGRATING =
+            SimulationConfig.of(3).withGroups(2).withMigrations(8, 4);
+
+    @Test
+    void runOnMappedStoresMatchesModelAndIsReproducible() {
+        long seed = 7;
+        assertThat(SimCluster.hasMappedStores(seed)).isTrue();
+        RunResult first = new Simulation(MIGRATING).run(seed);
+        assertThat(first.violation()).isNull();
+        assertThat(first.stats().verifiedEdits()).isGreaterThan(10);
+        assertThat(first.stats().committedMigrations()).isPositive();
+        assertThat(new Simulation(MIGRATING).run(seed).eventHash()).isEqualTo(first.eventHash());
+    }
+
+    @Test
+    void lostIncrementIsDetected() {
+        assertDetected(MIGRATING.with(Defect.RESEND_LOSES_INCREMENT), "should have produced");
+    }
+
+    @Test
+    void incrementDoubledByMigrationIsDetected() {
+        assertDetected(MIGRATING.with(Defect.UPDATE_IGNORES_SHARDS), "applied twice");
+    }
+
+    @Test
+    @Tag("slow")
+    void incrementDoubledByLeaderChangeIsDetected() {
+        assertDetected(MIGRATING.with(Defect.UPDATE_REPEATED_BY_NEW_LEADER), "applied twice");
+    }
+
+    private static void assertDetected(SimulationConfig config, String symptom) {
+        Simulation simulation = new Simulation(config);
+        assertThat(LongStream.rangeClosed(1, 100)
+                        .mapToObj(seed -> simulation.run(seed).violation())
+                        .filter(violation ->
+                                violation != null && violation.invariant() == Violation.Invariant.UPDATES_MATCH_MODEL)
+                        .filter(violation -> violation.getMessage().contains(symptom))
+                        .findFirst())
+                .as("a seed that exposes %s", config.defect())
+                .isPresent();
+    }
+}
