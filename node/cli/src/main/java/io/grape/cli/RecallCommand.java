@@ -1,5 +1,6 @@
 package io.grape.cli;
 
+import io.grape.cli.recall.QuerySampler;
 import io.grape.cli.recall.RecallMeter;
 import io.grape.cli.recall.RecallReport;
 import io.grape.client.CollectionClient;
@@ -80,15 +81,15 @@ final class RecallCommand implements Callable<Integer> {
 
     @Option(
             names = "--samples",
-            paramLabel = "POINTS",
+            paramLabel = "QUERIES",
             defaultValue = "200",
-            description = "Number of random stored points to use as queries. Default: ${DEFAULT-VALUE}")
+            description = "Number of queries to generate from the stored points. Default: ${DEFAULT-VALUE}")
     private int samples;
 
     @Option(
             names = "--queries",
             paramLabel = "JSON",
-            description = "File of query vectors, one JSON array per line, to use instead of stored points")
+            description = "File of query vectors, one JSON array per line, to use instead of generated ones")
     private @Nullable String queries;
 
     @Option(
@@ -111,9 +112,10 @@ final class RecallCommand implements Callable<Integer> {
                         "searches on vector '" + using + "' are always exact; choose a dense vector with --using");
             }
             awaitIndexing(collection);
+            boolean sampled = queries == null;
             RecallMeter meter = new RecallMeter(collection, using, condition, k);
-            RecallReport report =
-                    meter.run(vectors.isEmpty() ? meter.sample(samples) : RecallMeter.probes(vectors), efs, target);
+            RecallReport report = meter.run(
+                    sampled ? QuerySampler.sample(collection, using, samples) : vectors, sampled, efs, target);
             new ResultPrinter(spec, output)
                     .print(() -> report.json(this::alterCommand), () -> report.lines(this::alterCommand).stream());
             return report.reachesTarget() ? ExitCode.OK : ExitCode.CHECK_FAILED;

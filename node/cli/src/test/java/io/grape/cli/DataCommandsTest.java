@@ -172,11 +172,16 @@ class DataCommandsTest {
 
     @Test
     void recallRecommendsCommandThatSetsDefaultEf() {
-        load("random", 2500, 16);
-        JsonNode report = json("collection recall random --samples 20 --ef 300,200 --target 0.8");
+        load("random", 2500, 96);
+        JsonNode report = json("collection recall random --samples 40 --ef 300,200,10 --target 0.9");
+        // Random vectors are hard to search, which stored points as queries would conceal.
+        assertThat(report.at("/results/0/recall").doubleValue()).isLessThan(0.9);
         assertThat(report.get("recommendedEf").toString()).as("%s", report).isEqualTo("200");
         run(report.get("command").stringValue().substring("grape ".length()));
         assertThat(run("search -c random --id 0")).contains("ef=200");
+        run("collection create bytes --vector v=2:euclidean:uint8");
+        run("upsert -c bytes {'id':1,'vector':{'v':[0,255]}}{'id':2,'vector':{'v':[255,0]}}{'id':3}");
+        assertThat(run("collection recall bytes --using v")).contains("over 2 queries");
         assertThat(run("collection recall films --queries [[0,1],[2,2]]"))
                 .contains("over 2 queries", "every search exactly");
     }

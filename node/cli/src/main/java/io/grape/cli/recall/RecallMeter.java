@@ -5,17 +5,14 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.QueryResult;
 import io.grape.codecs.GrapeException;
 import io.grape.model.ModelException;
-import io.grape.model.PointId;
 import io.grape.model.Vector;
 import io.grape.model.filter.Filter;
 import io.grape.model.query.Hit;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.QueryRequest;
-import io.grape.model.query.VectorSelector;
 import io.grape.model.schema.CollectionSchema;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Compares approximate searches on one dense vector of a collection with exact searches. Thread-safe. */
 public final class RecallMeter {
@@ -27,16 +24,8 @@ public final class RecallMeter {
     private final Filter filter;
     private final int k;
 
-    /**
-     * A query.
-     *
-     * @param vector vector to search for
-     * @param source the stored point that has this vector, which is trivial to find and therefore does not count
-     */
-    public record Probe(Vector vector, @Nullable PointId source) {}
-
-    /** A probe with the scores of its true neighbours, best first; at least one. */
-    private record Truth(Probe probe, List<Float> scores) {}
+    /** A query with the scores of its true neighbours, best first; at least one. */
+    private record Truth(Vector query, List<Float> scores) {}
 
     /** Creates a meter for top-{@code k} searches on the vector named {@code using}. */
     public RecallMeter(CollectionClient collection, String using, Filter filter, int k) {
@@ -46,35 +35,18 @@ public final class RecallMeter {
         this.k = k;
     }
 
-    /** Returns queries for vectors that are not stored in the collection. */
-    public static List<Probe> probes(List<Vector> vectors) {
-        return vectors.stream().map(vector -> new Probe(vector, null)).toList();
-    }
-
-    /** Draws up to {@code count} queries uniformly from the stored points, whether or not they match the filter. */
-    public List<Probe> sample(int count) {
-        QueryRequest request = QueryRequest.sample()
-                .where(Filter.hasVector(using))
-                .limit(count)
-                .withPayload(PayloadSelector.NONE)
-                .withVectors(VectorSelector.of(using));
-        return collection.query(request).hits().stream()
-                .map(hit -> new Probe(Vector.dense(hit.vector(using)), hit.id()))
-                .toList();
-    }
-
     /**
      * Measures exact search, the collection's default and several ef values, one search at a time.
      *
+     * @param sampled whether the queries come from {@link QuerySampler}
      * @param efs values to measure; if empty, powers of two until {@code target} is reached
      * @throws GrapeException with {@code BAD_REQUEST} if no query has a neighbour
      */
-    public RecallReport run(List<Probe> probes, List<Integer> efs, double target) {
+    public RecallReport run(List<Vector> queries, boolean sampled, List<Integer> efs, double target) {
         CollectionInfo state = collection.describe();
-        List<Truth> truths = probes.stream()
-                .map(probe -> new Truth(
-                        probe,
-                        scores(collection.query(request(probe).exact(true)).hits(), probe, k)))
+        List<Truth> truths = queries.stream()
+                .map(query ->
+                        new Truth(query, scores(collection.query(request(query).exact(true)))))
                 .filter(truth -> !truth.scores().isEmpty())
                 .toList();
         if (truths.isEmpty()) {
@@ -91,13 +63,7 @@ public final class RecallMeter {
                         .toList();
         return new RecallReport(
                 new RecallReport.Setup(
-                        state.name(),
-                        state.points(),
-                        state.unindexedVectors(),
-                        truths.size(),
-                        probes.getFirst().source() != null,
-                        k,
-                        target),
+                        state.name(), state.points(), state.unindexedVectors(), truths.size(), sampled, k, target),
                 measure(truths, 0, true),
                 measure(truths, 0, false),
                 firstRound.stream()
@@ -125,31 +91,22 @@ public final class RecallMeter {
         boolean allExact = true;
         for (int i = 0; i < truths.size(); i++) {
             Truth truth = truths.get(i);
-            QueryRequest request = request(truth.probe()).ef(ef).exact(exact);
+            QueryRequest request = request(truth.query()).ef(ef).exact(exact);
             long startNs = System.nanoTime();
             QueryResult result = collection.query(request);
             latenciesNs[i] = System.nanoTime() - startNs;
-            recalls[i] = recall(truth.scores(), scores(result.hits(), truth.probe(), k), largerIsNearer);
+            recalls[i] = recall(truth.scores(), scores(result), largerIsNearer);
             allExact &= result.exact();
         }
         return Measurement.of(ef, recalls, latenciesNs, allExact);
     }
 
-    /** Asks for one more hit instead of filtering the source out, because a filter would change the search plan. */
-    private QueryRequest request(Probe probe) {
-        return QueryRequest.nearest(probe.vector())
-                .using(using)
-                .where(filter)
-                .limit(probe.source() == null ? k : k + 1)
-                .withPayload(PayloadSelector.NONE);
+    private QueryRequest request(Vector query) {
+        return QueryRequest.nearest(query).using(using).where(filter).limit(k).withPayload(PayloadSelector.NONE);
     }
 
-    static List<Float> scores(List<Hit> hits, Probe probe, int k) {
-        return hits.stream()
-                .filter(hit -> !hit.id().equals(probe.source()))
-                .limit(k)
-                .map(Hit::score)
-                .toList();
+    private static List<Float> scores(QueryResult result) {
+        return result.hits().stream().map(Hit::score).toList();
     }
 
     /**

@@ -17,7 +17,7 @@ public final class RecallReport {
     private final Measurement current;
     private final List<Measurement> steps;
 
-    /** The conditions of the measurements; {@code sampled} means that the queries are stored points. */
+    /** The conditions of the measurements; {@code sampled} means that the queries are synthetic. */
     record Setup(String collection, long points, long unindexed, int queries, boolean sampled, int k, double target) {}
 
     /** The steps are in ascending order of ef. */
@@ -72,8 +72,8 @@ public final class RecallReport {
         steps.forEach(step -> lines.add(step.line(Integer.toString(step.ef()))));
         lines.addAll(List.of(current.line("default"), exact.line("exact"), ""));
         if (setup.sampled()) {
-            lines.add("The queries are stored points, which do not count as their own neighbours.");
-            lines.add("Unseen queries can have lower recall; measure yours with --queries.");
+            lines.add("The queries are blends of neighbouring points, since stored points are too easy to search for.");
+            lines.add("Real queries can have lower recall; measure yours with --queries.");
         }
         if (exact.recall() < 1) {
             lines.add("The collection changed during the measurement, so the results are unreliable.");

@@ -2,13 +2,7 @@ package io.grape.cli.recall;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grape.model.Payloads;
-import io.grape.model.PointId;
-import io.grape.model.Vector;
-import io.grape.model.query.Hit;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RecallMeterTest {
@@ -25,14 +19,9 @@ class RecallMeterTest {
     }
 
     @Test
-    void queryPointDoesNotCount() {
-        List<Hit> hits = IntStream.range(0, 3)
-                .mapToObj(id -> new Hit(PointId.of(id), 1, id, Payloads.empty(), Map.of(), null))
-                .toList();
-        assertThat(RecallMeter.scores(hits, new RecallMeter.Probe(Vector.dense(1), PointId.of(0)), 2))
-                .containsExactly(1f, 2f);
-        assertThat(RecallMeter.scores(hits, new RecallMeter.Probe(Vector.dense(1), PointId.of(9)), 2))
-                .containsExactly(0f, 1f);
+    void blendedQueryIsNeitherStoredNorCentral() {
+        List<float[]> vectors = List.of(new float[] {0, 5}, new float[] {4, 5}, new float[] {2, 5}, new float[] {2, 9});
+        assertThat(QuerySampler.blend(vectors)).containsExactly(4, 8);
     }
 
     @Test
