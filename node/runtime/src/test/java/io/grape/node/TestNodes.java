@@ -47,13 +47,32 @@ final class TestNodes implements AutoCloseable {
             int count,
             GroupSettings groups,
             OperationSettings operation) {
+        this(directory, checkpoints, freeEndpoints(count), groups, operation);
+    }
+
+    TestNodes(
+            Path directory,
+            CheckpointSettings checkpoints,
+            List<String> endpoints,
+            GroupSettings groups,
+            OperationSettings operation) {
         this.operation = operation;
         this.groups = groups;
         this.directory = directory;
         this.checkpoints = checkpoints;
-        this.members = IntStream.rangeClosed(1, count)
-                .mapToObj(nodeId -> new MemberConfig(nodeId, "localhost:" + TestPorts.free()))
+        this.members = IntStream.rangeClosed(1, endpoints.size())
+                .mapToObj(nodeId -> new MemberConfig(nodeId, endpoints.get(nodeId - 1)))
                 .toList();
+    }
+
+    static List<String> freeEndpoints(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(_ -> "localhost:" + TestPorts.free())
+                .toList();
+    }
+
+    List<String> endpoints() {
+        return members.stream().map(MemberConfig::endpoint).toList();
     }
 
     /** Changes the settings of the nodes that start from now on. */
@@ -110,7 +129,7 @@ final class TestNodes implements AutoCloseable {
 
     GrapeClient connect(Duration requestTimeout) {
         return GrapeClient.connect(ClientConfig.builder()
-                .endpoints(members.stream().map(MemberConfig::endpoint).toList())
+                .endpoints(endpoints())
                 .requestTimeout(requestTimeout)
                 .build());
     }
