@@ -148,6 +148,8 @@ final class AllCommand implements Callable<Integer> {
                 quick
                         ? List.of("vectors", "--set", "random-32", "--rows", "3000", "--peers", "lucene,jvector")
                         : List.of("vectors"));
+        argumentsByBenchmark.put(
+                "filtered", quick ? List.of("filtered", "--set", "random-32", "--rows", "3000") : List.of("filtered"));
         return argumentsByBenchmark;
     }
 }

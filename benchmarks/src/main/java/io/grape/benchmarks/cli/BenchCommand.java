@@ -32,6 +32,7 @@ import picocli.CommandLine.Spec;
             IngestBenchCommand.class,
             IsolationCommand.class,
             FailoverCommand.class,
+            FilteredCommand.class,
             ScaleOutCommand.class,
             SnapshotInstallCommand.class,
             MemoryCommand.class,

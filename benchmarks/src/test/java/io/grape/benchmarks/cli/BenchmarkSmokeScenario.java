@@ -101,6 +101,24 @@ class BenchmarkSmokeScenario {
     }
 
     @ConcurrentTest
+    void filteredReachesRecallWithEveryEngine() throws Exception {
+        CommandResult result = bench("filtered --quick --set random-8 --rows 256 --work WORK");
+
+        for (String row : List.of("random 0.01", "random 99", "without nearest 50")) {
+            assertThat(result.tableValue(row, "default recall")).as(row).isBetween(0.95, 1.0);
+            for (String engine : List.of("Grape", "Lucene", "Lucene, ACORN", "exact scan")) {
+                assertThat(result.tableValue(row, engine))
+                        .as("%s: %s", row, engine)
+                        .isPositive()
+                        .isFinite();
+            }
+        }
+        assertThat(result.tableValue("random 50", "matches %")).isEqualTo(50);
+        assertThat(result.tableValue("five indexed fields", "with graph")).isPositive();
+        assertThat(result.output()).containsPattern("Lucene filter cache hits\\W+[1-9]");
+    }
+
+    @ConcurrentTest
     void storesReachesRecall() throws Exception {
         CommandResult result = bench("stores --no-peers --set random-8 --rows 256 --seconds 0.2 --dir DIR --work WORK");
 

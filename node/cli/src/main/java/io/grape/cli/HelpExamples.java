@@ -55,6 +55,7 @@ final class HelpExamples {
                     List.of(
                             "grape bench search-under-ingest --quick",
                             "grape bench search-under-ingest --set minilm-384 --rate 5000")),
+            Map.entry("grape bench filtered", List.of("grape bench filtered --set glove-100,minilm-384")),
             Map.entry("grape bench isolation", List.of("grape bench isolation --quick", "grape bench isolation")),
             Map.entry("grape bench compare", List.of("grape bench compare old.json new.json --fail-over 1.2")),
             Map.entry("grape bench all", List.of("grape bench all --quick")),

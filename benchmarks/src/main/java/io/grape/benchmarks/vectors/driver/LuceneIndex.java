@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * leaf reader directly to avoid query overhead. Rows are added in order to a single segment, so the doc id equals the
  * row number.
  */
-final class LuceneIndex implements Index {
+public final class LuceneIndex implements Index {
     private static final int M = 16;
     private static final int EF_CONSTRUCTION = 200;
     private static final int BUFFER_MB = 1_900;
@@ -49,9 +49,9 @@ final class LuceneIndex implements Index {
         this.directory = MMapDirectory.open(job.directory());
     }
 
-    @Override
-    public void build(int threads) throws IOException {
-        IndexWriterConfig config = new IndexWriterConfig()
+    /** Returns the settings of an index with one segment and a graph of the same degree as Grape's. */
+    public static IndexWriterConfig writerConfig() {
+        return new IndexWriterConfig()
                 .setCodec(new Lucene104Codec() {
                     @Override
                     public KnnVectorsFormat getKnnVectorsFormatForField(String field) {
@@ -61,8 +61,13 @@ final class LuceneIndex implements Index {
                 .setRAMBufferSizeMB(BUFFER_MB)
                 .setMergePolicy(NoMergePolicy.INSTANCE)
                 .setUseCompoundFile(false);
+    }
+
+    @Override
+    public void build(int threads) throws IOException {
+
         FloatRows rows = FloatRows.map(job.baseFile(), job.dimension());
-        try (IndexWriter writer = new IndexWriter(directory, config)) {
+        try (IndexWriter writer = new IndexWriter(directory, writerConfig())) {
             for (int i = 0; i < job.rows(); i++) {
                 float[] vector = new float[job.dimension()];
                 rows.read(i, vector);
