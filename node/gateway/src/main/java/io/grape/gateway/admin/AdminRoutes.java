@@ -1,0 +1,140 @@
+package io.grape.gateway.admin;
+
+import io.grape.client.CollectionClient;
+import io.grape.client.QueryResult;
+import io.grape.codecs.Role;
+import io.grape.gateway.core.Host;
+import io.grape.gateway.core.Operations;
+import io.grape.gateway.http.Call;
+import io.grape.gateway.http.Reply;
+import io.grape.gateway.http.Route;
+import io.grape.model.ModelException;
+import io.grape.model.json.FilterCodec;
+import io.grape.model.json.QueryCodec;
+import io.grape.model.json.ResultCodec;
+import io.grape.model.json.Trees;
+import io.grape.model.query.QueryRequest;
+import io.grape.model.where.WhereParser;
+import java.io.InputStream;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+
+/** Grape's own REST endpoints, which the resource {@code openapi.yaml} describes. Thread-safe. */
+public final class AdminRoutes {
+    private static final String PREFIX = "/grape/v1";
+
+    private final Host host;
+
+    /** Creates the routes of one node. */
+    public AdminRoutes(Host host) {
+        this.host = host;
+    }
+
+    /** Returns the routes under {@code /grape/v1}. */
+    public List<Route> routes() {
+        return List.of(
+                route("GET", "/cluster", Role.READ, call -> service(call).cluster()),
+                route("GET", "/nodes", Role.READ, call -> service(call).members()),
+                route("PUT", "/nodes/{id}", Role.ADMIN, this::addNode),
+                route("DELETE", "/nodes/{id}", Role.ADMIN, this::removeNode),
+                route("POST", "/nodes/{id}/drain", Role.ADMIN, this::drainNode),
+                route("GET", "/shards", Role.READ, this::shards),
+                route("GET", "/rebalance", Role.ADMIN, call -> service(call).rebalanceStatus()),
+                route("POST", "/rebalance", Role.ADMIN, call -> service(call).runRebalance()),
+                route("GET", "/rebalance/plan", Role.ADMIN, call -> service(call).planRebalance()),
+                route("GET", "/collections", Role.READ, AdminRoutes::collections),
+                route("GET", "/collections/{name}", Role.READ, call -> CollectionSummary.of(collection(call).describe())),
+                Route.json("POST", PREFIX + "/collections/{name}/explain", Role.READ, AdminRoutes::explain),
+                Route.json("POST", PREFIX + "/filter", Role.READ, AdminRoutes::parseFilter),
+                new Route("GET", PREFIX + "/openapi.yaml", Role.READ, _ -> openApi()));
+    }
+
+    private static Route route(String method, String path, Role role, Function<Call, Object> result) {
+        return Route.json(method, PREFIX + path, role, result.andThen(AdminJson::encode));
+    }
+
+    private AdminService service(Call call) {
+        return new AdminService(call.operations().client(), host.nodeId(), host.shards());
+    }
+
+    private ShardMap shards(Call call) {
+        ShardMap map = service(call).shards();
+        call.reserve(1024L * map.shards().size()); // for the JSON tree
+        return map;
+    }
+
+    private boolean addNode(Call call) {
+        service(call).addNode(nodeId(call), string(call, "endpoint"));
+        return true;
+    }
+
+    private boolean drainNode(Call call) {
+        service(call).drainNode(nodeId(call));
+        return true;
+    }
+
+    private boolean removeNode(Call call) {
+        String force = Objects.requireNonNullElse(call.query("force"), "false");
+        if (!force.matches("true|false")) {
+            throw ModelException.badRequest("force must be true or false, but is '" + force + "'");
+        }
+        service(call).removeNode(nodeId(call), Boolean.parseBoolean(force));
+        return true;
+    }
+
+    private static List<CollectionSummary> collections(Call call) {
+        return call.operations().client().listCollections().stream()
+                .map(CollectionSummary::of)
+                .sorted(Comparator.comparing(CollectionSummary::name))
+                .toList();
+    }
+
+    private static JsonNode explain(Call call) {
+        QueryRequest request = QueryCodec.decode(call.body());
+        CollectionClient collection = collection(call);
+        call.reserve(Operations.resultBytes(collection, request.limit(), request.withPayload(), request.withVectors()));
+        double startSeconds = call.elapsedSeconds();
+        QueryResult result = collection.query(request);
+        return Trees.object()
+                .put("time_ms", (call.elapsedSeconds() - startSeconds) * 1000)
+                .put("exact", result.exact())
+                .set("plans", AdminJson.encode(result.plans()))
+                .set("points", Trees.array(result.hits(), hit -> ResultCodec.encodeHit(hit, request.withPayload(), request.withVectors())));
+    }
+
+    private static JsonNode parseFilter(Call call) {
+        return FilterCodec.encode(WhereParser.parse(string(call, "where")));
+    }
+
+    private static Reply openApi() {
+        return new Reply(200, Map.of("Content-Type", "application/yaml"), out -> {
+            try (InputStream in = AdminRoutes.class.getResourceAsStream("openapi.yaml")) {
+                Objects.requireNonNull(in, "openapi.yaml").transferTo(out);
+            }
+        });
+    }
+
+    private static CollectionClient collection(Call call) {
+        return call.operations().collection(call.path("name"), null);
+    }
+
+    private static int nodeId(Call call) {
+        String id = call.path("id");
+        if (!id.matches("[0-9]{1,9}")) {
+            throw ModelException.badRequest("a node id has 1 to 9 digits, but got '" + id + "'");
+        }
+        return Integer.parseInt(id);
+    }
+
+    private static String string(Call call, String member) {
+        JsonNode value = call.body().path(member);
+        if (!value.isString()) {
+            throw ModelException.malformed("expected an object with the string member '" + member + "'");
+        }
+        return value.asString();
+    }
+}

@@ -1,0 +1,383 @@
+openapi: 3.1.0
+info:
+  title: Grape administration API
+  version: '1'
+  description: The endpoints that Grape adds to Qdrant's REST API. x-role is the least role that may call an operation.
+security: [{apiKey: []}, {bearer: []}]
+paths:
+  /grape/v1/cluster:
+    get:
+      operationId: getCluster
+      summary: Health with reasons, members, and the leader and replica lag of each group
+      x-role: read
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {$ref: '#/components/schemas/Cluster'}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/nodes:
+    get:
+      operationId: listNodes
+      summary: Members, with their addresses and reachability
+      x-role: read
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {type: array, items: {$ref: '#/components/schemas/Member'}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/nodes/{id}:
+    parameters: [{name: id, in: path, required: true, schema: {type: integer}}]
+    put:
+      operationId: addNode
+      summary: Add a node
+      x-role: admin
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NodeAddress'}}}}
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {type: boolean}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      operationId: removeNode
+      summary: Remove a drained node or, with `force=true`, one that has failed permanently
+      x-role: admin
+      parameters: [{name: force, in: query, schema: {type: boolean, default: false}}]
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {type: boolean}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/nodes/{id}/drain:
+    parameters: [{name: id, in: path, required: true, schema: {type: integer}}]
+    post:
+      operationId: drainNode
+      summary: Start moving all replicas and shards off a node
+      x-role: admin
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {type: boolean}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/shards:
+    get:
+      operationId: getShards
+      summary: Shard table, health and load of each shard, and migrations in progress
+      x-role: read
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {$ref: '#/components/schemas/ShardMap'}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/rebalance:
+    get:
+      operationId: getRebalance
+      summary: Progress of the current or most recent rebalance
+      x-role: admin
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {$ref: '#/components/schemas/Rebalance'}}
+        default: {$ref: '#/components/responses/Failure'}
+    post:
+      operationId: runRebalance
+      summary: Start a rebalance, unless one is running or no shard needs to move
+      x-role: admin
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {$ref: '#/components/schemas/Rebalance'}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/rebalance/plan:
+    get:
+      operationId: planRebalance
+      summary: Preview a rebalance
+      x-role: admin
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {$ref: '#/components/schemas/Rebalance'}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/collections:
+    get:
+      operationId: listCollections
+      summary: Schema, size and indexing backlog of every collection
+      x-role: read
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {type: array, items: {$ref: '#/components/schemas/Collection'}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/collections/{name}:
+    parameters: [{name: name, in: path, required: true, schema: {type: string}}]
+    get:
+      operationId: getCollection
+      summary: Schema, size and indexing backlog of one collection
+      x-role: read
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {$ref: '#/components/schemas/Collection'}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/collections/{name}/explain:
+    parameters: [{name: name, in: path, required: true, schema: {type: string}}]
+    post:
+      operationId: explainQuery
+      summary: Run a query, and return its hits, duration and plan
+      x-role: read
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Query'}}}}
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {$ref: '#/components/schemas/Explanation'}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/filter:
+    post:
+      operationId: parseFilter
+      summary: Translate a `--where` expression to a JSON filter
+      x-role: read
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Expression'}}}}
+      responses:
+        '200':
+          description: Success
+          content:
+            application/json:
+              schema:
+                allOf: [{$ref: '#/components/schemas/Success'}]
+                properties: {result: {type: object}}
+        default: {$ref: '#/components/responses/Failure'}
+  /grape/v1/openapi.yaml:
+    get:
+      operationId: getOpenApi
+      summary: The OpenAPI description
+      x-role: read
+      responses:
+        '200':
+          description: Success
+          content:
+            application/yaml: {}
+        default: {$ref: '#/components/responses/Failure'}
+components:
+  securitySchemes:
+    apiKey: {type: apiKey, in: header, name: api-key}
+    bearer: {type: http, scheme: bearer}
+  responses:
+    Failure:
+      description: An error. Only status 401 has a plain-text body.
+      content:
+        application/json: {schema: {$ref: '#/components/schemas/Error'}}
+        text/plain: {}
+  schemas:
+    Success:
+      type: object
+      properties:
+        status: {type: string, enum: [ok]}
+        time: {type: number, description: Duration in seconds}
+    Query:
+      type: object
+      description: The body of POST /collections/{name}/points/query
+    Cluster:
+      type: object
+      properties:
+        node_id: {type: integer, description: The node that responded}
+        health: {type: string, enum: [green, yellow, red]}
+        reasons: {type: array, items: {type: string}, description: Why the health is not green}
+        leader_node_id: {type: integer, description: Leader of the metadata group or -1}
+        shards: {type: integer}
+        points: {type: integer, format: int64}
+        members: {type: array, items: {$ref: '#/components/schemas/Member'}}
+        groups: {type: array, items: {$ref: '#/components/schemas/Group'}}
+    Member:
+      type: object
+      properties:
+        node_id: {type: integer}
+        endpoint: {type: string, description: Address of the native protocol}
+        reachable: {type: boolean}
+        version: {type: string, description: Empty if unreachable}
+        leads: {type: array, items: {type: integer}, description: Groups that the node leads}
+        lag_entries: {type: integer, format: int64, description: Greatest lag among its replicas}
+    Group:
+      type: object
+      properties:
+        group_id: {type: integer, description: 0 is the metadata group}
+        health: {type: string, enum: [green, yellow, red]}
+        leader_node_id: {type: integer, description: -1 if there is none}
+        term: {type: integer, format: int64}
+        commit_index: {type: integer, format: int64}
+        shards: {type: integer}
+        points: {type: integer, format: int64}
+        replicas: {type: array, items: {$ref: '#/components/schemas/Replica'}}
+    Replica:
+      type: object
+      properties:
+        node_id: {type: integer}
+        reachable: {type: boolean, description: The index and lag are 0 if this is false}
+        applied_index: {type: integer, format: int64}
+        lag_entries: {type: integer, format: int64, description: Committed entries not yet applied}
+    NodeAddress:
+      type: object
+      required: [endpoint]
+      properties:
+        endpoint: {type: string, description: Host and port of the native protocol}
+    ShardMap:
+      type: object
+      properties:
+        epoch: {type: integer, format: int64, description: Version of the shard table}
+        groups: {type: array, items: {$ref: '#/components/schemas/ShardGroup'}}
+        shards: {type: array, items: {$ref: '#/components/schemas/Shard'}}
+        migrations: {type: array, items: {$ref: '#/components/schemas/Migration'}}
+    ShardGroup:
+      type: object
+      properties:
+        group_id: {type: integer}
+        leader_node_id: {type: integer, description: Last known leader or -1}
+        members: {type: array, items: {type: integer}}
+    Shard:
+      type: object
+      properties:
+        shard: {type: integer}
+        group_id: {type: integer}
+        health: {type: string, enum: [ok, degraded, migrating, sealed, unavailable, corrupt]}
+        points: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+        reads_per_second: {type: number}
+        writes_per_second: {type: number}
+        cpu_ns_per_second: {type: number}
+    Migration:
+      type: object
+      properties:
+        shard: {type: integer}
+        from: {type: integer, description: Source group}
+        to: {type: integer, description: Destination group}
+        phase: {type: string, enum: [started, sealed, ready, committed, aborted]}
+        bytes_done: {type: integer, format: int64, description: 0 unless the node hosts the destination group}
+    Rebalance:
+      type: object
+      properties:
+        run_id: {type: integer, format: int64, description: 0 before the first run}
+        is_running: {type: boolean}
+        is_paused: {type: boolean}
+        is_automatic: {type: boolean}
+        under_replicated: {type: integer, description: Number of groups whose missing replicas delay the moves}
+        max_concurrent: {type: integer}
+        eta_ms: {type: integer, format: int64, description: -1 if unknown}
+        moves: {type: array, items: {$ref: '#/components/schemas/Move'}}
+        summary: {type: string}
+    Move:
+      type: object
+      properties:
+        shard: {type: integer}
+        from: {type: integer, description: Source group}
+        to: {type: integer, description: Destination group}
+        reason: {type: string, enum: [repair, zone, count, load]}
+        state: {type: string, enum: [pending, running, done, aborted]}
+        bytes: {type: integer, format: int64}
+        bytes_done: {type: integer, format: int64}
+    Collection:
+      type: object
+      properties:
+        name: {type: string}
+        aliases: {type: array, items: {type: string}}
+        points: {type: integer, format: int64}
+        unindexed_vectors: {type: integer, format: int64}
+        unindexed_payloads: {type: integer, format: int64}
+        vectors: {type: array, items: {$ref: '#/components/schemas/Vector'}}
+        indexes: {type: array, items: {$ref: '#/components/schemas/Index'}}
+    Vector:
+      type: object
+      properties:
+        name: {type: string, description: Empty for the default vector}
+        kind: {type: string, enum: [dense, sparse, multi]}
+        dimension: {type: integer}
+        metric: {type: string, enum: [cosine, dot, euclidean, manhattan]}
+        datatype: {type: string, enum: [float32, float16, uint8]}
+    Index:
+      type: object
+      properties:
+        path: {type: string}
+        type: {type: string, enum: [keyword, integer, float, bool, geo, datetime, uuid, text]}
+    Explanation:
+      type: object
+      properties:
+        time_ms: {type: number}
+        exact: {type: boolean}
+        plans: {type: array, items: {$ref: '#/components/schemas/GroupPlan'}}
+        points: {type: array, items: {type: object}, description: Hits in Qdrant's format}
+    GroupPlan:
+      type: object
+      properties:
+        stage: {type: string}
+        group_id: {type: integer}
+        plan: {$ref: '#/components/schemas/Plan'}
+    Plan:
+      type: object
+      properties:
+        strategy: {type: string}
+        exact: {type: boolean}
+        estimated_matches: {type: integer, format: int64}
+        indexes: {type: array, items: {type: string}}
+        ef: {type: integer}
+        scanned: {type: integer, format: int64, description: Rows scanned at full precision}
+        visited: {type: integer, format: int64, description: Rows that a dense search considered}
+    Expression:
+      type: object
+      required: [where]
+      properties:
+        where: {type: string}
+    Error:
+      type: object
+      properties:
+        status: {$ref: '#/components/schemas/ErrorStatus'}
+        time: {type: number}
+    ErrorStatus:
+      type: object
+      required: [error]
+      properties:
+        error: {type: string}

@@ -1,0 +1,68 @@
+// The cluster page: health, traffic, nodes and Raft groups.
+import { get } from './api.js';
+import { count, groupName, nodeName } from './format.js';
+import { trafficCharts } from './traffic.js';
+import { badge, card, h, heading, live, loading, muted, patch, stats, table } from './ui.js';
+
+const HEALTH_NAMES = { green: 'Healthy', yellow: 'Degraded', red: 'Unavailable' };
+
+const healthBadge = (health) => badge(health, HEALTH_NAMES[health]);
+
+function summary(cluster) {
+  return stats({
+    Health: h(`span.health.${cluster.health}`, { role: 'status' }, HEALTH_NAMES[cluster.health]),
+    'Nodes up': `${cluster.members.filter((node) => node.reachable).length} of ${cluster.members.length}`,
+    'Metadata leader': nodeName(cluster.leader_node_id),
+    Points: count(cluster.points),
+    Shards: count(cluster.shards),
+  });
+}
+
+function reasonList({ health, reasons }) {
+  return reasons.length > 0
+    && h(`ul.notice.${health}`, { ariaLabel: 'Health reasons' }, reasons.map((reason) => h('li', {}, reason)));
+}
+
+function nodeTable(members) {
+  return table(members,
+    ['Node', (node) => h('strong', {}, nodeName(node.node_id))],
+    ['Status', (node) => (node.reachable ? badge('green', 'Up') : badge('red', 'Unreachable'))],
+    ['Address', (node) => h('code', {}, node.endpoint)],
+    ['Leader of', (node) => node.leads.map(groupName).join(', ') || '–'],
+    ['Version', (node) => node.version || '–'],
+    ['Lag (entries)', (node) => (node.reachable ? count(node.lag_entries) : '–'), 'number']);
+}
+
+function replicaBadge({ node_id: id, reachable, lag_entries: lag }) {
+  return reachable ? badge('plain', `${nodeName(id)}: ${count(lag)}`) : badge('red', `${nodeName(id)}: unknown`);
+}
+
+function groupTable(groups) {
+  return table(groups,
+    ['Group', (group) => h('strong', {}, groupName(group.group_id))],
+    ['Health', (group) => healthBadge(group.health)],
+    ['Leader', (group) => nodeName(group.leader_node_id)],
+    ['Replica lag (entries)', (group) => group.replicas.map(replicaBadge)],
+    ['Term', (group) => count(group.term), 'number'],
+    ['Commit index', (group) => count(group.commit_index), 'number'],
+    ['Shards', (group) => count(group.shards), 'number'],
+    ['Points', (group) => count(group.points), 'number']);
+}
+
+export function clusterPage(signal) {
+  const [overview, nodes, groups] = [h('div'), loading(), loading()];
+  const source = muted('');
+  const traffic = trafficCharts(signal);
+
+  async function refresh() {
+    const cluster = await get('/grape/v1/cluster', signal);
+    patch(source, `Connected to node ${cluster.node_id}`);
+    patch(overview, summary(cluster), reasonList(cluster));
+    patch(nodes, nodeTable(cluster.members));
+    patch(groups, groupTable(cluster.groups));
+    await traffic.refresh();
+  }
+
+  const content = h('div', {}, overview, traffic.element, card('Nodes', nodes), card('Raft groups', groups));
+  return [heading('Cluster', source), live(signal, refresh, content)];
+}

@@ -1,0 +1,64 @@
+// Entry point: shows the page that the URL fragment names, and asks for an API key when the node requires one.
+import { apiKey } from './api.js';
+import { clusterPage } from './cluster.js';
+import { collectionPage, collectionsPage } from './collections.js';
+import { shardsPage } from './shards.js';
+
+const main = document.querySelector('main');
+const dialog = document.querySelector('dialog');
+const keyInput = document.querySelector('#key');
+let visit = new AbortController();
+let hasPrompted = false;
+
+/** Each page returns its elements, and stops its requests when the signal is aborted. */
+function route(signal) {
+  const [path, query] = location.hash.split('?');
+  const name = new URLSearchParams(query).get('name');
+  switch (path) {
+    case '#/shards':
+      return [path, shardsPage(signal)];
+    case '#/collections':
+      return [path, name ? collectionPage(name, signal) : collectionsPage(signal)];
+    default:
+      return ['#/cluster', clusterPage(signal)];
+  }
+}
+
+function show() {
+  visit.abort();
+  visit = new AbortController();
+  hasPrompted = false;
+  const [path, elements] = route(visit.signal);
+  main.replaceChildren(...elements);
+  document.title = `${main.querySelector('h1').textContent} · Grape`;
+  for (const link of document.querySelectorAll('nav a')) {
+    link.ariaCurrent = link.hash === path ? 'page' : null;
+  }
+}
+
+function promptForKey(message) {
+  hasPrompted = true;
+  document.querySelector('#key-message').textContent = message;
+  dialog.showModal();
+}
+
+dialog.addEventListener('submit', ({ submitter }) => {
+  if (submitter.value !== 'cancel') {
+    apiKey.set(submitter.value === 'use' ? keyInput.value.trim() : '');
+    show();
+  }
+  keyInput.value = '';
+});
+document.querySelector('#change-key').addEventListener('click', () =>
+  promptForKey(apiKey.get() ? 'Enter another key to replace the current one.' : 'No key is in use.'));
+addEventListener('unauthenticated', () => {
+  if (!hasPrompted) {
+    promptForKey(apiKey.get() ? 'The node rejected this key. Enter another one.' : 'This node requires an API key.');
+  }
+});
+addEventListener('hashchange', () => {
+  show();
+  main.focus({ preventScroll: true });
+  scrollTo(0, 0);
+});
+show();

@@ -1,0 +1,62 @@
+// Browsing the points of a collection.
+import { post } from './api.js';
+import { count, plural, pointId } from './format.js';
+import { card, empty, fill, form, h, loading, muted, presenter, table } from './ui.js';
+
+const PAGE_SIZE = 10;
+const PREVIEW_CHARS = 120;
+
+function payloadCell({ payload }) {
+  const text = JSON.stringify(payload ?? {});
+  if (text.length <= PREVIEW_CHARS) {
+    return text === '{}' ? muted('–') : h('code', {}, text);
+  }
+  const full = h('pre');
+  return h('details', { ontoggle: () => fill(full, JSON.stringify(payload, null, 2)) },
+    h('summary', {}, h('code', {}, `${text.slice(0, PREVIEW_CHARS)}…`)), full);
+}
+
+/** Shows points or hits. Without findSimilar, the rows have no button. */
+export function pointTable(points, findSimilar) {
+  return table(points,
+    ['Id', (point) => h('code', {}, pointId(point.id))],
+    'score' in points[0] && ['Score', (point) => JSON.stringify(point.score), 'number'],
+    ['Payload', payloadCell, 'wide'],
+    points.some((point) => point.vector) && ['Vector', (point) => payloadCell({ payload: point.vector }), 'wide'],
+    findSimilar && ['Action', ({ id }) =>
+      h('button.small', { ariaLabel: `Find similar to ${pointId(id)}`, onclick: () => findSimilar(id) }, 'Find similar')]);
+}
+
+export function pointBrowser(path, findSimilar, pageSignal) {
+  const output = loading();
+  const present = presenter(output, pageSignal);
+  const where = h('input', { ariaLabel: 'Filter', placeholder: "year >= 2020 and lang in ('en', 'fr')", spellcheck: false });
+
+  /** `offsets` holds the first id of each page from the second to the one to show. */
+  async function page(filter, total, offsets, signal) {
+    const { points, next_page_offset: next } =
+      await post(`${path}/points/scroll`, { filter, limit: PAGE_SIZE, offset: offsets.at(-1) }, signal);
+    if (points.length === 0) {
+      return empty(filter || offsets.length > 0 ? 'No points match.' : 'This collection has no points.');
+    }
+    const button = (label, disabled, target) =>
+      h('button.small', { disabled, onclick: () => present((latest) => page(filter, total, target, latest)) }, label);
+    const skipped = offsets.length * PAGE_SIZE;
+    return [
+      pointTable(points, findSimilar),
+      h('footer', {}, `${count(skipped + 1)}–${count(skipped + points.length)} of ${plural(total, 'point')}`,
+        h('div.actions', {},
+          button('Previous', offsets.length === 0, offsets.slice(0, -1)),
+          button('Next', next == null, [...offsets, next]))),
+    ];
+  }
+
+  async function firstPage(signal) {
+    const filter = where.value.trim() ? await post('/grape/v1/filter', { where: where.value }, signal) : undefined;
+    const matches = await post(`${path}/points/count`, { filter }, signal);
+    return page(filter, matches.count, [], signal);
+  }
+
+  present(firstPage);
+  return card('Points', [form('form.toolbar', () => present(firstPage), where, h('button', {}, 'Apply filter')), output]);
+}

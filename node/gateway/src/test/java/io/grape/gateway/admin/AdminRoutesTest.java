@@ -1,0 +1,122 @@
+package io.grape.gateway.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.grape.client.GrapeClient;
+import io.grape.gateway.TestCluster;
+import io.grape.model.json.Trees;
+import io.grape.transport.FreePorts;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+class AdminRoutesTest {
+    private TestCluster cluster = TestCluster.shared();
+    private final OpenApi api = OpenApi.parse(cluster.send("GET", "/grape/v1/openapi.yaml", "").body());
+
+    @Test
+    void openApiDescribesExactlyTheRoutesAndTheirRoles() {
+        assertThat(new AdminRoutes(cluster.host(0)).routes())
+                .map(route -> (route.method() + " " + route.path() + " " + route.role()).toLowerCase(Locale.ROOT))
+                .containsExactlyInAnyOrderElementsOf(api.operations());
+    }
+
+    @Test
+    void explainsAQueryWithAParsedFilter() {
+        cluster.send("PUT", "/collections/explained", """
+                {"vectors": {"size": 2, "distance": "Dot"}, "payload_schema": {"year": "integer"}}""");
+        cluster.send("PUT", "/collections/explained/points", """
+                {"batch": {"ids": [1, 2], "vectors": [[1, 0], [0, 1]], "payloads": [{"year": 1979}, {"year": 2001}]}}""");
+
+        JsonNode filter = call("POST", "/filter", "{\"where\": \"year > 2000\"}");
+        JsonNode result = call("POST", "/collections/explained/explain", "{\"query\": [1, 0], \"filter\": " + filter + "}");
+
+        assertThat(result.get("points").findValuesAsString("id")).containsExactly("2");
+        assertThat(result.at("/plans/0/stage").asString()).isEqualTo("query");
+        JsonNode summary = get("/collections/explained");
+        assertThat(summary.get("points").asInt()).isEqualTo(2);
+        assertThat(summary.at("/indexes/0/path").asString()).isEqualTo("year");
+        assertThat(get("/collections").findValuesAsString("name")).contains("explained");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PUT    | /nodes/x           | {}                   | 1 to 9 digits
+            PUT    | /nodes/5           | {"endpoint": 1}      | string member
+            PUT    | /nodes/5           | {"endpoint": ""}     | host:port
+            PUT    | /nodes/5           | {"endpoint": "host"} | host:port
+            DELETE | /nodes/5           | {}                   | not a cluster member
+            DELETE | /nodes/0           | {}                   | node 0
+            DELETE | /nodes/0?force=yes | {}                   | true or false
+            POST   | /nodes/0/drain     | {}                   | node 0
+            POST   | /filter            | {"where": "year >"}  | expected
+            """)
+    void rejectsInvalidRequests(String method, String path, String body, String message) {
+        HttpResponse<String> response = cluster.send(method, "/grape/v1" + path, body);
+
+        assertThat(response.body()).contains(message);
+        assertThat(response.statusCode()).isEqualTo(400);
+    }
+
+    @Test
+    void administersThreeNodesAndRespondsWithoutAQuorum(@TempDir Path directory) {
+        try (TestCluster three = TestCluster.start(directory, 3, false)) {
+            cluster = three;
+            eventually(() -> get("/cluster").get("health").asString().equals("green"));
+            rebalanceAfterMovingShards();
+
+            String endpoint = "localhost:" + FreePorts.find(1).getFirst();
+            call("PUT", "/nodes/7", "{\"endpoint\": \"" + endpoint + "\"}");
+            eventually(() -> get("/nodes").findValuesAsString("endpoint").contains(endpoint));
+            call("DELETE", "/nodes/7?force=true", "");
+            eventually(() -> get("/nodes").size() == 3);
+
+            three.stop(2);
+            three.stop(1);
+            JsonNode state = get("/cluster");
+            assertThat(state.get("health").asString()).isEqualTo("red");
+            assertThat(state.get("members").findValuesAsString("reachable")).containsExactly("true", "false", "false");
+            assertThat(state.get("reasons").toString()).contains("is unreachable", "group 1 has no quorum");
+            eventually(() -> get("/shards").at("/shards/0/health").asString().equals("unavailable"));
+        }
+    }
+
+    private void rebalanceAfterMovingShards() {
+        try (GrapeClient client = GrapeClient.connect(cluster.node(0).clientConfig().build())) {
+            IntStream.iterate(0, shard -> shard + 1)
+                    .filter(shard -> client.shards().table().groupOf(shard) == 1)
+                    .limit(3)
+                    .forEach(shard -> client.shards().move(shard, 2));
+        }
+        eventually(() -> get("/shards").get("migrations").isEmpty() && !get("/rebalance/plan").get("moves").isEmpty());
+        assertThat(get("/rebalance").get("run_id").asInt()).isZero();
+        assertThat(call("POST", "/rebalance", "").get("run_id").asInt()).isOne();
+        eventually(() -> !get("/rebalance").get("is_running").asBoolean());
+        assertThat(get("/rebalance").findValuesAsString("state")).containsOnly("done");
+    }
+
+    private static void eventually(Callable<Boolean> condition) {
+        await().atMost(Duration.ofSeconds(60)).until(condition);
+    }
+
+    private JsonNode get(String path) {
+        return call("GET", path, "");
+    }
+
+    private JsonNode call(String method, String path, String body) {
+        HttpResponse<String> response = cluster.send(method, "/grape/v1" + path, body);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        JsonNode result = Trees.fromJson(response.body()).get("result");
+        api.checkResult(method, "/grape/v1" + path, result);
+        return result;
+    }
+}
