@@ -1,0 +1,73 @@
+package io.grape.integrations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.cli.GrapeCli;
+import io.grape.cli.demo.cluster.Await;
+import io.grape.cli.demo.cluster.ClusterSpec;
+import io.grape.cli.demo.cluster.LocalCluster;
+import io.grape.client.ClientConfig;
+import io.grape.client.GrapeClient;
+import io.grape.codecs.Role;
+import io.grape.platform.JavaCommand;
+import io.grape.server.security.ApiKey;
+import io.grape.server.security.KeyFile;
+import io.grape.shards.health.ClusterHealth;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Prepares a cluster for {@code console.test.js}, which operates the console in headless Chromium. */
+class ConsoleTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void consoleOperatesASecuredCluster(@TempDir Path directory) throws Exception {
+        ApiKey.Generated admin = ApiKey.generate("admin", Role.ADMIN, new SecureRandom());
+        ApiKey.Generated reader = ApiKey.generate("reader", Role.READ, new SecureRandom());
+        Path keys = directory.resolve("keys");
+        KeyFile.write(keys, List.of(admin.key(), reader.key()));
+        List<String> program = new ArrayList<>(List.of("env", "GRAPE_SECURITY_KEYS_FILE=" + keys));
+        program.addAll(JavaCommand.of(GrapeCli.class.getName(), List.of("-Xmx256m", "-XX:TieredStopAtLevel=1")));
+
+        try (LocalCluster cluster =
+                LocalCluster.create(new ClusterSpec(3, directory.resolve("nodes"), program, "force"), false)) {
+            cluster.startAll();
+            cluster.awaitGateways(TIMEOUT);
+            unbalance(cluster, admin.token());
+            Map<String, String> environment = Map.of(
+                    "GRAPE_URL", cluster.httpUrl(1),
+                    "GRAPE_ADMIN_KEY", admin.token(),
+                    "GRAPE_READ_KEY", reader.token(),
+                    "GRAPE_PIDS", cluster.pid(1) + "," + cluster.pid(2) + "," + cluster.pid(3));
+
+            assertThat(Programs.node(environment, "src/test/javascript/console.test.js"))
+                    .containsPattern("pass [1-9]");
+        }
+    }
+
+    private static void unbalance(LocalCluster cluster, String key) {
+        try (GrapeClient client = GrapeClient.connect(ClientConfig.builder()
+                .endpoints(cluster.endpoints())
+                .credentials(key.getBytes(StandardCharsets.US_ASCII))
+                .connectTimeout(TIMEOUT)
+                .build())) {
+            Await.until(
+                    "a healthy cluster", TIMEOUT, () -> client.admin().status().health() == ClusterHealth.GREEN);
+            IntStream.iterate(0, shard -> shard + 1)
+                    .filter(shard -> client.shards().table().groupOf(shard) == 1)
+                    .limit(4)
+                    .forEach(shard -> client.shards().move(shard, 2));
+        }
+    }
+}
