@@ -57,6 +57,7 @@
         <postgresql.version>42.7.15</postgresql.version>
         <pgvector.version>0.1.6</pgvector.version>
         <jedis.version>7.5.3</jedis.version>
+        <uplot.version>1.6.30</uplot.version> <!-- also in ConsoleRoutes -->
         <picocli.version>4.7.7</picocli.version>
         <slf4j.version>2.0.20</slf4j.version>
         <logback.version>1.6.6</logback.version>
@@ -130,6 +131,7 @@
                 </exclusions>
             </dependency>
             <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
+            <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
             <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
             <!-- Libraries that the benchmarks compare Grape with. No other module may depend on them. -->
             <dependency><groupId>io.github.jbellis</groupId><artifactId>jvector</artifactId><version>${jvector.version}</version></dependency>

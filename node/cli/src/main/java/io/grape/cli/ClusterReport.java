@@ -4,24 +4,13 @@ import io.grape.client.ClusterStatus;
 import io.grape.client.ClusterStatus.Group;
 import io.grape.client.ClusterStatus.Node;
 import io.grape.client.GrapeClient;
-import java.time.Duration;
 import io.grape.client.NodeStatus;
-import io.grape.codecs.GrapeException;
-import io.grape.codecs.sbe.ErrorCode;
-import io.grape.shards.ShardGroup;
-import io.grape.shards.ShardTable;
 import java.io.PrintWriter;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help.Ansi;
 import tools.jackson.core.JsonGenerator;
 
@@ -44,7 +33,10 @@ record ClusterReport(ClusterStatus cluster) {
     }
 
     List<NodeStatus> nodeStatuses() {
-        return cluster.nodes().stream().map(Node::status).filter(Objects::nonNull).toList();
+        return cluster.nodes().stream()
+                .map(Node::status)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     boolean allNodesReachable() {
@@ -75,7 +67,8 @@ record ClusterReport(ClusterStatus cluster) {
         out.println(ansi.string("@|bold," + health() + " " + health() + "|@  "
                 + nodeStatuses().size() + " of " + cluster.nodes().size() + " nodes up, "
                 + (leaderNodeId() < 0 ? "no metadata leader" : "metadata leader is node " + leaderNodeId()) + ", "
-                + groupsWithLeader + " of " + groups().size() + " groups have a leader, " + cluster.shards() + " shards, "
+                + groupsWithLeader + " of " + groups().size() + " groups have a leader, " + cluster.shards()
+                + " shards, "
                 + String.format(Locale.ROOT, "%,d", cluster.points()) + " points, max lag " + maxLag() + " entries"));
         out.println();
         out.printf(

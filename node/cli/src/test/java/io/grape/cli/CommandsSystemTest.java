@@ -55,6 +55,7 @@ class CommandsSystemTest {
                 .contains("Killed the leader, node 1")
                 .contains("No acknowledged writes were lost.")
                 .contains("sync policy           force")
+                .containsPattern("console at http://\\S+:\\d+/dashboard")
                 .contains("p99.9");
 
         assertThat(run("status", "--endpoints", endpoint)).isEqualTo(ExitCode.OK);

@@ -2,6 +2,8 @@ package io.grape.gateway;
 
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.gateway.admin.AdminRoutes;
+import io.grape.gateway.console.ConsoleRoutes;
 import io.grape.gateway.core.Backend;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Host;
@@ -57,7 +59,8 @@ public final class Gateway implements AutoCloseable {
     /** Returns the route table of the HTTP server. */
     static List<Route> routes(Backend backend) {
         List<Route> routes = new ArrayList<>(RestRoutes.of(backend.host()));
-
+        routes.addAll(new AdminRoutes(backend.host()).routes());
+        routes.addAll(ConsoleRoutes.routes());
         return routes;
     }
 

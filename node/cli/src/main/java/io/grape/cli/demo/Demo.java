@@ -241,7 +241,7 @@ public final class Demo {
     private void printConnectionHelp(LocalCluster cluster) {
         String endpoints = String.join(",", cluster.endpoints());
         out.line("");
-        out.line("The cluster is still running. Try:");
+        out.line("The cluster is still running. Open the console at %s/dashboard or try:", cluster.httpUrl(1));
         out.line("  ./grape status --endpoints %s", endpoints);
         out.line(
                 "  ./grape search --endpoints %s --collection %s --id 42 --where 'length > 5'",

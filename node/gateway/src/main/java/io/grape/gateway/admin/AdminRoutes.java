@@ -45,9 +45,17 @@ public final class AdminRoutes {
                 route("GET", "/shards", Role.READ, this::shards),
                 route("GET", "/rebalance", Role.ADMIN, call -> service(call).rebalanceStatus()),
                 route("POST", "/rebalance", Role.ADMIN, call -> service(call).runRebalance()),
-                route("GET", "/rebalance/plan", Role.ADMIN, call -> service(call).planRebalance()),
+                route(
+                        "GET",
+                        "/rebalance/plan",
+                        Role.ADMIN,
+                        call -> service(call).planRebalance()),
                 route("GET", "/collections", Role.READ, AdminRoutes::collections),
-                route("GET", "/collections/{name}", Role.READ, call -> CollectionSummary.of(collection(call).describe())),
+                route(
+                        "GET",
+                        "/collections/{name}",
+                        Role.READ,
+                        call -> CollectionSummary.of(collection(call).describe())),
                 Route.json("POST", PREFIX + "/collections/{name}/explain", Role.READ, AdminRoutes::explain),
                 Route.json("POST", PREFIX + "/filter", Role.READ, AdminRoutes::parseFilter),
                 new Route("GET", PREFIX + "/openapi.yaml", Role.READ, _ -> openApi()));
@@ -103,7 +111,11 @@ public final class AdminRoutes {
                 .put("time_ms", (call.elapsedSeconds() - startSeconds) * 1000)
                 .put("exact", result.exact())
                 .set("plans", AdminJson.encode(result.plans()))
-                .set("points", Trees.array(result.hits(), hit -> ResultCodec.encodeHit(hit, request.withPayload(), request.withVectors())));
+                .set(
+                        "points",
+                        Trees.array(
+                                result.hits(),
+                                hit -> ResultCodec.encodeHit(hit, request.withPayload(), request.withVectors())));
     }
 
     private static JsonNode parseFilter(Call call) {

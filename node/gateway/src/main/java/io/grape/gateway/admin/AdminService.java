@@ -7,6 +7,7 @@ import io.grape.client.Rebalance;
 import io.grape.client.ShardAdmin;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.gateway.core.ApiException;
 import io.grape.shards.health.ClusterHealth;
 import io.grape.shards.health.ShardHealth;
 import io.grape.shards.health.ShardView;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports and changes the state of the cluster.
@@ -32,8 +34,15 @@ public final class AdminService {
     private final ClusterAdmin membership;
     private final ShardAdmin rebalancer;
 
-    /** Creates the service of one node. The caller retains ownership of the client. */
-    public AdminService(GrapeClient client, int localNodeId, ShardView localShards) {
+    /**
+     * Creates the service of one node. The caller retains ownership of the client.
+     *
+     * @throws ApiException with 503 if {@code localShards} is null because the node is starting
+     */
+    public AdminService(GrapeClient client, int localNodeId, @Nullable ShardView localShards) {
+        if (localShards == null) {
+            throw new ApiException(503, "Service unavailable: the node is starting; retry, or use another node");
+        }
         this.client = client;
         this.localNodeId = localNodeId;
         this.localShards = localShards;

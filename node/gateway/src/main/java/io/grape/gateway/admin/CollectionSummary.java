@@ -10,8 +10,14 @@ import java.util.Comparator;
 import java.util.List;
 
 /** A collection's schema, size and indexing backlog. Unlike Qdrant's collection info, it is cheap enough to poll. */
-record CollectionSummary(String name, List<String> aliases, long points, long unindexedVectors, long unindexedPayloads,
-        List<Vector> vectors, List<Index> indexes) {
+record CollectionSummary(
+        String name,
+        List<String> aliases,
+        long points,
+        long unindexedVectors,
+        long unindexedPayloads,
+        List<Vector> vectors,
+        List<Index> indexes) {
     record Vector(String name, VectorSpec.Kind kind, int dimension, Metric metric, Datatype datatype) {
         static Vector of(VectorColumn column) {
             VectorSpec spec = column.spec();
@@ -22,10 +28,16 @@ record CollectionSummary(String name, List<String> aliases, long points, long un
     record Index(String path, IndexType type) {}
 
     static CollectionSummary of(CollectionInfo info) {
-        return new CollectionSummary(info.name(), info.aliases(), info.points(), info.unindexedVectors(), info.unindexedPayloads(),
+        return new CollectionSummary(
+                info.name(),
+                info.aliases(),
+                info.points(),
+                info.unindexedVectors(),
+                info.unindexedPayloads(),
                 info.schema().columns().stream().map(Vector::of).toList(),
                 info.schema().indexes().entrySet().stream()
-                        .map(entry -> new Index(entry.getKey().toString(), entry.getValue().type()))
+                        .map(entry -> new Index(
+                                entry.getKey().toString(), entry.getValue().type()))
                         .sorted(Comparator.comparing(Index::path))
                         .toList());
     }

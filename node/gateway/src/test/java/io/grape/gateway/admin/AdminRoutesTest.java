@@ -1,17 +1,18 @@
 package io.grape.gateway.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.grape.client.GrapeClient;
 import io.grape.gateway.TestCluster;
 import io.grape.model.json.Trees;
 import io.grape.transport.FreePorts;
+import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +22,8 @@ import tools.jackson.databind.JsonNode;
 
 class AdminRoutesTest {
     private TestCluster cluster = TestCluster.shared();
-    private final OpenApi api = OpenApi.parse(cluster.send("GET", "/grape/v1/openapi.yaml", "").body());
+    private final OpenApi api =
+            OpenApi.parse(cluster.send("GET", "/grape/v1/openapi.yaml", "").body());
 
     @Test
     void openApiDescribesExactlyTheRoutesAndTheirRoles() {
@@ -38,7 +40,8 @@ class AdminRoutesTest {
                 {"batch": {"ids": [1, 2], "vectors": [[1, 0], [0, 1]], "payloads": [{"year": 1979}, {"year": 2001}]}}""");
 
         JsonNode filter = call("POST", "/filter", "{\"where\": \"year > 2000\"}");
-        JsonNode result = call("POST", "/collections/explained/explain", "{\"query\": [1, 0], \"filter\": " + filter + "}");
+        JsonNode result =
+                call("POST", "/collections/explained/explain", "{\"query\": [1, 0], \"filter\": " + filter + "}");
 
         assertThat(result.get("points").findValuesAsString("id")).containsExactly("2");
         assertThat(result.at("/plans/0/stage").asString()).isEqualTo("query");
@@ -57,7 +60,7 @@ class AdminRoutesTest {
             DELETE | /nodes/5           | {}                   | not a cluster member
             DELETE | /nodes/0           | {}                   | node 0
             DELETE | /nodes/0?force=yes | {}                   | true or false
-            POST   | /nodes/0/drain     | {}                   | node 0
+            POST   | /nodes/0/drain     | {}                   | add a node first
             POST   | /filter            | {"where": "year >"}  | expected
             """)
     void rejectsInvalidRequests(String method, String path, String body, String message) {
@@ -68,7 +71,7 @@ class AdminRoutesTest {
     }
 
     @Test
-    void administersThreeNodesAndRespondsWithoutAQuorum(@TempDir Path directory) {
+    void administersThreeNodesAndRespondsWithoutAQuorum(@TempDir Path directory) throws IOException {
         try (TestCluster three = TestCluster.start(directory, 3, false)) {
             cluster = three;
             eventually(() -> get("/cluster").get("health").asString().equals("green"));
@@ -91,21 +94,29 @@ class AdminRoutesTest {
     }
 
     private void rebalanceAfterMovingShards() {
-        try (GrapeClient client = GrapeClient.connect(cluster.node(0).clientConfig().build())) {
+        try (GrapeClient client =
+                GrapeClient.connect(cluster.node(0).clientConfig().build())) {
             IntStream.iterate(0, shard -> shard + 1)
                     .filter(shard -> client.shards().table().groupOf(shard) == 1)
                     .limit(3)
                     .forEach(shard -> client.shards().move(shard, 2));
         }
-        eventually(() -> get("/shards").get("migrations").isEmpty() && !get("/rebalance/plan").get("moves").isEmpty());
+        eventually(() -> get("/shards").get("migrations").isEmpty()
+                && !get("/rebalance/plan").get("moves").isEmpty());
         assertThat(get("/rebalance").get("run_id").asInt()).isZero();
         assertThat(call("POST", "/rebalance", "").get("run_id").asInt()).isOne();
         eventually(() -> !get("/rebalance").get("is_running").asBoolean());
         assertThat(get("/rebalance").findValuesAsString("state")).containsOnly("done");
     }
 
-    private static void eventually(Callable<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(60)).until(condition);
+    private static void eventually(BooleanSupplier condition) {
+        long deadlineNs = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+        while (!condition.getAsBoolean()) {
+            assertThat(deadlineNs - System.nanoTime())
+                    .as("time left for the condition")
+                    .isPositive();
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        }
     }
 
     private JsonNode get(String path) {

@@ -13,22 +13,26 @@ import tools.jackson.databind.json.JsonMapper;
 /** Checks responses against an OpenAPI description. An object must have exactly the described members. */
 record OpenApi(JsonNode document) {
     static OpenApi parse(String yaml) {
-        return new OpenApi(new JsonMapper().valueToTree(new Load(LoadSettings.builder().build()).loadFromString(yaml)));
+        return new OpenApi(
+                new JsonMapper().valueToTree(new Load(LoadSettings.builder().build()).loadFromString(yaml)));
     }
 
     /** Returns "method path role" for each operation. */
     List<String> operations() {
         List<String> operations = new ArrayList<>();
-        document.get("paths").forEachEntry((path, item) -> item.forEachEntry((method, operation) -> {
-            if (!method.equals("parameters")) {
-                operations.add(method + " " + path + " " + operation.get("x-role").asString());
-            }
-        }));
+        document.get("paths")
+                .forEachEntry((path, item) -> item.forEachEntry((method, operation) -> {
+                    if (!method.equals("parameters")) {
+                        operations.add(method + " " + path + " "
+                                + operation.get("x-role").asString());
+                    }
+                }));
         return operations;
     }
 
     void checkResult(String method, String url, JsonNode result) {
-        JsonNode item = document.get("paths").propertyStream()
+        JsonNode item = document.get("paths")
+                .propertyStream()
                 .filter(path -> url.matches(path.getKey().replaceAll("\\{\\w+}", "[^/]+")))
                 .findFirst()
                 .orElseThrow()
@@ -38,7 +42,9 @@ record OpenApi(JsonNode document) {
     }
 
     private void check(String where, JsonNode declared, JsonNode value) {
-        JsonNode schema = declared.has("$ref") ? document.at(declared.get("$ref").asString().substring(1)) : declared;
+        JsonNode schema = declared.has("$ref")
+                ? document.at(declared.get("$ref").asString().substring(1))
+                : declared;
         String type = value.isIntegralNumber() ? "integer" : value.getNodeType().name();
         assertThat(type).as(where).isEqualToIgnoringCase(schema.get("type").asString());
         if (schema.has("enum")) {

@@ -27,7 +27,9 @@ class ConsoleRoutesTest {
         if (files.add(file)) {
             HttpResponse<String> response = get(file);
             assertThat(response.statusCode()).as(file).isEqualTo(200);
-            assertThat(response.headers().allValues("Content-Security-Policy")).singleElement().asString()
+            assertThat(response.headers().allValues("Content-Security-Policy"))
+                    .singleElement()
+                    .asString()
                     .contains("default-src 'none'", "script-src 'self';");
             REFERENCE.matcher(response.body()).results().forEach(match -> load(match.group(1), files));
         }

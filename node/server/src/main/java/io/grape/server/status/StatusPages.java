@@ -179,8 +179,9 @@ public final class StatusPages {
         }
         json.writeEndArray();
         json.writeArrayPropertyStart("shards");
+        List<ShardLoad> loads = view.loads();
         for (int shard = 0; shard < table.shardCount(); shard++) {
-            shard(json, view, table, shard);
+            shard(json, view, table, shard, loads.get(shard));
         }
         json.writeEndArray();
         json.writeEndObject();
@@ -200,18 +201,17 @@ public final class StatusPages {
             json.writeEndObject();
             return NOT_FOUND;
         }
-        shard(json, view, table, shard);
+        shard(json, view, table, shard, view.load(shard));
         return OK;
     }
 
-    private static void shard(JsonGenerator json, ShardView view, ShardTable table, int shard) {
+    private static void shard(JsonGenerator json, ShardView view, ShardTable table, int shard, ShardLoad load) {
         json.writeStartObject();
         json.writeNumberProperty("shard", shard);
         json.writeNumberProperty("group", table.groupOf(shard));
         json.writeNumberProperty("epoch", table.shardEpoch(shard));
         json.writeStringProperty("health", view.health(shard).name().toLowerCase(Locale.ROOT));
         ShardView.Contents contents = view.contents(shard);
-        ShardLoad load = view.load(shard);
         if (!load.isEmpty()) {
             json.writeNumberProperty("rows", load.rows());
             json.writeNumberProperty("deletedRows", load.deletedRows());
