@@ -39,6 +39,13 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
     }
 
     @Override
+    public int leaderOf(int groupId) {
+        // The replicated table does not record elections.
+        HostedGroup group = groups.get(groupId);
+        return group != null && groups.isMember(groupId) ? group.status().leaderNodeId() : ShardGroup.NO_LEADER;
+    }
+
+    @Override
     public ShardHealth health(int shard) {
         ShardTable table = table();
         int groupId = table.groupOf(shard);

@@ -15,6 +15,11 @@ public interface ShardView {
     /** Returns the latest local shard table. */
     ShardTable table();
 
+    /** Returns the leader of a group, or -1 if this node knows none. */
+    default int leaderOf(int groupId) {
+        return table().leaderOf(groupId);
+    }
+
     /** Returns the health of a shard. */
     ShardHealth health(int shard);
 

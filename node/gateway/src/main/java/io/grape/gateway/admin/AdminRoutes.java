@@ -26,6 +26,7 @@ import tools.jackson.databind.JsonNode;
 /** Grape's own REST endpoints, which the resource {@code openapi.yaml} describes. Thread-safe. */
 public final class AdminRoutes {
     private static final String PREFIX = "/grape/v1";
+    private static final int MAX_EXPRESSION_CHARS = 16_384;
 
     private final Host host;
 
@@ -119,7 +120,12 @@ public final class AdminRoutes {
     }
 
     private static JsonNode parseFilter(Call call) {
-        return FilterCodec.encode(WhereParser.parse(string(call, "where")));
+        String where = string(call, "where");
+        if (where.length() > MAX_EXPRESSION_CHARS) {
+            throw ModelException.badRequest("the expression has " + where.length() + " characters, but the limit is "
+                    + MAX_EXPRESSION_CHARS + "; write the filter as JSON");
+        }
+        return FilterCodec.encode(WhereParser.parse(where));
     }
 
     private static Reply openApi() {
@@ -131,7 +137,7 @@ public final class AdminRoutes {
     }
 
     private static CollectionClient collection(Call call) {
-        return call.operations().collection(call.path("name"), null);
+        return call.operations().collection(call.path("name"), null).withHeapListener(call::charge);
     }
 
     private static int nodeId(Call call) {

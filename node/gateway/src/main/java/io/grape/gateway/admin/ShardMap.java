@@ -25,7 +25,7 @@ public record ShardMap(long epoch, List<ShardGroup> groups, List<Shard> shards, 
      * @param groupId owning group
      * @param health the shard's health
      * @param points number of points
-     * @param bytes size of vectors and payloads
+     * @param bytes size of vectors and payloads at the last consistency check; 0 before the first
      * @param readsPerSecond lookups and searches
      * @param writesPerSecond points written or deleted
      * @param cpuNsPerSecond CPU time
@@ -73,6 +73,9 @@ public record ShardMap(long epoch, List<ShardGroup> groups, List<Shard> shards, 
                 .filter(move -> !move.phase().equals("finished"))
                 .map(move -> new Migration(move.shard(), move.source(), move.destination(), move.phase(), move.bytes()))
                 .toList();
-        return new ShardMap(table.epoch(), table.groups(), shards, migrations);
+        List<ShardGroup> groups = table.groups().stream()
+                .map(group -> group.withLeader(view.leaderOf(group.groupId())))
+                .toList();
+        return new ShardMap(table.epoch(), groups, shards, migrations);
     }
 }

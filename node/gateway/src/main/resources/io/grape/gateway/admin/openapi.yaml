@@ -286,7 +286,7 @@ components:
         group_id: {type: integer}
         health: {type: string, enum: [ok, degraded, migrating, sealed, unavailable, corrupt]}
         points: {type: integer, format: int64}
-        bytes: {type: integer, format: int64}
+        bytes: {type: integer, format: int64, description: 0 until measured}
         reads_per_second: {type: number}
         writes_per_second: {type: number}
         cpu_ns_per_second: {type: number}
@@ -318,7 +318,7 @@ components:
         to: {type: integer, description: Destination group}
         reason: {type: string, enum: [repair, zone, count, load]}
         state: {type: string, enum: [pending, running, done, aborted]}
-        bytes: {type: integer, format: int64}
+        bytes: {type: integer, format: int64, description: 0 until measured}
         bytes_done: {type: integer, format: int64}
     Collection:
       type: object
@@ -370,7 +370,7 @@ components:
       type: object
       required: [where]
       properties:
-        where: {type: string}
+        where: {type: string, maxLength: 16384}
     Error:
       type: object
       properties:

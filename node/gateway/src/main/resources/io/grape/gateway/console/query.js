@@ -23,7 +23,7 @@ export function queryEditor(path, vectors, pageSignal) {
   const output = h('div');
   const present = presenter(output, pageSignal);
   const using = h('select', {}, vectors.map(({ name }) => h('option', { value: name }, vectorName(name))));
-  const text = h('textarea', { ariaLabel: 'Query as JSON', rows: 8, spellcheck: false }, requestText({ query: { sample: 'random' } }));
+  const text = h('textarea', { ariaLabel: 'Query as JSON', rows: 7, spellcheck: false }, requestText({ query: { sample: 'random' } }));
   const findSimilar = vectors.length > 0 && searchNear;
 
   async function run(signal) {

@@ -1,6 +1,6 @@
 // Preview, start and progress of a rebalance.
 import { get, post } from './api.js';
-import { bytes, count, groupName, plural, sum } from './format.js';
+import { bytes, count, groupName, plural } from './format.js';
 import { badge, card, empty, h, live, loading, muted, patch, presenter, progress, table } from './ui.js';
 
 const PATH = '/grape/v1/rebalance';
@@ -29,7 +29,7 @@ function moveTable(moves) {
     ['From', (move) => groupName(move.from)],
     ['To', (move) => groupName(move.to)],
     ['Reason', (move) => move.reason],
-    ['Size', (move) => bytes(move.bytes), 'number']));
+    ['Size', (move) => (move.bytes > 0 ? bytes(move.bytes) : '–'), 'number']));
 }
 
 export function rebalanceCard(pageSignal) {
@@ -48,7 +48,7 @@ export function rebalanceCard(pageSignal) {
       h('pre.summary', {}, summary),
       moveTable(moves),
       h('footer', {},
-        `${plural(moves.length, 'move')}, ${bytes(sum(moves, (move) => move.bytes))}. The plan is recomputed when it starts.`,
+        `${plural(moves.length, 'move')}. The plan is recomputed when it starts.`,
         h('button.primary', { onclick: () => present(start) }, 'Start rebalance')),
     ];
   }

@@ -6,7 +6,7 @@ import { badge, card, empty, h, heading, live, loading, muted, patch, progress, 
 
 const MEASURES = {
   points: 'Points',
-  bytes: 'Size',
+  bytes: 'Size at last check',
   reads_per_second: 'Reads',
   writes_per_second: 'Writes',
   cpu_ns_per_second: 'CPU time',
@@ -16,7 +16,8 @@ const KEY_STEPS = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -16, ArrowDown: 16 };
 
 function describe(shards) {
   const total = (name) => sum(shards, (shard) => shard[name]);
-  return `${plural(total('points'), 'point')} · ${bytes(total('bytes'))} · `
+  const size = total('bytes') > 0 ? ` · ${bytes(total('bytes'))}` : ''; // 0 until the first consistency check
+  return `${plural(total('points'), 'point')}${size} · `
     + `${decimal(total('reads_per_second'))} reads/s · ${decimal(total('writes_per_second'))} writes/s`;
 }
 
@@ -53,7 +54,8 @@ function shardMap() {
       const owned = shards.filter((shard) => shard.group_id === group.group_id);
       return h('div', {},
         h('h3', {}, groupName(group.group_id), badge('plain', plural(owned.length, 'shard'))),
-        h('p.muted', {}, `Leader: ${nodeName(group.leader_node_id)} · Replicas on nodes ${group.members.join(', ')}`,
+        h('p.muted', {}, group.leader_node_id >= 0 && `Leader: ${nodeName(group.leader_node_id)} · `,
+          `Replicas: ${group.members.join(', ')}`,
           h('br'), describe(owned)),
         h('div.cells', {}, owned.map(cell)));
     }));

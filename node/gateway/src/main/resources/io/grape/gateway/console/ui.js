@@ -40,7 +40,9 @@ export const empty = (...children) => h('div.empty', {}, children);
 export const loading = () => h('div', {}, empty('Loading…'));
 export const failure = (error) => h('p.notice.red', { role: 'alert' }, error.message);
 export const heading = (title, ...extras) => h('div.heading', {}, h('h1', {}, title), extras);
-export const progress = (label, value, max) => h('progress', { ariaLabel: label, max: max || 1, value });
+
+/** The bar is indeterminate if max is 0. */
+export const progress = (label, value, max) => h('progress', { ariaLabel: label, ...(max > 0 && { max, value }) });
 
 export const card = (title, body, ...extras) =>
   h('section.card', { ariaLabel: title }, h('header', {}, h('h2', {}, title), extras), body);

@@ -3,7 +3,9 @@ package io.grape.gateway.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.client.GrapeClient;
+import io.grape.gateway.Gateway;
 import io.grape.gateway.TestCluster;
+import io.grape.gateway.core.GatewaySettings;
 import io.grape.model.json.Trees;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
@@ -71,10 +73,21 @@ class AdminRoutesTest {
     }
 
     @Test
+    void limitsTheLengthOfExpressions() {
+        String body = "{\"where\": \"a in (" + "1,".repeat(10_000) + "1)\"}";
+
+        assertThat(cluster.send("POST", "/grape/v1/filter", body).body()).contains("the limit is 16384");
+    }
+
+    @Test
     void administersThreeNodesAndRespondsWithoutAQuorum(@TempDir Path directory) throws IOException {
         try (TestCluster three = TestCluster.start(directory, 3, false)) {
             cluster = three;
             eventually(() -> get("/cluster").get("health").asString().equals("green"));
+            eventually(() -> !get("/shards")
+                    .get("groups")
+                    .findValuesAsString("leader_node_id")
+                    .contains("-1"));
             rebalanceAfterMovingShards();
 
             String endpoint = "localhost:" + FreePorts.find(1).getFirst();
@@ -90,6 +103,12 @@ class AdminRoutesTest {
             assertThat(state.get("members").findValuesAsString("reachable")).containsExactly("true", "false", "false");
             assertThat(state.get("reasons").toString()).contains("is unreachable", "group 1 has no quorum");
             eventually(() -> get("/shards").at("/shards/0/health").asString().equals("unavailable"));
+            try (Gateway unused = Gateway.start(GatewaySettings.loopback(), three.host(0))) {
+                assertThat(three.send(unused, "", "GET", "/grape/v1/cluster", "")
+                                .body())
+                        .as("a gateway that first connects during the outage")
+                        .contains("has no quorum");
+            }
         }
     }
 

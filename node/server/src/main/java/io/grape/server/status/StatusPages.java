@@ -171,7 +171,7 @@ public final class StatusPages {
         for (ShardGroup group : table.groups()) {
             json.writeStartObject();
             json.writeNumberProperty("group", group.groupId());
-            json.writeNumberProperty("leader", table.leaderOf(group.groupId()));
+            json.writeNumberProperty("leader", view.leaderOf(group.groupId()));
             json.writeArrayPropertyStart("members");
             group.members().forEach(member -> json.writeNumber(member));
             json.writeEndArray();
