@@ -37,7 +37,7 @@ class ImageSetConverterTest {
         assertRejected(images(2, 2, 3, 12), labels(2, 7));
         assertRejected(images(0, 2, 3, 0), labels(0));
         assertRejected(images(2, 0, 3, 0), labels(2, 7, 0));
-        assertRejected(images(1, 65, 65, 65 * 65), labels(1, 7));
+        assertRejected(images(1, 257, 257, 257 * 257), labels(1, 7));
         assertRejected(labels(2, 7, 0), labels(2, 7, 0));
         assertRejected(images(2, 2, 3, 12), images(2, 2, 3, 12));
         assertRejected(new byte[3], labels(2, 7, 0));

@@ -177,8 +177,8 @@ class VectorFileTest {
         Path target = directory.resolve("refused.gvec");
         assertThatThrownBy(() -> VectorFileWriter.create(target, VectorEncoding.FLOAT32, List.of(), 3))
                 .hasMessageContaining("0 labels");
-        assertThatThrownBy(() -> VectorFileWriter.create(target, VectorEncoding.FLOAT32, List.of("one"), 5000))
-                .hasMessageContaining("5000");
+        assertThatThrownBy(() -> VectorFileWriter.create(target, VectorEncoding.FLOAT32, List.of("one"), 65_537))
+                .hasMessageContaining("65537");
         assertThatThrownBy(() -> VectorFileWriter.create(target, VectorEncoding.FLOAT32, List.of("x".repeat(256)), 3))
                 .hasMessageContaining("256");
     }
