@@ -1,5 +1,6 @@
 package io.grape.gateway.grpc;
 
+import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
 import com.google.protobuf.Descriptors;
 import grpc.health.v1.HealthCheck.HealthCheckResponse.ServingStatus;
@@ -22,7 +23,6 @@ import io.qdrant.client.grpc.SnapshotsGrpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** The table of services. It is built on the first call, which keeps the descriptors off the node's start-up path. */
 final class Services extends HandlerRegistry {
     private final Backend backend;
-    private final Supplier<Map<String, ServerServiceDefinition>> byName = Suppliers.memoize(this::define)::get;
+    private final Supplier<Map<String, ServerServiceDefinition>> byName = Suppliers.memoize(this::define);
 
     Services(Backend backend) {
         this.backend = backend;
