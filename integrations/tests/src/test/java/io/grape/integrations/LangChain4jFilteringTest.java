@@ -89,7 +89,8 @@ class LangChain4jFilteringTest extends EmbeddingStoreWithFilteringIT {
             case IsGreaterThan range -> range.comparisonValue() instanceof Number bound && !(bound instanceof Float);
             case IsGreaterThanOrEqualTo range -> range.comparisonValue() instanceof Number;
             case IsLessThan range -> range.comparisonValue() instanceof Number;
-            case IsLessThanOrEqualTo range -> range.comparisonValue() instanceof Number bound && !(bound instanceof Float);
+            case IsLessThanOrEqualTo range ->
+                range.comparisonValue() instanceof Number bound && !(bound instanceof Float);
             case IsIn list -> hasNoFloats(list.comparisonValues());
             case IsNotIn list -> hasNoFloats(list.comparisonValues());
             default -> true;

@@ -2,6 +2,7 @@ package io.grape.gateway.grpc;
 
 import com.google.protobuf.Message;
 import io.grape.client.CollectionClient;
+import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.Operations;
 import io.grape.gateway.core.TimeLimit;
 import io.grape.model.Checks;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -22,13 +22,17 @@ import tools.jackson.databind.JsonNode;
 /** The request and response of one executing call. Not thread-safe. */
 final class RpcCall {
     private final Supplier<Operations> operations;
-    private final LongConsumer reserveHeap;
+    private final Supplier<Admission.Permit> permit;
     private final JsonNode body;
     private final Message.Builder response;
 
-    RpcCall(Supplier<Operations> operations, LongConsumer reserveHeap, Message request, Message.Builder response) {
+    RpcCall(
+            Supplier<Operations> operations,
+            Supplier<Admission.Permit> permit,
+            Message request,
+            Message.Builder response) {
         this.operations = operations;
-        this.reserveHeap = reserveHeap;
+        this.permit = permit;
         this.body = RequestTrees.of(request);
         this.response = response;
         for (String name : List.of("timeout", "read_consistency")) {
@@ -81,14 +85,19 @@ final class RpcCall {
             Duration remaining = Duration.ofNanos(Math.max(1, deadline.timeRemaining(TimeUnit.NANOSECONDS)));
             timeout = timeout == null || remaining.compareTo(timeout) < 0 ? remaining : timeout;
         }
-        return operations().collection(collectionName(), timeout);
+        return operations().collection(collectionName(), timeout).withHeapListener(this::chargeResult);
     }
 
     /** Returns the {@link #collection()} once there is heap for a result of the given size. */
     CollectionClient collection(long points, PayloadSelector payload, VectorSelector vectors) {
         CollectionClient collection = collection();
-        reserveHeap.accept(Operations.resultBytes(collection, Math.min(points, Integer.MAX_VALUE), payload, vectors));
+        permit.get().grow(Operations.resultBytes(collection, Math.min(points, Integer.MAX_VALUE), payload, vectors));
         return collection;
+    }
+
+    /** A result is held twice, because unlike REST, gRPC cannot stream the response while encoding it. */
+    private void chargeResult(long heapBytes) {
+        permit.get().charge(2 * heapBytes);
     }
 
     /** Sets the field {@code result} of the response to a scalar, a message or a list of messages. */

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.grape.codecs.Role;
 import io.grape.gateway.core.Admission;
 import io.grape.gateway.core.Backend;
+import io.grape.gateway.core.DecodedSize;
 import io.grape.model.ModelException;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -32,6 +33,7 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
     private final ServerCall<?, Message> call;
     private final String key;
     private boolean hasRequest;
+    private long requestHeapBytes;
     private Admission.@Nullable Permit permit;
 
     private UnaryHandler(Backend backend, Rpc rpc, ServerCall<?, Message> call, String key) {
@@ -94,8 +96,10 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
     private Message execute(byte[] bytes) {
         long startNs = System.nanoTime();
         Message.Builder response = rpc.response().newBuilderForType();
-        RpcCall execution = new RpcCall(() -> backend.operations(key), this::reserveHeap, parse(bytes), response);
+        RpcCall execution = new RpcCall(() -> backend.operations(key), this::permit, parse(bytes), response);
         if (rpc.role() != null) {
+            // The first estimate already covers decoding an ordinary request.
+            permit().charge(Math.max(0, DecodedSize.of(execution.body()) - requestHeapBytes / 4));
             backend.operations(key); // The shared client must not be interrupted while it connects.
         }
         if (Context.current().isCancelled()) {
@@ -126,10 +130,10 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
     private Message parse(byte[] bytes) {
         Descriptor type = rpc.method().getInputType();
         try {
-            long heapBytes = RequestScanner.heapBytes(bytes, type);
+            requestHeapBytes = RequestScanner.heapBytes(bytes, type);
             // Health checks are small, and must be answered under load.
             if (rpc.role() != null) {
-                permit = backend.admission().admit(heapBytes);
+                permit = backend.admission().admit(requestHeapBytes);
             }
             return rpc.request().getParserForType().parseFrom(bytes);
         } catch (IOException ex) {
@@ -137,8 +141,8 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         }
     }
 
-    private void reserveHeap(long bytes) {
-        Objects.requireNonNull(permit).grow(bytes);
+    private Admission.Permit permit() {
+        return Objects.requireNonNull(permit);
     }
 
     /** Defers errors to the handler, because grpc-java reports those of a marshaller as a fault of the server. */

@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,6 +136,28 @@ class GrpcLimitsTest {
                             .list(Collections.ListCollectionsRequest.getDefaultInstance()))
                     .hasMessageContaining("DEADLINE_EXCEEDED");
             client.call("Cluster/GetShards", ""); // Admitted only if the server has stopped the abandoned read.
+        }
+    }
+
+    @Test
+    void resultThatExceedsTheHeapBudgetIsRejected() {
+        try (Gateway gateway = gateway(8, Duration.ofSeconds(30));
+                TextClient client = new TextClient(gateway)) {
+            String name = "collection_name:'grpc-large' ";
+            client.call("Collections/Create", name);
+            client.call(
+                    "Points/Upsert",
+                    IntStream.range(0, 50)
+                            .mapToObj("points{id{num:%d} vectors{vectors{}}}"::formatted)
+                            .collect(Collectors.joining(" ", name, "")));
+            client.call(
+                    "Points/SetPayload",
+                    name + "points_selector{filter{}} payload{key:'a' value{string_value:'" + "x".repeat(60_000)
+                            + "'}}");
+
+            assertThat(client.status("Points/Scroll", name + "limit:50").toString())
+                    .contains("RESOURCE_EXHAUSTED", "heap");
+            client.call("Points/Scroll", name + "limit:1");
         }
     }
 
