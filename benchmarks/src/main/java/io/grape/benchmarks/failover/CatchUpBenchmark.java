@@ -194,6 +194,7 @@ public final class CatchUpBenchmark {
             }
             seconds = (System.nanoTime() - startNs) / 1e9;
         }
+        cluster.processes().awaitGateways(BenchCluster.TIMEOUT);
         double snapshotsInstalled =
                 Scrape.of(cluster.processes().endpoint(node)).sum("grape_snapshots_installed_total") - initialSnapshots;
         return new double[] {
