@@ -9,6 +9,7 @@ import io.grape.client.PointBatch;
 import io.grape.client.SearchHit;
 import io.grape.model.schema.Metric;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -16,29 +17,45 @@ import java.util.List;
 final class GrapeStore implements VectorStore {
     private static final int DEFAULT_EF = 0;
 
+    /** The API through which sessions reach the cluster. */
+    enum Protocol {
+        AERON,
+        GRPC,
+        REST
+    }
+
     private final int nodes;
+    private final Protocol protocol;
     private final BenchCluster cluster;
     private final CollectionInfo collection;
 
-    private GrapeStore(int nodes, BenchCluster cluster, CollectionInfo collection) {
+    private GrapeStore(int nodes, Protocol protocol, BenchCluster cluster, CollectionInfo collection) {
         this.nodes = nodes;
+        this.protocol = protocol;
         this.cluster = cluster;
         this.collection = collection;
     }
 
-    static VectorStore start(int nodes, Path home, int dimension, boolean isAngular) throws IOException {
+    static VectorStore start(int nodes, Protocol protocol, Path home, int dimension, boolean isAngular)
+            throws IOException {
         BenchCluster cluster =
                 BenchCluster.start(home, new Config(nodes, 0, 0, 0, "force", BenchCluster.DEFAULT_JVM_OPTIONS, ""));
         try (GrapeClient client = cluster.connect()) {
             CollectionInfo collection =
                     cluster.createCollection(client, "points", dimension, isAngular ? Metric.COSINE : Metric.EUCLIDEAN);
-            return new GrapeStore(nodes, cluster, collection);
+            cluster.processes().awaitGateways(BenchCluster.TIMEOUT);
+            return new GrapeStore(nodes, protocol, cluster, collection);
         }
     }
 
     @Override
     public String name() {
-        return nodes == 1 ? "Grape, one node" : "Grape, " + nodes + " replicas";
+        String name = nodes == 1 ? "Grape, one node" : "Grape, " + nodes + " replicas";
+        return switch (protocol) {
+            case AERON -> name;
+            case GRPC -> name + ", gRPC";
+            case REST -> name + ", REST";
+        };
     }
 
     @Override
@@ -48,7 +65,11 @@ final class GrapeStore implements VectorStore {
 
     @Override
     public Session connect() {
-        return new GrapeSession(cluster.connect(), collection);
+        return switch (protocol) {
+            case AERON -> new GrapeSession(cluster.connect(), collection);
+            case GRPC -> new GrpcSession(URI.create(cluster.processes().grpcUrl(1)), collection.name());
+            case REST -> new RestSession(cluster.processes().httpUrl(1), collection.name());
+        };
     }
 
     @Override

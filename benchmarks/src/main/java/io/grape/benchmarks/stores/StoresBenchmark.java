@@ -5,6 +5,7 @@ import io.grape.benchmarks.cluster.OpenLoop.Outcome;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
+import io.grape.benchmarks.stores.GrapeStore.Protocol;
 import io.grape.benchmarks.vectors.data.Corpus;
 import io.grape.benchmarks.vectors.data.VectorSet;
 import java.io.IOException;
@@ -135,8 +136,14 @@ public final class StoresBenchmark {
         if (redis != null && set.isAngular()) {
             stores.put("redis", workDir -> RedisStore.start(redis, workDir));
         }
-        stores.put("grape-1", workDir -> GrapeStore.start(1, workDir, set.dimension(), set.isAngular()));
-        stores.put("grape-3", workDir -> GrapeStore.start(REPLICAS, workDir, set.dimension(), set.isAngular()));
+        for (Protocol protocol : Protocol.values()) {
+            stores.put(
+                    "grape-1-" + protocol,
+                    workDir -> GrapeStore.start(1, protocol, workDir, set.dimension(), set.isAngular()));
+        }
+        stores.put(
+                "grape-3",
+                workDir -> GrapeStore.start(REPLICAS, Protocol.AERON, workDir, set.dimension(), set.isAngular()));
         return stores;
     }
 

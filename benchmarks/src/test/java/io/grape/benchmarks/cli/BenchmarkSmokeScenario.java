@@ -123,6 +123,8 @@ class BenchmarkSmokeScenario {
         CommandResult result = bench("stores --no-peers --set random-8 --rows 256 --seconds 0.2 --dir DIR --work WORK");
 
         assertThat(result.tableValue("Grape", "recall@10")).isGreaterThan(0.8);
+        assertThat(result.tableValue("Grape, one node, gRPC", "recall@10")).isGreaterThan(0.8);
+        assertThat(result.tableValue("Grape, one node, REST", "recall@10")).isGreaterThan(0.8);
     }
 
     @ConcurrentTest
