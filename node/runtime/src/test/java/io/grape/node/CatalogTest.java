@@ -45,6 +45,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -235,6 +236,7 @@ class CatalogTest {
     }
 
     @Test
+    @Tag("slow")
     void catalogAtItsSizeLimitSurvivesARestart() {
         CollectionSchema large = CollectionSchema.empty().metadata(Payloads.of(Map.of("a", "x".repeat(1_000_000))));
         for (int i = 0; i < 8; i++) {
