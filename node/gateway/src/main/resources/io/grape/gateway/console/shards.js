@@ -14,11 +14,11 @@ const MEASURES = {
 const SHADES = 5;
 const KEY_STEPS = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -16, ArrowDown: 16 };
 
+/** Omits reads, which cannot be summed because a search counts for every shard that it covers. */
 function describe(shards) {
   const total = (name) => sum(shards, (shard) => shard[name]);
   const size = total('bytes') > 0 ? ` · ${bytes(total('bytes'))}` : ''; // 0 until the first consistency check
-  return `${plural(total('points'), 'point')}${size} · `
-    + `${decimal(total('reads_per_second'))} reads/s · ${decimal(total('writes_per_second'))} writes/s`;
+  return `${plural(total('points'), 'point')}${size} · ${decimal(total('writes_per_second'))} writes/s`;
 }
 
 function legend() {
@@ -43,7 +43,8 @@ function shardMap() {
     if (shard) {
       map.querySelector('.selected')?.classList.remove('selected');
       map.querySelectorAll('.cell')[index].classList.add('selected');
-      patch(detail, `Shard ${shard.shard} · ${groupName(shard.group_id)} · ${shard.health} · ${describe([shard])}`);
+      patch(detail, `Shard ${shard.shard} · ${groupName(shard.group_id)} · ${shard.health} · ${describe([shard])}`,
+        ` · ${decimal(shard.reads_per_second)} reads/s`);
     }
   }
 
