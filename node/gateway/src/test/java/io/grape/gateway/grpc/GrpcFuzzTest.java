@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Mutates the calls of {@code exchanges.txt}, guided by the descriptors, and also damages their bytes. */
 @Tag("fuzz")
+@Tag("slow")
 class GrpcFuzzTest {
     private static final long SEED = Long.getLong("grape.test.seed", 1);
     private static final int MUTANTS_PER_CALL = 10 * Integer.getInteger("grape.fuzz.factor", 1);
