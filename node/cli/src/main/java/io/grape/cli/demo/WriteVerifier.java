@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /**
  * Verifies acknowledged writes by reading them from one node's local replicas and comparing vectors and payloads.
@@ -21,6 +22,7 @@ public final class WriteVerifier {
     private static final int BATCH_SIZE = 200;
 
     private final WordVectors words;
+    private final IntFunction<byte[]> payloads;
 
     /**
      * Verification result for one node.
@@ -38,7 +40,13 @@ public final class WriteVerifier {
 
     /** @param words vectors that were written */
     public WriteVerifier(WordVectors words) {
+        this(words, words::payload);
+    }
+
+    /** Creates a verifier that expects the given payload for each word number. */
+    public WriteVerifier(WordVectors words, IntFunction<byte[]> payloads) {
         this.words = words;
+        this.payloads = payloads;
     }
 
     /** Reads every id of {@code acknowledged} from {@code node}. */
@@ -65,7 +73,7 @@ public final class WriteVerifier {
         int word = (int) (id % words.count());
         return point.id() == id
                 && Arrays.equals(point.vector(), normalized(words.vector(word)))
-                && Arrays.equals(point.payload(), words.payload(word));
+                && Arrays.equals(point.payload(), payloads.apply(word));
     }
 
     /** Returns a vector as a cosine collection stores it. */

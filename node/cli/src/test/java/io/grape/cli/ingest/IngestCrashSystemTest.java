@@ -13,6 +13,7 @@ import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
 import io.grape.client.CollectionInfo;
 import io.grape.client.GrapeClient;
+import io.grape.model.Payloads;
 import io.grape.model.query.Hit;
 import io.grape.model.query.ScrollRequest;
 import io.grape.model.schema.Metric;
@@ -141,7 +142,9 @@ class IngestCrashSystemTest {
         BitSet all = new BitSet();
         all.set(0, words.count());
         for (int nodeId = 1; nodeId <= 3; nodeId++) {
-            WriteVerifier.Result result = new WriteVerifier(words).check(client.node(nodeId), collection, all);
+            WriteVerifier.Result result = new WriteVerifier(
+                            words, id -> Payloads.toBytes(Payloads.empty().put("text", words.word(id))))
+                    .check(client.node(nodeId), collection, all);
             assertThat(result.checked()).isEqualTo(words.count());
             assertThat(result.missing()).as("lost on node %d", nodeId).isEmpty();
             assertThat(result.mismatched()).as("mismatched on node %d", nodeId).isEmpty();
