@@ -3,6 +3,7 @@ package io.grape.gateway.core;
 import io.grape.model.ModelException;
 import io.grape.model.json.Input;
 import io.grape.model.json.Trees;
+import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /** Validates Qdrant's tuning options. They have no effect, but typed clients must be able to read them back. */
@@ -53,7 +54,7 @@ public final class TuningOptions {
             }
             case "quantization_config" -> {
                 if (!in.node().equals(Trees.scalar("Disabled"))) {
-                    in.members(method -> method).values().forEach(TuningOptions::checkMembers);
+                    checkQuantization(in);
                 }
             }
             case "on_disk",
@@ -94,6 +95,23 @@ public final class TuningOptions {
             case "deleted_threshold" -> fraction(in, 0);
             case "quantile" -> fraction(in, 0.5);
             default -> {}
+        }
+    }
+
+    private static void checkQuantization(Input in) {
+        String method = in.variant("scalar", "product", "binary", "turbo");
+        Input options = in.get(method);
+        checkMembers(options);
+        switch (method) {
+            case "scalar" -> oneOf(options.get("type"), List.of("int8"));
+            case "product" -> oneOf(options.get("compression"), List.of("x4", "x8", "x16", "x32", "x64"));
+            default -> {}
+        }
+    }
+
+    private static void oneOf(Input in, List<String> names) {
+        if (!names.contains(in.string())) {
+            throw in.expected("one of " + String.join(", ", names));
         }
     }
 
