@@ -226,6 +226,7 @@ class QuerySystemTest {
     @Test
     void prefetchesAreRescoredFusedAndDiversified() {
         assertHits(nearest(Y).prefetch(nearest(X).limit(2)), 2, 1, 1, 0);
+        assertHits(nearest(Y).prefetch(nearest(X).limit(2)).limit(Integer.MAX_VALUE), 2, 1, 1, 0);
         assertHits(nearest(Y).prefetch(nearest(X).scoreThreshold(9f)));
         assertHits(QueryRequest.rrf(nearest(X).limit(2), nearest(Y).limit(2)), 2, 2 / 3.0, 1, 0.5, 3, 0.5);
         double spread = 1 / (6 * Math.sqrt(2));
@@ -380,7 +381,6 @@ class QuerySystemTest {
         assertRejected(nearest(X).withVectors(VectorSelector.of("absent")), ErrorCode.UNKNOWN_VECTOR, "absent");
         assertRejected(nearest(PointId.of(9)), ErrorCode.UNKNOWN_POINT, "id 9");
         assertRejected(nearest(PointId.of(5)), ErrorCode.BAD_REQUEST, "point 5 has no vector");
-        assertRejected(nearest(X).offset(99_990), ErrorCode.INVALID_K, "100000", "limits.max-k");
         assertRejected(QueryRequest.of(Query.OrderBy.asc("tags")), ErrorCode.BAD_REQUEST, "KEYWORD", "INTEGER");
     }
 }

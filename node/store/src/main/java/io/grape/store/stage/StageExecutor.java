@@ -63,12 +63,6 @@ public final class StageExecutor {
     private StageResult points(Stage.Points stage) {
         QueryRequest request = stage.request();
         boolean isPaged = request.query() instanceof Query.IdOrder;
-        if (!isPaged && request.limit() > maxK) {
-            throw new GrapeException(
-                    ErrorCode.INVALID_K,
-                    "limit plus offset is " + request.limit() + ", but the maximum is " + maxK
-                            + " (limits.max-k); request fewer hits, or scroll in id order");
-        }
         HitReader reader = new HitReader(context, stage);
         VectorQuery vectors = VectorQuery.of(context, request);
         if (vectors != null && vectors.needsStatistics()) {
@@ -79,11 +73,18 @@ public final class StageExecutor {
             vectors.applyIdf(statistics == null ? vectors.localStatistics() : statistics);
         }
         RowRanker ranker = new RowRanker(context, stage);
+        List<RowRanker.Entry> entries = ranker.rank(vectors, Math.min(request.limit(), isPaged ? maxK + 1 : maxK));
+        // Callers pass a huge limit to mean all matches, which is an error only if some would be left out.
+        if (!isPaged && request.limit() > maxK && entries.size() == maxK) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_K,
+                    "limit plus offset is " + request.limit() + ", but the maximum is " + maxK
+                            + " (limits.max-k); request fewer hits, or scroll in id order");
+        }
         List<StageHit> hits = new ArrayList<>();
         long pageEnd = bytes + PAGE_BYTES;
         PointId next = null;
-        for (RowRanker.Entry entry :
-                ranker.rank(vectors, isPaged ? Math.min(request.limit(), maxK + 1) : request.limit())) {
+        for (RowRanker.Entry entry : entries) {
             if (isPaged && (hits.size() == maxK || bytes >= pageEnd)) {
                 next = entry.id();
                 break;
