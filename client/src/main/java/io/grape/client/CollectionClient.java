@@ -98,9 +98,9 @@ public final class CollectionClient {
     }
 
     /**
-     * Returns a view that reports the heap which query results are about to take, so that a server can bound it.
+     * Returns a view that reports the heap which queries and their results are about to take, so that a server can bound it.
      *
-     * @param listener receives the estimated bytes of each part of a result; it may throw to end the read
+     * @param listener receives the estimated bytes of each part of a read; it may throw to end the read
      * @return a lightweight view of the same collection
      */
     public CollectionClient withHeapListener(LongConsumer listener) {

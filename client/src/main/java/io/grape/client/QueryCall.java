@@ -41,6 +41,7 @@ final class QueryCall implements StageTransport {
     private final @Nullable LongConsumer heapListener;
     private final Map<Integer, Position> firstPositions = new TreeMap<>();
     private final Map<Integer, Position> lastPositions = new TreeMap<>();
+    private int largestRequestBytes;
 
     QueryCall(
             GrapeClient client,
@@ -94,9 +95,14 @@ final class QueryCall implements StageTransport {
     @Override
     public Map<Integer, List<StageResult>> send(List<Stage> stages) {
         checkDeadline();
-        ClientRequest request = router.request()
-                .query(collection, nameHash, StageCodec.encode(stages))
-                .withConsistency(consistency);
+        byte[] encoded = StageCodec.encode(stages);
+        if (encoded.length > largestRequestBytes) {
+            // One request is in flight at a time: here, in the session's buffer and in the node.
+            onAllocated(3L * (encoded.length - largestRequestBytes));
+            largestRequestBytes = encoded.length;
+        }
+        ClientRequest request =
+                router.request().query(collection, nameHash, encoded).withConsistency(consistency);
         CompletableFuture<Map<Position, ByteBuffer>> reply =
                 router.withTimeout(deadlineNs - System.nanoTime()).call(request, QueryCall::bodies);
         Map<Position, ByteBuffer> bodies;
@@ -151,6 +157,13 @@ final class QueryCall implements StageTransport {
             }
             // Each hit exists both as a StageHit and as a Hit.
             heapListener.accept(2 * encodedBytes + payloads.bytes());
+        }
+    }
+
+    @Override
+    public void onAllocated(long bytes) {
+        if (heapListener != null) {
+            heapListener.accept(bytes);
         }
     }
 

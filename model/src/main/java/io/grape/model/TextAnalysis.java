@@ -53,6 +53,9 @@ public record TextAnalysis(
     public static final TextAnalysis DEFAULT =
             new TextAnalysis(Tokenizer.WORD, true, false, 0, Integer.MAX_VALUE, List.of(), List.of(), null);
 
+    /** Maximum chars in a text to embed, or in the text conditions of a filter. It bounds the heap for the tokens. */
+    public static final int MAX_TEXT_LENGTH = 1_000_000;
+
     /** Where text is split. */
     public enum Tokenizer {
         /** At every character that is neither a letter nor a digit. */

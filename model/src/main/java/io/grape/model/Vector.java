@@ -150,5 +150,9 @@ public sealed interface Vector extends VectorInput {
     }
 
     /** Text that stands for a sparse vector. Use the same options for points and queries. */
-    record Text(String text, Bm25 options) implements Vector {}
+    record Text(String text, Bm25 options) implements Vector {
+        public Text {
+            Checks.range("length of the text to embed", text.length(), 0, TextAnalysis.MAX_TEXT_LENGTH);
+        }
+    }
 }

@@ -23,11 +23,13 @@ import io.grape.model.stage.StageResult;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
@@ -60,6 +62,14 @@ public final class Coordinator {
         QueryRequest query =
                 InputResolver.resolve(transport, List.of(request.query())).getFirst();
         Map<Object, Map<PointId, StageHit>> hitsByKey = new HitGrouper(evaluator, request).group(query);
+        // A point with several keys was read once, but is returned once per key.
+        Set<PointId> seen = new HashSet<>();
+        for (Map<PointId, StageHit> hits : hitsByKey.values()) {
+            runner.retain(hits.values().stream()
+                    .filter(hit -> seen.contains(hit.id()))
+                    .toList());
+            seen.addAll(hits.keySet());
+        }
         GroupsRequest.Lookup lookup = request.lookup();
         Map<PointId, Hit> points = new HashMap<>();
         if (lookup != null) {

@@ -107,10 +107,11 @@ final class HitGrouper {
     }
 
     private void fill(QueryRequest query, List<Object> keys) {
-        List<QueryRequest> queries = keys.stream()
-                .map(key ->
-                        query.where(new Filter.Match(request.groupBy(), key)).limit(request.groupSize()))
-                .toList();
+        List<QueryRequest> queries = new ArrayList<>();
+        for (Object key : keys) {
+            queries.add(query.where(new Filter.Match(request.groupBy(), key)).limit(request.groupSize()));
+            evaluator.onDerived(queries.getLast());
+        }
         Iterator<RankedHits> results =
                 evaluator.evaluate(queries, request.groupBy()).iterator();
         for (Object key : keys) {

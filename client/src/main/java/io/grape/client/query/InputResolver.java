@@ -15,6 +15,7 @@ import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
 import io.grape.model.query.RetrieveRequest;
 import io.grape.model.query.VectorSelector;
+import io.grape.model.stage.StageHit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,6 +28,8 @@ import java.util.function.UnaryOperator;
 
 /** Replaces the point ids among the inputs of queries by the points' vectors, with one read per source. */
 final class InputResolver {
+    private static final int MAX_EXAMPLE_BYTES = 16 << 20;
+
     private final StageTransport transport;
     private final Map<String, StageTransport> collections = new HashMap<>();
     private final Map<Source, List<PointId>> wanted = new LinkedHashMap<>();
@@ -92,7 +95,21 @@ final class InputResolver {
             case Query.Context context -> new Query.Context(map(context.pairs(), pairs));
             default -> request.query();
         };
+        checkSize(query);
         return request.query(query).prefetch(map(request.prefetch(), prefetch -> replace(prefetch, excluded)));
+    }
+
+    /** A short list of ids can stand for more vectors than the heap could encode. */
+    private static void checkSize(Query query) {
+        long bytes = query.inputs().stream()
+                .mapToLong(input -> StageHit.sizeBytes((Vector) input))
+                .sum();
+        if (bytes > MAX_EXAMPLE_BYTES) {
+            throw new GrapeException(
+                    ErrorCode.MESSAGE_TOO_LARGE,
+                    "the examples of a query have " + bytes + " bytes of vectors, but the maximum is "
+                            + MAX_EXAMPLE_BYTES + "; use fewer examples");
+        }
     }
 
     private Vector vectorOf(Source source, PointId id, Set<PointId> excluded) {

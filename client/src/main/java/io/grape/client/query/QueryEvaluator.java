@@ -2,6 +2,7 @@ package io.grape.client.query;
 
 import io.grape.model.PayloadPath;
 import io.grape.model.PointId;
+import io.grape.model.filter.Filter;
 import io.grape.model.query.PayloadSelector;
 import io.grape.model.query.Query;
 import io.grape.model.query.QueryRequest;
@@ -67,12 +68,22 @@ final class QueryEvaluator {
                 .toList());
     }
 
+    /** Accounts for a request that copies the conditions and vector names of another one. */
+    void onDerived(QueryRequest request) {
+        transport.checkDeadline();
+        long conditions =
+                request.filter() instanceof Filter.And and ? and.filters().size() : 1;
+        transport.onAllocated(
+                Long.BYTES * (conditions + request.withVectors().names().size()));
+    }
+
     private List<RankedHits> evaluateLevel(List<Node> nodes) {
         List<Node> children = new ArrayList<>();
         int[] firstChild = new int[nodes.size() + 1];
         for (int i = 0; i < nodes.size(); i++) {
             for (int child = 0; child < nodes.get(i).request().prefetch().size(); child++) {
                 children.add(nodes.get(i).child(child));
+                onDerived(children.getLast().request());
             }
             firstChild[i + 1] = children.size();
         }

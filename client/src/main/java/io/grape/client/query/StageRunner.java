@@ -161,7 +161,8 @@ final class StageRunner {
         return new Merged(best, metric, next, plans);
     }
 
-    private void retain(List<StageHit> hits) {
+    /** Accounts for hits that the call keeps; throws if they do not fit. */
+    void retain(List<StageHit> hits) {
         transport.onRetained(hits);
         for (StageHit hit : hits) {
             resultBytes += hit.sizeBytes();

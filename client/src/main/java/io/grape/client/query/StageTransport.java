@@ -19,4 +19,7 @@ public interface StageTransport {
 
     /** Reports hits that the call keeps, before their payloads are parsed. May throw to end the call. */
     default void onRetained(List<StageHit> hits) {}
+
+    /** Reports the estimated heap of anything else that the call keeps. May throw to end the call. */
+    default void onAllocated(long bytes) {}
 }

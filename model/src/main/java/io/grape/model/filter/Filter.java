@@ -167,7 +167,11 @@ public sealed interface Filter {
     /** Some string starts with {@code prefix}; case-sensitive. */
     record MatchPrefix(PayloadPath path, String prefix) implements OnField {}
     /** The field contains {@code text}, in the sense of {@code mode}. */
-    record MatchText(PayloadPath path, String text, TextMode mode) implements OnField {}
+    record MatchText(PayloadPath path, String text, TextMode mode) implements OnField {
+        public MatchText {
+            FilterLimits.checkTextLength(text.length());
+        }
+    }
     /** How text is matched. A text index on the field changes the meaning. */
     enum TextMode {
         /** All tokens occur; without an index, the text is a substring. */

@@ -2,12 +2,14 @@ package io.grape.model.filter;
 
 import io.grape.model.Checks;
 import io.grape.model.GeoPoint;
+import io.grape.model.TextAnalysis;
 import java.util.List;
 
 /** Enforces the size and depth limits whenever filters are combined, so that no oversized filter can exist. */
 final class FilterLimits {
     private int conditions = 1;
     private long values;
+    private long textLength;
 
     private FilterLimits() {}
 
@@ -15,6 +17,10 @@ final class FilterLimits {
     static List<Filter> checkChildren(List<Filter> children) {
         new FilterLimits().visit(children, 2);
         return List.copyOf(children);
+    }
+
+    static void checkTextLength(long length) {
+        Checks.range("length of the text in a filter", length, 0, TextAnalysis.MAX_TEXT_LENGTH);
     }
 
     static long vertices(List<GeoPoint> exterior, List<List<GeoPoint>> interiors) {
@@ -36,9 +42,11 @@ final class FilterLimits {
                 case Filter.MatchAny any -> values += any.values().size();
                 case Filter.MatchExcept except -> values += except.values().size();
                 case Filter.GeoPolygon polygon -> values += vertices(polygon.exterior(), polygon.interiors());
+                case Filter.MatchText match -> textLength += match.text().length();
                 default -> {}
             }
         }
         Checks.range("number of values in a filter", values, 0, Filter.MAX_VALUES);
+        checkTextLength(textLength);
     }
 }

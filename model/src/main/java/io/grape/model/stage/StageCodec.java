@@ -1,5 +1,7 @@
 package io.grape.model.stage;
 
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.Checks;
 import io.grape.model.ModelException;
 import io.grape.model.PayloadPath;
@@ -11,6 +13,7 @@ import io.grape.model.json.PointCodec;
 import io.grape.model.json.QueryCodec;
 import io.grape.model.json.ReadCodec;
 import io.grape.model.json.Trees;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.LinkedHashMap;
@@ -18,21 +21,29 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Converts the body of a {@code Query} message to and from CBOR. See docs/design/queries.md for the format. */
 public final class StageCodec {
     private static final int SCORED_ID_BYTES = 2 * Long.BYTES + Float.BYTES;
+    private static final int CBOR_ARRAY_START = 0x9f;
+    private static final int CBOR_ARRAY_END = 0xff;
+
+    /** Stages share filters and vectors, so their encoding can be hundreds of times larger than they are. */
+    private static final int MAX_BATCH_BYTES = 2 << 20;
 
     private StageCodec() {}
 
-    /** Encodes the stages of one request. */
+    /**
+     * Encodes the stages of one request.
+     *
+     * @throws GrapeException with {@code MESSAGE_TOO_LARGE} if the stages must be sent in several requests
+     */
     public static byte[] encode(List<Stage> stages) {
-        ArrayNode array = JsonNodeFactory.instance.arrayNode();
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        body.write(CBOR_ARRAY_START);
         for (Stage stage : stages) {
-            ObjectNode node = array.addObject();
+            ObjectNode node = Trees.object();
             switch (stage) {
                 case Stage.Points points -> encodePoints(points, node.put("stage", "points"));
                 case Stage.Count count -> node.put("stage", "count").set("filter", FilterCodec.encode(count.filter()));
@@ -43,8 +54,16 @@ public final class StageCodec {
                             .set("request", ReadCodec.encodeFacet(facet.request()))
                             .set("after", Payloads.value(facet.after()));
             }
+            byte[] encoded = Trees.toCbor(node);
+            if (stages.size() > 1 && encoded.length > MAX_BATCH_BYTES - body.size()) {
+                throw new GrapeException(
+                        ErrorCode.MESSAGE_TOO_LARGE,
+                        stages.size() + " stages need more than " + MAX_BATCH_BYTES + " bytes; send fewer per request");
+            }
+            body.writeBytes(encoded);
         }
-        return Trees.toCbor(array);
+        body.write(CBOR_ARRAY_END);
+        return body.toByteArray();
     }
 
     private static void encodePoints(Stage.Points stage, ObjectNode node) {

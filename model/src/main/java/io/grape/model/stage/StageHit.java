@@ -51,14 +51,19 @@ public record StageHit(
             bytes += OBJECT_BYTES + key.toString().length();
         }
         for (Vector vector : vectors.values()) {
-            bytes += OBJECT_BYTES
-                    + switch (vector) {
-                        case Vector.Dense dense -> (long) Float.BYTES * dense.values().length;
-                        case Vector.Sparse sparse -> 2L * Float.BYTES * sparse.values().length;
-                        case Vector.Multi multi -> ((long) Float.BYTES * multi.dimension() + 16) * multi.rows().length;
-                        case Vector.Text text -> text.text().length();
-                    };
+            bytes += sizeBytes(vector);
         }
         return bytes;
+    }
+
+    /** Returns the approximate size of a vector in memory. */
+    public static long sizeBytes(Vector vector) {
+        return OBJECT_BYTES
+                + switch (vector) {
+                    case Vector.Dense dense -> (long) Float.BYTES * dense.values().length;
+                    case Vector.Sparse sparse -> 2L * Float.BYTES * sparse.values().length;
+                    case Vector.Multi multi -> ((long) Float.BYTES * multi.dimension() + 16) * multi.rows().length;
+                    case Vector.Text text -> text.text().length();
+                };
     }
 }

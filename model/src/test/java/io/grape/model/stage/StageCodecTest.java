@@ -1,6 +1,7 @@
 package io.grape.model.stage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grape.codecs.GrapeException;
 import io.grape.model.PayloadPath;
@@ -65,6 +66,13 @@ class StageCodecTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StageResultCodec.encode(RESULTS, out);
         return out.toByteArray();
+    }
+
+    @Test
+    void stagesThatShareALargeFilterMustBeSentSeparately() {
+        Stage stage = new Stage.Count(Filter.field("a").startsWith("x".repeat(4 << 20)));
+        assertThat(StageCodec.decode(StageCodec.encode(List.of(stage)))).containsExactly(stage);
+        assertThatThrownBy(() -> StageCodec.encode(List.of(stage, stage))).hasMessageContaining("send fewer");
     }
 
     @Test

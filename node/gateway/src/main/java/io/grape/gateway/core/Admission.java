@@ -8,6 +8,9 @@ import java.util.concurrent.TimeUnit;
  * of the memory, so one fair semaphore enforces both limits. Thread-safe.
  */
 public final class Admission {
+    /** Leaves room for a search with a few thousand dimensions. */
+    private static final int MAX_WAITING_BYTES = 128 << 10;
+
     private final Semaphore freeKib;
     private final int totalKib;
     private final int minKib;
@@ -73,6 +76,10 @@ public final class Admission {
             // An estimate may be far too high, so it cannot shut out all other requests.
             int neededKib = Math.clamp((usedBytes >> 10) + Math.min(heapBytes >> 10, totalKib / 2), minKib, totalKib);
             if (neededKib <= heldKib) {
+                return;
+            }
+            // A waiting request is not accounted for, so a large one must go on; charge() still bounds its result.
+            if (heldKib > 0 && usedBytes > MAX_WAITING_BYTES) {
                 return;
             }
             // Requests that waited while holding memory could deadlock.

@@ -18,6 +18,15 @@ class AdmissionTest {
     }
 
     @Test
+    void largeRequestKeepsItsShareInsteadOfWaiting() {
+        try (Admission.Permit large = admission.admit(3 << 20);
+                Admission.Permit _ = admission.admit(0)) {
+            large.grow(1 << 20);
+            assertStatus(429, () -> admission.admit(0));
+        }
+    }
+
+    @Test
     void limitsTheNumberOfSmallRequests() {
         List<Admission.Permit> permits =
                 Stream.generate(() -> admission.admit(0)).limit(4).toList();
