@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -35,15 +36,17 @@ public final class CompiledFilter {
     /** Cost of one condition, in the units of a work meter. */
     private static final int CONDITION_COST = 256;
 
-    /** How many times longer it takes to analyze text than to parse it, approximately. */
-    private static final int ANALYSIS_COST_FACTOR = 16;
+    /** Cost of comparing one stored value. */
+    private static final int VALUE_COST = 32;
+    /** Cost of analyzing one character of stored text. */
+    private static final int ANALYSIS_COST = 256;
 
     private final CollectionSchema schema;
     private final PayloadReader payloads = new PayloadReader();
-    private final Map<TextAnalysis, TextAnalyzer> analyzers = new HashMap<>();
+    private final Map<TextAnalysis, TextAnalyzer> analyzers;
     private final Predicate<Subject> root;
-    private long conditions;
-    private long payloadCostFactor = 1;
+    /** The meter of the running test. */
+    private WorkMeter meter = WorkMeter.UNLIMITED;
 
     /** A point or a nested object. The payload is loaded when a condition first needs it. */
     private static final class Subject {
@@ -66,14 +69,21 @@ public final class CompiledFilter {
         }
     }
 
-    private CompiledFilter(Filter filter, CollectionSchema schema) {
+    private CompiledFilter(Filter filter, CollectionSchema schema, Map<TextAnalysis, TextAnalyzer> analyzers) {
+        this.analyzers = analyzers;
         this.schema = schema;
         this.root = condition(filter, PathScope.ROOT);
     }
 
     /** Compiles a filter. Every filter is valid for every schema. */
     public static CompiledFilter compile(Filter filter, CollectionSchema schema) {
-        return new CompiledFilter(filter, schema);
+        return compiler(schema).apply(filter);
+    }
+
+    /** Returns a compiler for filters that one thread uses together. They share text analyzers, whose buffers can be large. */
+    public static Function<Filter, CompiledFilter> compiler(CollectionSchema schema) {
+        Map<TextAnalysis, TextAnalyzer> analyzers = new HashMap<>();
+        return filter -> new CompiledFilter(filter, schema, analyzers);
     }
 
     /** Returns whether a live row matches. */
@@ -83,25 +93,34 @@ public final class CompiledFilter {
 
     /** Returns whether a live row matches, and charges the meter. */
     public boolean test(StoreView view, int row, WorkMeter meter) {
-        meter.charge(conditions * CONDITION_COST);
+        this.meter = meter;
         return root.test(new Subject(
                 () -> new PointId(view.idHigh(row), view.idLow(row)),
-                () -> payloads.read(view, row, cost -> meter.charge(cost * payloadCostFactor)),
+                () -> payloads.read(view, row, meter),
                 column -> view.hasVector(row, column)));
     }
 
     /**
-     * Returns whether a point that is not stored matches.
+     * Returns whether a point with the given values matches, and charges the meter.
      *
      * @param payload called at most once
      * @param hasColumn tells whether the point has a vector in the column with a given id
      */
-    public boolean test(long idHigh, long idLow, Supplier<? extends JsonNode> payload, IntPredicate hasColumn) {
+    public boolean test(
+            long idHigh, long idLow, Supplier<? extends JsonNode> payload, IntPredicate hasColumn, WorkMeter meter) {
+        this.meter = meter;
         return root.test(new Subject(() -> new PointId(idHigh, idLow), payload, hasColumn));
     }
 
     private Predicate<Subject> condition(Filter filter, PathScope scope) {
-        conditions++;
+        Predicate<Subject> test = unmeteredCondition(filter, scope);
+        return point -> {
+            meter.charge(CONDITION_COST);
+            return test.test(point);
+        };
+    }
+
+    private Predicate<Subject> unmeteredCondition(Filter filter, PathScope scope) {
         return switch (filter) {
             case Filter.And and -> atLeast(and.filters().size(), and.filters(), scope);
             case Filter.Or or -> atLeast(1, or.filters(), scope);
@@ -122,9 +141,20 @@ public final class CompiledFilter {
                     payloads.require(field.path());
                 }
                 Predicate<List<JsonNode>> test = fieldCondition(field, scope);
-                yield point -> test.test(field.path().values(point.payload()));
+                yield point -> test.test(charge(field.path().values(point.payload()), 1));
             }
         };
+    }
+
+    /** Charges for examining the values, and returns them. */
+    private List<JsonNode> charge(List<JsonNode> values, long costPerCharacter) {
+        long cost = 0;
+        for (JsonNode value : FieldValues.flatten(values)) {
+            cost += VALUE_COST
+                    + (value.isString() ? costPerCharacter * value.stringValue().length() : 0);
+        }
+        meter.charge(cost);
+        return values;
     }
 
     private Predicate<Subject> atLeast(int count, List<Filter> filters, PathScope scope) {
@@ -182,8 +212,9 @@ public final class CompiledFilter {
         if (index == null || index.type() != IndexType.TEXT) {
             return anyString(TextConditions.substring(text));
         }
-        payloadCostFactor += ANALYSIS_COST_FACTOR;
-        return TextConditions.tokens(text, analyzers.computeIfAbsent(index.analysis(), TextAnalyzer::new));
+        Predicate<List<JsonNode>> test =
+                TextConditions.tokens(text, analyzers.computeIfAbsent(index.analysis(), TextAnalyzer::new));
+        return values -> test.test(charge(values, ANALYSIS_COST));
     }
 
     private Predicate<List<JsonNode>> nested(Filter.Nested nested, PathScope scope) {

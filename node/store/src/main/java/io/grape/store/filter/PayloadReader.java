@@ -22,7 +22,8 @@ public final class PayloadReader {
     /** Cost of starting to parse a payload, in the units of a work meter. */
     private static final int BASE_COST = 2048;
 
-    private static final int COST_PER_BYTE = 16;
+    /** Cost of parsing one byte of a payload, in the units of a work meter. */
+    public static final int COST_PER_BYTE = 16;
 
     /** Stored payloads were validated when they were written, so none of the parser's own limits may reject them. */
     private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()

@@ -12,9 +12,11 @@ import io.grape.model.query.Expression;
 import io.grape.model.query.Query;
 import io.grape.store.filter.CompiledFilter;
 import io.grape.vectors.model.Row;
+import io.grape.vectors.query.StoreView;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.IntToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -26,6 +28,7 @@ final class FormulaScorer implements IntToDoubleFunction {
     private final Query.Formula formula;
     private final List<Map<PointId, Float>> prefetched;
     private final IdentityHashMap<Filter, CompiledFilter> conditions = new IdentityHashMap<>();
+    private final Function<Filter, CompiledFilter> compiler;
     private final Row stored = new Row();
     private int row;
     private @Nullable ObjectNode payload;
@@ -34,6 +37,7 @@ final class FormulaScorer implements IntToDoubleFunction {
         this.context = context;
         this.formula = formula;
         this.prefetched = prefetched;
+        compiler = CompiledFilter.compiler(context.schema());
     }
 
     @Override
@@ -65,9 +69,16 @@ final class FormulaScorer implements IntToDoubleFunction {
     }
 
     private boolean matches(Filter filter) {
+        StoreView view = context.view();
+        // Sharing the payload keeps each condition from holding its own copy.
         return conditions
-                .computeIfAbsent(filter, _ -> CompiledFilter.compile(filter, context.schema()))
-                .test(context.view(), row, context.meter());
+                .computeIfAbsent(filter, compiler)
+                .test(
+                        view.idHigh(row),
+                        view.idLow(row),
+                        this::payload,
+                        column -> view.hasVector(row, column),
+                        context.meter());
     }
 
     private double score(Expression.Score term) {
@@ -131,13 +142,17 @@ final class FormulaScorer implements IntToDoubleFunction {
                 / 1e6;
     }
 
-    private JsonNode valueAt(PayloadPath path) {
+    private ObjectNode payload() {
         if (payload == null) {
             byte[] json = context.view().read(row, Row.PAYLOAD, stored).payload();
             context.meter().charge((long) StageContext.JSON_BYTE_COST * json.length);
             payload = Payloads.parse(json);
         }
-        List<JsonNode> values = HitReader.elementsAt(path, payload)
+        return payload;
+    }
+
+    private JsonNode valueAt(PayloadPath path) {
+        List<JsonNode> values = HitReader.elementsAt(path, payload())
                 .filter(value -> !value.isNull())
                 .toList();
         if (!values.isEmpty()) {

@@ -154,7 +154,7 @@ final class UpdateTask implements EntryTask {
         try {
             if (steps.hasNext()) {
                 count(steps.next().action().apply(point));
-                return point.loadedBytes();
+                return point.finishStep();
             }
             requiredBytes += point.requiredBytes(collection.schema());
             if (point.effect() != PointDraft.Effect.NONE && point.row() != StoreView.NO_ROW) {
@@ -190,7 +190,7 @@ final class UpdateTask implements EntryTask {
     private long write(PointDraft point) {
         if (steps.hasNext()) {
             var _ = steps.next().action().apply(point);
-            return point.loadedBytes();
+            return point.finishStep();
         }
         draft = null;
         PointId id = point.id();

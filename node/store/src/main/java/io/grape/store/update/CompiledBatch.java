@@ -52,6 +52,7 @@ public final class CompiledBatch {
     public record Step(int order, Function<PointDraft, Outcome> action) {}
 
     private final CollectionSchema schema;
+    private final Function<Filter, CompiledFilter> compiler;
     private final Map<PointId, List<Step>> listedSteps = new LinkedHashMap<>();
     private final List<Step> filterSteps = new ArrayList<>();
     private final List<Filter> filters = new ArrayList<>();
@@ -61,6 +62,7 @@ public final class CompiledBatch {
     /** Compiles the operations; throws {@link GrapeException} if one does not fit the schema. */
     public CompiledBatch(List<Update> operations, CollectionSchema schema) {
         this.schema = schema;
+        compiler = CompiledFilter.compiler(schema);
         for (int order = 0; order < operations.size(); order++) {
             Updates.checkVectors(operations.get(order), schema);
             add(order, operations.get(order));
@@ -96,13 +98,13 @@ public final class CompiledBatch {
                 add(order, conditional.update());
             }
             case Update.Upsert upsert -> {
-                CompiledFilter condition = CompiledFilter.compile(upsert.condition(), schema);
+                CompiledFilter condition = compiler.apply(upsert.condition());
                 for (Point point : upsert.points()) {
                     addListed(point.id(), order, draft -> upsert(draft, point, upsert.mode(), condition));
                 }
             }
             case Update.UpdateVectors update -> {
-                CompiledFilter condition = CompiledFilter.compile(update.condition(), schema);
+                CompiledFilter condition = compiler.apply(update.condition());
                 for (Point point : update.points()) {
                     addListed(point.id(), order, draft -> updateVectors(draft, point, condition));
                 }
@@ -112,7 +114,7 @@ public final class CompiledBatch {
                     case Selector.Ids(List<PointId> ids) ->
                         ids.forEach(id -> addListed(id, order, draft -> change(draft, selecting)));
                     case Selector.Where(Filter filter) -> {
-                        CompiledFilter compiled = CompiledFilter.compile(filter, schema);
+                        CompiledFilter compiled = compiler.apply(filter);
                         filters.add(filter);
                         filterSteps.add(new Step(
                                 order, draft -> draft.matches(compiled) ? change(draft, selecting) : Outcome.SKIPPED));

@@ -10,6 +10,7 @@ import io.grape.model.schema.VectorColumn;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.update.Updates;
 import io.grape.store.filter.CompiledFilter;
+import io.grape.store.filter.PayloadReader;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.StoreView;
@@ -52,6 +53,7 @@ public final class PointDraft {
     private final Map<Integer, @Nullable Vector> vectors = new HashMap<>();
 
     private long version;
+    private long filterCost;
     private boolean isChanged;
     private boolean keepsStoredVectors;
     private byte @Nullable [] payloadBytes;
@@ -84,9 +86,11 @@ public final class PointDraft {
         return row;
     }
 
-    /** Returns the size of the payload if it has been read or written, as a measure of work. */
-    public int loadedBytes() {
-        return payloadBytes == null ? 0 : payloadBytes.length;
+    /** Ends a step and returns its cost, as the number of payload bytes that could be parsed in the same time. */
+    public long finishStep() {
+        long cost = filterCost / PayloadReader.COST_PER_BYTE + (payloadBytes == null ? 0 : payloadBytes.length);
+        filterCost = 0;
+        return cost;
     }
 
     long version() {
@@ -98,7 +102,7 @@ public final class PointDraft {
     }
 
     boolean matches(CompiledFilter filter) {
-        return exists() && filter.test(id.high(), id.low(), this::payload, this::hasVector);
+        return exists() && filter.test(id.high(), id.low(), this::payload, this::hasVector, cost -> filterCost += cost);
     }
 
     /** Removes the point with all its values. Setting a value creates it again. */

@@ -11,7 +11,10 @@ import io.grape.model.schema.CollectionSchema;
 import io.grape.model.schema.IndexType;
 import io.grape.model.schema.VectorSpec;
 import io.grape.model.where.WhereParser;
+import java.util.Collections;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,7 +78,8 @@ class CompiledFilterTest {
         assertThat(SipHash.hash(first, second, first, second)).isEqualTo(0x3f2acc7f57c29bdbL);
         PointId id = PointId.parse("00010203-0405-0607-0809-0a0b0c0d0e0f");
         Filter slice = Filter.slice(9973, (int) Long.remainderUnsigned(SipHash.hash(0, 0, first, second), 9973));
-        assertThat(CompiledFilter.compile(slice, SCHEMA).test(id.high(), id.low(), Payloads::empty, _ -> false))
+        assertThat(CompiledFilter.compile(slice, SCHEMA)
+                        .test(id.high(), id.low(), Payloads::empty, _ -> false, _ -> {}))
                 .isTrue();
     }
 
@@ -86,6 +90,20 @@ class CompiledFilterTest {
 
     private static boolean matches(Filter filter, String value) {
         String json = value.equals("-") ? "{}" : "{\"a\":" + value + "}";
-        return CompiledFilter.compile(filter, SCHEMA).test(0, 7, () -> Payloads.parse(json), column -> column == 0);
+        return CompiledFilter.compile(filter, SCHEMA)
+                .test(0, 7, () -> Payloads.parse(json), column -> column == 0, _ -> {});
+    }
+
+    @Test
+    void meterCanStopATestBetweenTheConditionsOnOnePoint() {
+        Filter filter =
+                new Filter.Or(Collections.nCopies(100, Filter.field("a.t").text("absent")));
+        var payload = Payloads.of(Map.of("a", Map.of("t", "word ".repeat(1_000))));
+        LongSummaryStatistics charges = new LongSummaryStatistics();
+
+        assertThat(CompiledFilter.compile(filter, SCHEMA).test(0, 7, () -> payload, _ -> false, charges::accept))
+                .isFalse();
+
+        assertThat(charges.getSum()).isGreaterThan(100 * charges.getMax());
     }
 }

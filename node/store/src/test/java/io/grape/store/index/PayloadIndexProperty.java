@@ -123,7 +123,11 @@ class PayloadIndexProperty {
                 int[] expected = payloads.keySet().stream()
                         .mapToInt(Integer::intValue)
                         .filter(row -> evaluator.test(
-                                0, view.idLow(row), () -> payloads.get(row), column -> view.hasVector(row, column)))
+                                0,
+                                view.idLow(row),
+                                () -> payloads.get(row),
+                                column -> view.hasVector(row, column),
+                                _ -> {}))
                         .toArray();
                 String description = context + ": " + filter;
                 RowSelection selection = indexed.select(filter);

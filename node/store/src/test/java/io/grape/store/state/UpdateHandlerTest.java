@@ -34,6 +34,7 @@ import io.grape.vectors.query.StoreView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -374,5 +375,17 @@ class UpdateHandlerTest {
                     .isTrue();
         }
         assertThat(store.size()).isPositive();
+    }
+
+    @Test
+    void expensiveFilterShortensTheSlices() {
+        load(100);
+        Filter filter = new Filter.Or(Collections.nCopies(5_000, field("n").lt(0)));
+        AtomicInteger slices = new AtomicInteger();
+
+        apply(propose(body(Update.delete(where(filter)))), slices::incrementAndGet);
+
+        assertThat(reply).startsWith("0 changed");
+        assertThat(slices).hasValueGreaterThan(25);
     }
 }
