@@ -18,6 +18,8 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Payloads {
     /** Maximum nesting of objects and arrays in a payload. */
     public static final int MAX_DEPTH = 128;
+    /** Maximum number of objects and arrays in a payload. Each takes up to 200 bytes of heap when parsed. */
+    public static final int MAX_CONTAINERS = 250_000;
 
     /** The parser's hash seed differs between processes, so failing on collisions would make replicas disagree. */
     private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
@@ -98,22 +100,42 @@ public final class Payloads {
         return payload.isEmpty() ? new byte[0] : JSON.writeValueAsBytes(payload);
     }
 
-    /** Checks that {@code value} holds only JSON types and finite numbers, nested at most {@link #MAX_DEPTH} deep. */
+    /** Checks that {@code value} holds only JSON types, finite numbers and valid Unicode, within the limits of this class. */
     public static void check(JsonNode value) {
-        check(value, 1);
+        Checks.range("number of objects and arrays in a payload", check(value, 1), 0, MAX_CONTAINERS);
     }
 
-    private static void check(JsonNode value, int depth) {
+    /** Returns the number of objects and arrays. */
+    private static long check(JsonNode value, int depth) {
+        long containers = 0;
         if (value.isContainer()) {
             Checks.range("payload depth", depth, 1, MAX_DEPTH);
+            containers++;
             for (JsonNode child : value) {
-                check(child, depth + 1);
+                containers += check(child, depth + 1);
             }
         } else if (value.isNumber()) {
             Checks.finite("payload number", value.numberValue());
-        } else if (!value.isString() && !value.isBoolean() && !value.isNull()) {
+        } else if (value.isString()) {
+            checkUnicode(value.stringValue());
+        } else if (!value.isBoolean() && !value.isNull()) {
             throw ModelException.malformed(
                     "payload holds a " + value.getNodeType() + " value, which JSON lacks; convert it to a string");
+        }
+        return containers;
+    }
+
+    /** A JSON escape can express half of a surrogate pair, but the UTF-8 of a facet or group key cannot. */
+    private static void checkUnicode(String text) {
+        int index = 0;
+        while (index < text.length()) {
+            int codePoint = text.codePointAt(index);
+            if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
+                throw ModelException.malformed(
+                        "payload string has the unpaired surrogate 0x" + Integer.toHexString(codePoint) + " at index "
+                                + index + "; remove it, or truncate text only between characters");
+            }
+            index += Character.charCount(codePoint);
         }
     }
 }
