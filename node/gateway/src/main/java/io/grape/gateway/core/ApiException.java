@@ -80,6 +80,7 @@ public final class ApiException extends RuntimeException {
                     STALE_CATALOG,
                     CLIENT_CLOSED -> unavailable(text);
             case MEMORY_LIMIT, STORAGE_FULL -> new ApiException(507, "Insufficient storage: " + text);
+            case DATA_CORRUPT -> new ApiException(500, "Service internal error: " + text);
             default -> internal(failure);
         };
     }

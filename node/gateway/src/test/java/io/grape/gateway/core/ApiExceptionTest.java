@@ -1,0 +1,17 @@
+package io.grape.gateway.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
+import org.junit.jupiter.api.Test;
+
+class ApiExceptionTest {
+    @Test
+    void corruptionErrorNamesTheFile() {
+        ApiException error = ApiException.of(new GrapeException(ErrorCode.DATA_CORRUPT, "file segment-0-0 is corrupt"));
+
+        assertThat(error).hasMessageContaining("segment-0-0");
+        assertThat(error.status()).isEqualTo(500);
+    }
+}
