@@ -12,10 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps web pages of other origins from using the node through a visitor's browser. Immutable. */
 final class BrowserPolicy {
+    /** Addresses, and names that browsers resolve without asking the network. */
+    private static final Pattern LOCAL_HOST = Pattern.compile("[0-9.]+|\\[.*]|(.*\\.)?localhost");
+
     /** Addresses, and names that nobody can register in public DNS and then rebind to a private address. */
     private static final Pattern PRIVATE_HOST =
             Pattern.compile("[0-9.]+|\\[.*]|[^.]*|.*\\.(localhost|local|internal|svc)");
 
+    private final Pattern implicitHosts;
     private final Set<String> allowedHosts;
     private final boolean requiresKeys;
 
@@ -23,6 +27,8 @@ final class BrowserPolicy {
         this.allowedHosts = Stream.concat(Stream.of(settings.host()), settings.allowedHosts().stream())
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
+        // A machine on the local network can rebind private names, but can reach an insecure node anyway.
+        this.implicitHosts = settings.insecure() ? PRIVATE_HOST : LOCAL_HOST;
         this.requiresKeys = requiresKeys;
     }
 
@@ -42,7 +48,7 @@ final class BrowserPolicy {
                 .toLowerCase(Locale.ROOT);
         if (!requiresKeys
                 && !allowedHosts.contains(host)
-                && !PRIVATE_HOST.matcher(host).matches()) {
+                && !implicitHosts.matcher(host).matches()) {
             throw new ApiException(
                     403,
                     "Forbidden: a node without API keys does not answer to the name " + Checks.quote(host)
