@@ -29,6 +29,7 @@ public final class GroupSlot implements ReadGate {
         this.applied = applied;
         published.set(Math.min(group.commitIndex(), log.writtenIndex()));
         status.updateParticipation(group.isParticipating());
+        status.updateProgress(log.lastIndex(), group.durableIndex(), group.commitIndex());
         publishLeadership();
     }
 

@@ -1,8 +1,14 @@
 package io.grape.raft.pipeline;
 
-/** Sets the leadership in a {@link GroupStatus} from tests outside this package. */
+/** Changes a {@link GroupStatus} from tests outside this package. */
 public final class Statuses {
     private Statuses() {}
+
+    /** Makes the status that of a participating replica whose whole log is committed. */
+    public static void setCommitted(GroupStatus status, long lastIndex) {
+        status.updateParticipation(true);
+        status.updateProgress(lastIndex, lastIndex, lastIndex);
+    }
 
     /** Marks node 0 as a leader that is ready to serve, or as a follower of node 1. */
     public static void lead(GroupStatus status, boolean leads, long term) {

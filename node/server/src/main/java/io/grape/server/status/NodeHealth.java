@@ -3,7 +3,9 @@ package io.grape.server.status;
 import io.grape.server.metrics.GroupView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Live: no thread has failed.
  *   <li>Started: the journal has been recovered and the threads are running.
- *   <li>Ready: live, started and not stopping, and every local replica is intact, participates in its group
- *       and has a leader and an apply lag of at most {@link #MAX_LAG_ENTRIES}.
+ *   <li>Ready: live, started and not stopping, and every local replica is intact, participates in its group,
+ *       has replayed its log, and has a leader and an apply lag of at most {@link #MAX_LAG_ENTRIES}.
  * </ul>
  */
 public final class NodeHealth {
@@ -24,6 +26,7 @@ public final class NodeHealth {
 
     private final Supplier<@Nullable Throwable> failure;
     private volatile @Nullable Supplier<List<GroupView>> groups;
+    private volatile Map<Integer, Long> lastIndexesAtStart = Map.of();
     private volatile boolean stopping;
 
     /** @param failure supplies the exception that terminated a node thread, or null */
@@ -33,6 +36,8 @@ public final class NodeHealth {
 
     /** Marks startup as complete and sets the source of the local groups. */
     public void markStarted(Supplier<List<GroupView>> groupSupplier) {
+        lastIndexesAtStart =
+                groupSupplier.get().stream().collect(Collectors.toMap(GroupView::groupId, GroupView::lastIndex));
         groups = groupSupplier;
     }
 
@@ -88,7 +93,17 @@ public final class NodeHealth {
                 localGroups.stream()
                         .filter(group -> group.applyLag() > MAX_LAG_ENTRIES)
                         .toList());
+        addGroupReasons(
+                reasons,
+                "replaying the log of group ",
+                localGroups.stream().filter(this::isReplaying).toList());
         return reasons;
+    }
+
+    private boolean isReplaying(GroupView group) {
+        // A new leader may have truncated the log since the start.
+        long end = Math.min(lastIndexesAtStart.getOrDefault(group.groupId(), 0L), group.lastIndex());
+        return group.hasLeader() && group.applied() < end;
     }
 
     /** Returns whether the node is ready to serve requests. */

@@ -2,14 +2,23 @@ package io.grape.server.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.raft.pipeline.GroupStatus;
+import io.grape.raft.pipeline.Statuses;
+import io.grape.server.metrics.GroupView;
+import io.grape.server.session.ReplyPublisher;
+import io.grape.server.session.SessionRegistry;
 import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ShardHealth;
 import io.grape.shards.health.ShardView;
 import io.grape.shards.load.ShardLoad;
+import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.store.state.PlaceholderStore;
+import io.grape.store.state.StateMachine;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +82,22 @@ class StatusPagesTest {
             assertThat(get("/metrics").status()).isEqualTo(200);
         }
         assertThat((threads.getTotalThreadAllocatedBytes() - before) / 10).isBetween(10_000L, 3_000_000L);
+    }
+
+    @Test
+    void nodeIsNotReadyUntilItHasReplayedItsLog() {
+        GroupStatus status = new GroupStatus();
+        Statuses.lead(status, true, 2);
+        Statuses.setCommitted(status, 50);
+        AtomicLong applied = new AtomicLong(49);
+        StateMachine state =
+                new StateMachine(PlaceholderStore::create, new ReplyPublisher(new SessionRegistry(), 1), 10, 10);
+        health.markStarted(() -> List.of(new GroupView(1, status, applied::get, state, new CheckpointCounters())));
+
+        assertThat(health.readinessFailures()).containsExactly("replaying the log of group 1");
+        applied.set(50);
+        Statuses.setCommitted(status, 60);
+        assertThat(health.readinessFailures()).isEmpty();
     }
 
     @Test
