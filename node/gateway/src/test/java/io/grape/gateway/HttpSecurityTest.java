@@ -85,7 +85,7 @@ class HttpSecurityTest {
             }
             for (String headers : List.of(
                     "Host: [::1]:1",
-                    "Host: grape:1",
+                    "Host: grape.localhost:1",
                     "Host: DB.example",
                     "Host: localhost:1|Origin: http://localhost:1")) {
                 assertThat(raw(gateway, "GET /collections", headers, ""))
@@ -108,7 +108,7 @@ class HttpSecurityTest {
                 "GET / x",
                 "OPTIONS *",
                 "GET /" + "x".repeat(9000))) {
-            assertThat(raw(gateway, request, "Host: a", ""))
+            assertThat(raw(gateway, request, "Host: localhost", ""))
                     .as(request)
                     .startsWith("4")
                     .contains("\"error\"");
@@ -118,7 +118,7 @@ class HttpSecurityTest {
                 "Content-Length: -1",
                 "Content-Length: 4|Content-Encoding: gzip",
                 "Content-Length: 4|Content-Encoding: br")) {
-            assertThat(raw(gateway, "POST " + COUNT, "Host: a|" + header, "zz\r\n"))
+            assertThat(raw(gateway, "POST " + COUNT, "Host: localhost|" + header, "zz\r\n"))
                     .as(header)
                     .startsWith("4");
         }
@@ -129,9 +129,13 @@ class HttpSecurityTest {
     @Test
     void bodiesAreLimitedInBytesAndInHeap() throws IOException {
         try (Gateway gateway = limited(100_000, 1 << 20, Duration.ofSeconds(30))) {
-            assertThat(raw(gateway, "POST " + COUNT, "Host: a|Content-Length: 100001|Expect: 100-continue", ""))
+            assertThat(raw(gateway, "POST " + COUNT, "Host: localhost|Content-Length: 100001|Expect: 100-continue", ""))
                     .startsWith("413");
-            assertThat(raw(gateway, "POST " + COUNT, "Host: a|Content-Length: " + (16 << 20), " ".repeat(16 << 20)))
+            assertThat(raw(
+                            gateway,
+                            "POST " + COUNT,
+                            "Host: localhost|Content-Length: " + (16 << 20),
+                            " ".repeat(16 << 20)))
                     .startsWith("413");
             assertThat(gzipped(gateway, "{\"ids\":[" + "1,".repeat(10_000) + "1]}"))
                     .startsWith("413");
@@ -156,7 +160,7 @@ class HttpSecurityTest {
         return raw(
                 gateway,
                 "POST " + COUNT,
-                "Host: a|Content-Encoding: gzip|Content-Length: " + bytes.size(),
+                "Host: localhost|Content-Encoding: gzip|Content-Length: " + bytes.size(),
                 bytes.toString(StandardCharsets.ISO_8859_1));
     }
 
@@ -183,9 +187,10 @@ class HttpSecurityTest {
         try (Gateway gateway = limited(100_000, 1 << 20, Duration.ofHours(1))) {
             for (int i = 0; i < 4; i++) {
                 stalled.add(open(gateway, "GET /livez HTTP/1.1\r\nHost: n"));
-                stalled.add(open(gateway, "POST " + COUNT + " HTTP/1.1\r\nHost: a\r\nContent-Length: 100000\r\n\r\n{"));
+                stalled.add(open(
+                        gateway, "POST " + COUNT + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100000\r\n\r\n{"));
             }
-            assertThat(raw(gateway, "GET /livez", "Host: a", "")).startsWith("200");
+            assertThat(raw(gateway, "GET /livez", "Host: localhost", "")).startsWith("200");
             assertThat(gzipped(gateway, "{}")).startsWith("404");
         } finally {
             CloseHelper.closeAll(stalled);
@@ -196,7 +201,7 @@ class HttpSecurityTest {
     void tricklingClientsAreDisconnected() throws IOException {
         try (Gateway gateway = limited(100_000, 1 << 20, Duration.ofMillis(200))) {
             for (String start : List.of("X: ", "Content-Length: 100000\r\n\r\n")) {
-                try (Socket socket = open(gateway, "POST " + COUNT + " HTTP/1.1\r\nHost: a\r\n" + start)) {
+                try (Socket socket = open(gateway, "POST " + COUNT + " HTTP/1.1\r\nHost: localhost\r\n" + start)) {
                     assertThatThrownBy(() -> {
                                 for (int i = 0; i < 2000; i++) {
                                     socket.getOutputStream().write('1');
