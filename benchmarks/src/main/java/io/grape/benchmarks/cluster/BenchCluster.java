@@ -161,6 +161,8 @@ public final class BenchCluster implements AutoCloseable {
 
     /** Creates a collection, retrying while the groups elect their leaders. */
     public CollectionInfo createCollection(GrapeClient client, String name, int dimension, Metric metric) {
+        // Gateways start beside their nodes, and must be up before anything is measured or scraped.
+        cluster.awaitGateways(TIMEOUT);
         long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             cluster.requireRunning();

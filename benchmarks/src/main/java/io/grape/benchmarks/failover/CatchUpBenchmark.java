@@ -7,7 +7,6 @@ import io.grape.benchmarks.cluster.ClosedLoop;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.OpenLoop;
 import io.grape.benchmarks.cluster.OpenLoop.Outcome;
-import io.grape.benchmarks.cluster.Scrape;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
 import io.grape.benchmarks.report.Report.Column;
@@ -20,6 +19,7 @@ import io.grape.client.PointBatch;
 import io.grape.model.schema.Metric;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * Measures how long a node takes to catch up after a restart, after a two-second partition, and after joining with an
@@ -138,7 +139,7 @@ public final class CatchUpBenchmark {
         cluster.processes().kill(node);
         long initialCommitted = totalCommitted(node);
         fill(entries);
-        double initialSnapshots = 0;
+        double initialSnapshots = countSnapshots(node);
         long startNs = System.nanoTime();
         Map<Integer, Long> targetIndexes = commitIndexes(node);
         cluster.start(node);
@@ -148,7 +149,7 @@ public final class CatchUpBenchmark {
     private double[] measurePartition(int node) throws IOException {
         cluster.isolate(node, true, true);
         long initialCommitted = totalCommitted(0);
-        double initialSnapshots = Scrape.of(cluster.processes().endpoint(node)).sum("grape_snapshots_installed_total");
+        double initialSnapshots = countSnapshots(node);
         new OpenLoop(BACKGROUND_RATE, number -> write()).run(PARTITION_SECONDS);
         Map<Integer, Long> targetIndexes = commitIndexes(0);
         cluster.heal();
@@ -176,6 +177,13 @@ public final class CatchUpBenchmark {
         return measureCatchUp(node, targetIndexes, startNs, sum(targetIndexes), 0);
     }
 
+    /** Reads the node's log, which spans restarts, because nodes with injectable faults serve no metrics. */
+    private long countSnapshots(int node) throws IOException {
+        try (Stream<String> lines = Files.lines(cluster.processes().log(node))) {
+            return lines.filter(line -> line.contains("Snapshot installed")).count();
+        }
+    }
+
     /** Background writes use a separate thread, because polling blocks while the node is unresponsive. */
     private double[] measureCatchUp(
             int node, Map<Integer, Long> targetIndexes, long startNs, long missedEntries, double initialSnapshots)
@@ -194,9 +202,7 @@ public final class CatchUpBenchmark {
             }
             seconds = (System.nanoTime() - startNs) / 1e9;
         }
-        cluster.processes().awaitGateways(BenchCluster.TIMEOUT);
-        double snapshotsInstalled =
-                Scrape.of(cluster.processes().endpoint(node)).sum("grape_snapshots_installed_total") - initialSnapshots;
+        double snapshotsInstalled = countSnapshots(node) - initialSnapshots;
         return new double[] {
             seconds,
             firstResponseSeconds[0],

@@ -144,6 +144,7 @@ public final class SnapshotInstallBenchmark {
         write(collection, 0, 20);
 
         OpenLoop writes = writeLoad(collection);
+        bench.processes().awaitGateways(BenchCluster.TIMEOUT);
         // A follower paused during its warm-up would resume the warm-up during the snapshot transfer.
         bench.awaitWarmUp();
         writes.runUntil(after(settings.seconds() / 2));

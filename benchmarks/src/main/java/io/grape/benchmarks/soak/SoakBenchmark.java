@@ -1,5 +1,6 @@
 package io.grape.benchmarks.soak;
 
+import io.grape.benchmarks.cluster.BenchCluster;
 import io.grape.benchmarks.cluster.NodeLaunchCommand;
 import io.grape.benchmarks.report.MachineInfo;
 import io.grape.benchmarks.report.Report;
@@ -112,6 +113,7 @@ public final class SoakBenchmark {
         try (HttpClient http = HttpClient.newHttpClient();
                 load) {
             load.populate();
+            cluster.awaitGateways(BenchCluster.TIMEOUT);
             List<NodeProbe> probes = new ArrayList<>();
             for (int node = 1; node <= NODES; node++) {
                 samples.add(new ArrayList<>());

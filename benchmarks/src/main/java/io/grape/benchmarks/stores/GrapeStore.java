@@ -43,7 +43,6 @@ final class GrapeStore implements VectorStore {
         try (GrapeClient client = cluster.connect()) {
             CollectionInfo collection =
                     cluster.createCollection(client, "points", dimension, isAngular ? Metric.COSINE : Metric.EUCLIDEAN);
-            cluster.processes().awaitGateways(BenchCluster.TIMEOUT);
             return new GrapeStore(nodes, protocol, cluster, collection);
         }
     }
