@@ -73,7 +73,8 @@ class AllocationGateTest {
         try {
             assertAllocatesAtMost(graph::graphSearch, ALLOWED_BYTES);
             assertAllocatesAtMost(graph::graphSearchWithRowFilter, BITMAP_ITERATOR_BYTES);
-            assertAllocatesAtMost(graph::add, ALLOWED_BYTES);
+            // The store doubles its per-row arrays in some of the windows.
+            assertAllocatesAtMost(graph::add, OPERATIONS, ALLOWED_BYTES);
         } finally {
             graph.tearDown();
         }

@@ -13,6 +13,9 @@ public final class NativeArray {
     private static final int CHUNK_SHIFT = 12;
     private static final int CHUNK_ENTRIES = 1 << CHUNK_SHIFT;
 
+    /** Capacity doubles, so that writes rarely allocate. This limit bounds the pause for zeroing new memory. */
+    private static final int MAX_GROWTH_CHUNKS = 64;
+
     private final Arena arena;
     private final int width;
     private volatile long[] chunks = new long[1];
@@ -33,13 +36,17 @@ public final class NativeArray {
     }
 
     private synchronized void grow(int entries) {
-        for (long size = capacity; size < entries; size += CHUNK_ENTRIES) {
-            int index = (int) (size >>> CHUNK_SHIFT);
-            long[] grown = index < chunks.length ? chunks : Arrays.copyOf(chunks, 2 * index);
-            grown[index] =
-                    arena.allocate((long) width * CHUNK_ENTRIES, Long.BYTES).address();
+        long chunkBytes = (long) width * CHUNK_ENTRIES;
+        while (capacity < entries) {
+            int count = (int) (capacity >>> CHUNK_SHIFT);
+            int added = Math.clamp(count, 1, MAX_GROWTH_CHUNKS);
+            long address = arena.allocate(added * chunkBytes, Long.BYTES).address();
+            long[] grown = count + added <= chunks.length ? chunks : Arrays.copyOf(chunks, 2 * count);
+            for (int i = 0; i < added; i++) {
+                grown[count + i] = address + i * chunkBytes;
+            }
             chunks = grown;
-            capacity = size + CHUNK_ENTRIES;
+            capacity = (long) (count + added) << CHUNK_SHIFT;
         }
     }
 
