@@ -53,7 +53,7 @@ class KillEachNodeSystemTest {
             cluster.processes().kill(CrashTestCluster.NODES);
             assertThat(status(cluster))
                     .contains("2 of 3 nodes up")
-                    .containsPattern(CrashTestCluster.NODES + " +TIMED_OUT: no response within");
+                    .containsPattern(CrashTestCluster.NODES + " +TIMED_OUT: no response from");
 
             // Kill all nodes, so that recovery depends only on persisted state.
             for (int nodeId = 1; nodeId <= CrashTestCluster.NODES; nodeId++) {
