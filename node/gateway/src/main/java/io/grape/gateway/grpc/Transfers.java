@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Bounds the memory and the time that messages take in transit. Thread-safe. */
+/** Limits the buffer memory and the duration of message transfers. Thread-safe. */
 final class Transfers extends ServerStreamTracer.Factory {
     /** A transfer may take the client timeout plus this time per byte, which corresponds to 100 kB/s. */
     private static final long NS_PER_BYTE = 10_000;

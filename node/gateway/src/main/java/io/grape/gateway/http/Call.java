@@ -26,7 +26,7 @@ public interface Call {
     /** Waits until the heap has room for a result of the given estimated size. */
     void reserve(long heapBytes);
 
-    /** Accounts for a part of the actual result, and throws if the heap has no room for it. */
+    /** Accounts for a part of the actual result, and throws if it exceeds the memory budget. */
     void charge(long heapBytes);
 
     /** Returns the time since the request arrived. */

@@ -29,12 +29,12 @@ public class EmptyStore implements CollectionStore {
 
     @Override
     public StoreView writerView() {
-        throw new UnsupportedOperationException();
+        throw new UnsupportedOperationException("this test double cannot be read; use a MappedStore");
     }
 
     @Override
     public StoreView newView() {
-        throw new UnsupportedOperationException();
+        throw new UnsupportedOperationException("this test double cannot be read; use a MappedStore");
     }
 
     @Override
