@@ -121,6 +121,7 @@ final class ClientMain {
         return switch (arguments[0]) {
             case GrapeSystem.NAME ->
                 new GrapeLogClient(List.of(arguments[1].split(",", -1)), workload.idleStrategy(), generator);
+            case BareLogSystem.NAME -> new BareLogClient(arguments[1], generator);
             case AeronSystem.NAME -> new AeronLogClient(arguments[1], workload.idleStrategy(), generator);
             default -> newLibraryClient(RaftLibrary.forOption(arguments[0]).orElseThrow(), arguments[1], generator);
         };

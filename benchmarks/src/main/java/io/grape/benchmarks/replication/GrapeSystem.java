@@ -3,6 +3,7 @@ package io.grape.benchmarks.replication;
 import io.grape.benchmarks.cluster.NodeLaunchCommand;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.LocalCluster;
+import io.grape.platform.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,11 +24,12 @@ final class GrapeSystem implements SystemUnderTest {
      *
      * @param groups number of data groups: 1 for a single log like the other systems, or 0 for the default of one per
      *     node
+     * @param logOnly whether the members are {@link LogOnlyNode}s
      */
-    record GrapeLauncher(String policy, String idle, int mtuLength, int groups) implements Launcher {
+    record GrapeLauncher(String policy, String idle, int mtuLength, int groups, boolean logOnly) implements Launcher {
         @Override
         public String name() {
-            return "Grape, " + policy;
+            return (logOnly ? "Grape without storage, " : "Grape, ") + policy;
         }
 
         @Override
@@ -37,10 +39,11 @@ final class GrapeSystem implements SystemUnderTest {
 
         @Override
         public SystemUnderTest start(Path directory) throws IOException {
+            List<String> options = AeronTuning.jvmOptions(mtuLength);
             ClusterSpec spec = new ClusterSpec(
                     ReplicationBenchmark.MEMBERS,
                     directory,
-                    NodeLaunchCommand.of(AeronTuning.jvmOptions(mtuLength)),
+                    logOnly ? JavaCommand.of(LogOnlyNode.class.getName(), options) : NodeLaunchCommand.of(options),
                     policy);
             LocalCluster cluster = LocalCluster.create(spec, false);
             for (int node = 1; node <= ReplicationBenchmark.MEMBERS; node++) {

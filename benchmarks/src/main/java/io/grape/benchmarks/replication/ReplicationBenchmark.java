@@ -27,7 +27,7 @@ import org.HdrHistogram.Histogram;
  */
 public final class ReplicationBenchmark {
     /** Comma-separated names of the systems that Grape can be compared with. */
-    public static final String BASELINES = "aeron-cluster,sofa-jraft,ratis";
+    public static final String BASELINES = "log-only,bare-store,aeron-cluster,sofa-jraft,ratis";
 
     static final int MEMBERS = 3;
 
@@ -80,10 +80,10 @@ public final class ReplicationBenchmark {
             Path directory, String policy, List<String> baselines, int groups, Workload workload, int rounds)
             throws IOException {
         List<SystemUnderTest.Launcher> systems = new ArrayList<>();
-        systems.add(new GrapeSystem.GrapeLauncher(policy, workload.idleStrategy(), workload.mtuLength(), groups));
-        boolean sync = policy.equals("force");
+        systems.add(
+                new GrapeSystem.GrapeLauncher(policy, workload.idleStrategy(), workload.mtuLength(), groups, false));
         for (String baseline : baselines) {
-            systems.add(baselineLauncher(baseline, sync, workload, directory));
+            systems.add(baselineLauncher(baseline, policy, groups, workload, directory));
         }
         ReplicationBenchmark benchmark = new ReplicationBenchmark(directory, workload, rounds, groups);
         Map<String, String> machine = machine(directory);
@@ -100,7 +100,14 @@ public final class ReplicationBenchmark {
     }
 
     private static SystemUnderTest.Launcher baselineLauncher(
-            String name, boolean sync, Workload workload, Path directory) throws IOException {
+            String name, String policy, int groups, Workload workload, Path directory) throws IOException {
+        boolean sync = policy.equals("force");
+        if (name.equals(LogOnlyNode.NAME)) {
+            return new GrapeSystem.GrapeLauncher(policy, workload.idleStrategy(), workload.mtuLength(), groups, true);
+        }
+        if (name.equals(BareLogSystem.NAME)) {
+            return new BareLogSystem.BareLauncher(sync);
+        }
         if (name.equals(AeronSystem.NAME)) {
             return new AeronSystem.AeronLauncher(sync ? 1 : 0, workload.idleStrategy(), workload.mtuLength());
         }

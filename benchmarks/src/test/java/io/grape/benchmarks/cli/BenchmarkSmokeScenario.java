@@ -60,10 +60,12 @@ class BenchmarkSmokeScenario {
 
     @ConcurrentTest
     void replicationCommitsEntriesInEveryLoadMode() throws Exception {
-        CommandResult result = bench("replication --peers aeron-cluster --policies force --sizes 512 --rates 100"
-                + " --windows 4 --load-percent 50 --rounds 1 --seconds 0.3 --warm-up 0.3 --dir DIR");
+        CommandResult result =
+                bench("replication --peers aeron-cluster,bare-store --policies force --sizes 512 --rates 100"
+                        + " --windows 4 --load-percent 50 --rounds 1 --seconds 0.3 --warm-up 0.3 --dir DIR");
 
-        for (String row : List.of("Grape, force, 100/s", "Grape, force, window 4", "Aeron Cluster")) {
+        for (String row :
+                List.of("Grape, force, 100/s", "Grape, force, window 4", "Aeron Cluster", "Bare storing log")) {
             assertThat(result.tableValue(row, "p50 us")).as(row).isPositive();
             assertThat(result.tableValue(row, "CPU us/entry")).as(row).isPositive();
         }

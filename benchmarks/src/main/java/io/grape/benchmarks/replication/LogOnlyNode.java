@@ -1,0 +1,24 @@
+package io.grape.benchmarks.replication;
+
+import io.grape.benchmarks.chaos.nodes.MethodReplacement;
+import io.grape.cli.GrapeCli;
+import java.io.IOException;
+import java.lang.classfile.CodeBuilder;
+import java.util.List;
+
+/**
+ * Main class of a node that discards each point when it is applied, as the state machines of the peers do. Everything
+ * else is production code, so the difference from a normal node is the cost of storage.
+ */
+final class LogOnlyNode {
+    static final String NAME = "log-only";
+    static final List<MethodReplacement> REPLACEMENTS =
+            List.of(new MethodReplacement("io.grape.store.state.UpsertHandler", "writePoints", CodeBuilder::return_));
+
+    private LogOnlyNode() {}
+
+    public static void main(String[] arguments) throws IOException {
+        MethodReplacement.define("io.grape.store.state.Replies", REPLACEMENTS);
+        GrapeCli.main(arguments);
+    }
+}

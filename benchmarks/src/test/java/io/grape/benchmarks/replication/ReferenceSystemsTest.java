@@ -1,0 +1,91 @@
+package io.grape.benchmarks.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import io.grape.benchmarks.chaos.nodes.MethodReplacement;
+import io.grape.cli.demo.cluster.Await;
+import io.grape.transport.FreePorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ReferenceSystemsTest {
+    private static final int ENTRY_BYTES = 64;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void bareLogAcknowledgesEntriesInOrderAndWritesThemOnEveryMember() throws Exception {
+        List<String> ports = FreePorts.find(3).stream().map(String::valueOf).toList();
+        List<FutureTask<Path>> members = List.of(start(0, ports), start(1, ports), start(2, ports));
+        List<Long> committed = new ArrayList<>();
+        try (LogClient client = new BareLogClient(ports.getFirst(), new LogClient.CommitListener() {
+            @Override
+            public void onCommit(long correlationId) {
+                committed.add(correlationId);
+            }
+
+            @Override
+            public void onFailure(long correlationId, String reason) {
+                throw new AssertionError(reason);
+            }
+        })) {
+            client.setEntryBytes(ENTRY_BYTES);
+            client.offer(7);
+            client.offer(9);
+        }
+
+        assertThat(committed).containsExactly(7L, 9L);
+        for (FutureTask<Path> member : members) {
+            try (InputStream log = Files.newInputStream(member.get())) {
+                assertThat(log.readNBytes(ENTRY_BYTES)).isEqualTo(entry(7).array());
+                assertThat(log.readNBytes(ENTRY_BYTES)).isEqualTo(entry(9).array());
+            }
+        }
+    }
+
+    @Test
+    void bareLogStoresAnEntryThatSpansTwoBatches() throws IOException {
+        try (BareLogStore store = new BareLogStore(directory)) {
+            store.apply(entry(1));
+            store.apply(entry(2).slice(0, 10));
+            assertThat(store.storeFor(ENTRY_BYTES).size()).isEqualTo(1);
+
+            store.apply(entry(2).slice(10, ENTRY_BYTES - 10));
+            assertThat(store.storeFor(ENTRY_BYTES).size()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void logOnlyNodeReplacesAMethodThatExists() {
+        assertThatNoException().isThrownBy(() -> MethodReplacement.transformClass(LogOnlyNode.REPLACEMENTS));
+    }
+
+    private static ByteBuffer entry(int id) {
+        return BareLogStore.encode(ByteBuffer.allocate(ENTRY_BYTES), id);
+    }
+
+    /** Starts a member, whose task returns its log file. */
+    private FutureTask<Path> start(int number, List<String> ports) throws IOException {
+        Path home = Files.createDirectory(directory.resolve("member-" + number));
+        FutureTask<Path> task = new FutureTask<>(() -> {
+            BareLogMember.main(
+                    home.toString(), "true", String.valueOf(number), ports.get(0), ports.get(1), ports.get(2));
+            return home.resolve(BareLogMember.LOG_FILE);
+        });
+        Thread.ofPlatform().daemon().start(task);
+        Await.until(
+                "member " + number, Duration.ofMinutes(1), () -> Files.exists(home.resolve(BareLogMember.READY_FILE)));
+        return task;
+    }
+}
