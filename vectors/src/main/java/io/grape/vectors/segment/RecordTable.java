@@ -17,6 +17,9 @@ public final class RecordTable {
     private final MappedArray array;
     private final int checkOffset;
 
+    /** Address of the record that is being written. */
+    private long nextAddress;
+
     RecordTable(MappedArray array) {
         this.array = array;
         this.checkOffset = array.width() - Long.BYTES;
@@ -77,10 +80,17 @@ public final class RecordTable {
         return array;
     }
 
-    /** Sets a field of the next record, whose space must be allocated. */
+    /** Starts the next record, whose space must be allocated. */
+    @HotPath
+    RecordTable begin() {
+        nextAddress = array.address(count());
+        return this;
+    }
+
+    /** Sets a field of the record that was {@linkplain #begin started}. */
     @HotPath
     RecordTable set(int field, long value) {
-        AddressSpace.ALL.set(MappedArray.LONG, array.address(count()) + (long) field * Long.BYTES, value);
+        AddressSpace.ALL.set(MappedArray.LONG, nextAddress + (long) field * Long.BYTES, value);
         return this;
     }
 
@@ -88,8 +98,7 @@ public final class RecordTable {
     @HotPath
     void append() {
         int index = count();
-        long address = array.address(index);
-        AddressSpace.ALL.set(MappedArray.LONG, address + checkOffset, checkWord(index, address));
+        AddressSpace.ALL.set(MappedArray.LONG, nextAddress + checkOffset, checkWord(index, nextAddress));
         array.countRelease(index + 1L);
     }
 

@@ -310,7 +310,8 @@ public final class RowTable implements AutoCloseable {
                 column.count(1, row.checksum(column.id()), dense == null ? BlobLog.wordsFor(row, column.id()) : 0);
             }
         }
-        rows.set(SEQUENCE, sequence)
+        rows.begin()
+                .set(SEQUENCE, sequence)
                 .set(PREVIOUS_ROW, previousRow)
                 .set(VERSION, row.version())
                 .set(BLOB_START, blobStart)
@@ -334,6 +335,7 @@ public final class RowTable implements AutoCloseable {
         long blobStart = blobs.end();
         appendPayload(source);
         revisions
+                .begin()
                 .set(SEQUENCE, sequence)
                 .set(ROW, row)
                 .set(VERSION, source.version())
@@ -359,7 +361,7 @@ public final class RowTable implements AutoCloseable {
                 column.count(-1, dense.checksum(row), 0);
             }
         }
-        deletions.set(SEQUENCE, sequence).set(ROW, row).append();
+        deletions.begin().set(SEQUENCE, sequence).set(ROW, row).append();
         LONGS.setRelease(AddressSpace.ALL, deletedAt.address(row), sequence);
     }
 
@@ -373,7 +375,7 @@ public final class RowTable implements AutoCloseable {
     @HotPath
     private void subtractPayload(int row) {
         long original = rows.verify(row);
-        long latest = recordAt(row, LATEST);
+        long latest = latestRevision(row) < 0 ? original : recordAt(row, LATEST);
         long blob = findBlob(latest, Row.PAYLOAD);
         int checksum = blob == BlobLog.NONE ? 0 : blobs.checksum(blob);
         livePayloadWords -= blob == BlobLog.NONE ? 0 : blobs.next(blob) - blob;
