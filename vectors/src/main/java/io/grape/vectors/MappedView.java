@@ -224,6 +224,12 @@ final class MappedView implements StoreView {
     }
 
     @Override
+    public int deletedRow(int n) {
+        requireActive();
+        return (int) files.deletions().get(n, StoreFiles.ROW);
+    }
+
+    @Override
     public void forEachChangedRow(long afterSequence, IntConsumer action) {
         requireActive();
         IntStream.range(files.rows().countUpTo(StoreFiles.SEQUENCE, afterSequence), rowCount)

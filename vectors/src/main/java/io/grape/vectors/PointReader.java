@@ -163,9 +163,7 @@ public final class PointReader implements AutoCloseable {
                 } else {
                     return IterationResult.END;
                 }
-                if (!view.isLive(row)) {
-                    filter.onDeletedRow(view.idHigh(row), view.idLow(row));
-                } else if (filter.accepts(view.idHigh(row), view.idLow(row))) {
+                if (view.isLive(row) && filter.accepts(view.idHigh(row), view.idLow(row))) {
                     view.read(row, current);
                     return IterationResult.POINT;
                 }
@@ -184,9 +182,6 @@ public final class PointReader implements AutoCloseable {
 
         /** Returns whether the iteration should return the point with this id. */
         boolean accepts(long idHigh, long idLow);
-
-        /** Called for each skipped row of a deleted or overwritten point. Such rows occupy space until compaction. */
-        default void onDeletedRow(long idHigh, long idLow) {}
     }
 
     /** The outcome of {@link #next}. */

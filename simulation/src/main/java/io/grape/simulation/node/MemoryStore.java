@@ -50,6 +50,7 @@ final class MemoryStore implements CollectionStore {
     /** Indexed by sequence number. */
     private final List<Write> writes = new ArrayList<>(List.of(new Write(StoreView.NO_ROW, StoreView.NO_ROW, 0, 0)));
 
+    private final List<Integer> deletedRows = new ArrayList<>();
     private final View writerView = new View();
     private List<Column> columns;
     private int published;
@@ -111,6 +112,9 @@ final class MemoryStore implements CollectionStore {
     }
 
     private void log(int row, int replacedRow, int sizeChange) {
+        if (sizeChange < 0 || replacedRow != StoreView.NO_ROW) {
+            deletedRows.add(replacedRow == StoreView.NO_ROW ? row : replacedRow);
+        }
         writes.add(new Write(row, replacedRow, slots.size(), writes.getLast().size() + sizeChange));
     }
 
@@ -262,6 +266,11 @@ final class MemoryStore implements CollectionStore {
             return columnId == Row.PAYLOAD || hasVector(row, columnId)
                     ? target.copyValue(stored(row), columnId)
                     : target;
+        }
+
+        @Override
+        public int deletedRow(int n) {
+            return deletedRows.get(n);
         }
 
         @Override

@@ -57,6 +57,9 @@ public interface StoreView extends AutoCloseable {
     /** Returns whether a row exists in the snapshot and is neither deleted nor replaced. */
     boolean isLive(int row);
 
+    /** Returns the row that was the n-th to be deleted or replaced, for n from 0 up to {@code rowCount() - size()}. */
+    int deletedRow(int n);
+
     /** Returns the live row of a point, or {@link #NO_ROW}. */
     int find(long idHigh, long idLow);
 

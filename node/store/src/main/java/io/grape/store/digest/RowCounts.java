@@ -7,7 +7,7 @@ import org.agrona.collections.Long2LongCounterMap;
  * Live and deleted row counts per shard at one point in time. Storage is sparse, because in a cluster with many
  * groups each owns few shards.
  *
- * <p>Not thread-safe; {@link ShardRowCounter} reuses instances.
+ * <p>Not thread-safe; {@link ShardRowCounter} updates its instance in place.
  */
 public final class RowCounts {
     private final Long2LongCounterMap live = new Long2LongCounterMap(0);
@@ -18,12 +18,21 @@ public final class RowCounts {
 
     private long scanNumber;
 
-    /** Clears the counts for a new scan. Scans are numbered from 1. */
+    /** Clears the counts and sets the scan number. Scans are numbered from 1. */
     public void reset(long number) {
         scanNumber = number;
         nonEmpty.clear();
         live.clear();
         deleted.clear();
+    }
+
+    /** Replaces the counts with a copy of others, as the result of the next scan. */
+    void advanceTo(RowCounts totals) {
+        reset(scanNumber + 1);
+        for (int shard = totals.nonEmpty.nextSetBit(0); shard >= 0; shard = totals.nonEmpty.nextSetBit(shard + 1)) {
+            addLive(shard, totals.live(shard));
+            addDeleted(shard, totals.deleted(shard));
+        }
     }
 
     /** Adds to a shard's live row count. */

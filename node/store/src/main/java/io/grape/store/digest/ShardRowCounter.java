@@ -5,20 +5,19 @@ import io.grape.store.state.Catalog;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
 import io.grape.store.state.Quarantine;
-import io.grape.vectors.PointReader;
-import io.grape.vectors.PointReader.IdFilter;
-import io.grape.vectors.PointReader.IterationResult;
 import io.grape.vectors.ShardRowIndex;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
+import io.grape.vectors.query.StoreView;
 import java.util.ArrayDeque;
+import java.util.IdentityHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Counts the live and deleted rows of each shard in a group by scanning row ids incrementally. The scan repeats when
- * the stores change, so counts are correct after a restart, snapshot or migration, at no cost to the write path. It
- * also builds each store's shard-to-row index, which migrations use.
+ * Counts the live and deleted rows of each shard in a group, at no cost to the write path. Each scan reads the rows and
+ * deletions that were appended since the previous one. Counting starts again when a store is dropped or replaced. The
+ * scan also builds each store's shard-to-row index, which migrations use.
  *
  * <p>Counts reflect a read snapshot taken at the start of the scan. Confined to the monitoring thread.
  */
@@ -30,37 +29,59 @@ public final class ShardRowCounter implements AutoCloseable {
     private final Supplier<Catalog> catalog;
     private final Quarantine quarantine;
     private final ArrayDeque<CollectionScan> remaining = new ArrayDeque<>();
-    private RowCounts counts = new RowCounts();
-    /** Filled by the current scan, then swapped with {@link #counts} for reuse. */
-    private RowCounts nextCounts = new RowCounts();
+    private final IdentityHashMap<CollectionStore, StoreCounter> counters = new IdentityHashMap<>();
+    private final RowCounts counts = new RowCounts();
 
-    private int visitedRows;
+    /** Includes the progress of the current scan, unlike {@link #counts}. */
+    private final RowCounts totals = new RowCounts();
+
     private boolean isScanning;
     private boolean hasScanned;
     private long lastFingerprint;
     private long lastPollNs;
 
-    private record CollectionScan(CollectionStore store, PointReader reader, Counter counter) {}
+    private record CollectionScan(CollectionStore store, StoreView view, StoreCounter counter) {}
 
-    /** A filter that counts every row and accepts none, so only ids are read. */
-    private final class Counter implements IdFilter, ShardRowIndex.Partitioner {
+    /** The position of the count in one store. */
+    private final class StoreCounter implements ShardRowIndex.Partitioner {
         private final int collectionId;
+        private int rows;
+        private int deletions;
+        private int endRow;
+        private int endDeletion;
 
-        Counter(int collectionId) {
+        StoreCounter(int collectionId) {
             this.collectionId = collectionId;
         }
 
-        @Override
-        public boolean accepts(long idHigh, long idLow) {
-            visitedRows++;
-            nextCounts.addLive(listFor(idHigh, idLow), 1);
-            return false;
+        void start(StoreView view) {
+            view.begin();
+            try {
+                endRow = view.rowCount();
+                endDeletion = (int) (endRow - view.size());
+            } finally {
+                view.end();
+            }
         }
 
-        @Override
-        public void onDeletedRow(long idHigh, long idLow) {
-            visitedRows++;
-            nextCounts.addDeleted(listFor(idHigh, idLow), 1);
+        /** Returns the number of records counted, which is less than the limit only at the end. */
+        int count(StoreView view, int limit) {
+            int counted = 0;
+            view.begin();
+            try {
+                for (; rows < endRow && counted < limit; rows++, counted++) {
+                    totals.addLive(listFor(view.idHigh(rows), view.idLow(rows)), 1);
+                }
+                for (; deletions < endDeletion && counted < limit; deletions++, counted++) {
+                    int row = view.deletedRow(deletions);
+                    int shard = listFor(view.idHigh(row), view.idLow(row));
+                    totals.addLive(shard, -1);
+                    totals.addDeleted(shard, 1);
+                }
+            } finally {
+                view.end();
+            }
+            return counted;
         }
 
         @Override
@@ -95,7 +116,7 @@ public final class ShardRowCounter implements AutoCloseable {
             if (ex.reason() != Reason.STORE_CLOSED && !quarantine.enterIfCorrupt(ex)) {
                 throw ex;
             }
-            // A store is closed or corrupt, so the partial counts are invalid.
+            // A store is closed or corrupt. The next scan starts again once it has left the catalog.
             close();
         }
         return isScanning;
@@ -129,17 +150,16 @@ public final class ShardRowCounter implements AutoCloseable {
         if (!isScanning) {
             startScan();
         }
-        for (visitedRows = 0; visitedRows < maxRows && !remaining.isEmpty(); visitedRows++) {
+        for (int budget = maxRows; budget > 0 && !remaining.isEmpty(); budget--) {
             CollectionScan next = remaining.element();
             next.store().updateShardIndex(maxRows, 1 << shardBits, next.counter());
-            if (next.reader().next(maxRows - visitedRows, next.counter()) == IterationResult.END) {
-                remaining.remove().reader().close();
+            budget -= next.counter().count(next.view(), budget);
+            if (budget > 0) {
+                remaining.remove().view().close();
             }
         }
         if (remaining.isEmpty()) {
-            RowCounts previous = counts;
-            counts = nextCounts;
-            nextCounts = previous;
+            counts.advanceTo(totals);
             isScanning = false;
             hasScanned = true;
             lastPollNs = nowNs;
@@ -150,11 +170,20 @@ public final class ShardRowCounter implements AutoCloseable {
         Catalog current = catalog.get();
         isScanning = true;
         lastFingerprint = fingerprint(current);
-        nextCounts.reset(counts.scanNumber() + 1);
+        int knownStores = 0;
         for (Collection collection : current.all()) {
-            PointReader reader = collection.store().newReader();
-            remaining.add(new CollectionScan(collection.store(), reader, new Counter(collection.id())));
-            reader.rewindToSnapshot();
+            knownStores += counters.containsKey(collection.store()) ? 1 : 0;
+        }
+        if (knownStores < counters.size()) {
+            counters.clear();
+            totals.reset(0);
+        }
+        for (Collection collection : current.all()) {
+            CollectionStore store = collection.store();
+            StoreCounter counter = counters.computeIfAbsent(store, _ -> new StoreCounter(collection.id()));
+            StoreView view = store.newView();
+            remaining.add(new CollectionScan(store, view, counter));
+            counter.start(view);
         }
     }
 
@@ -167,7 +196,7 @@ public final class ShardRowCounter implements AutoCloseable {
     @Override
     public void close() {
         isScanning = false;
-        remaining.forEach(scan -> scan.reader().close());
+        remaining.forEach(scan -> scan.view().close());
         remaining.clear();
     }
 }

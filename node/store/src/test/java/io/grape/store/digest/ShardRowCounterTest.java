@@ -145,7 +145,8 @@ class ShardRowCounterTest {
         assertCounts(counts);
         assertThat(counts.deleted(shard(2, 7))).isPositive();
 
-        assertThat(count()).as("nothing was written").isSameAs(counts);
+        long scanNumber = counts.scanNumber();
+        assertThat(count().scanNumber()).as("nothing was written").isEqualTo(scanNumber);
         delete(2, 8);
         assertCounts(count());
     }
@@ -168,6 +169,21 @@ class ShardRowCounterTest {
         }
 
         assertThat(minAllocatedBytes).isLessThan(shards);
+    }
+
+    @Test
+    void laterScansVisitOnlyTheChangedRows() {
+        for (long id = 0; id < POINTS; id++) {
+            upsert(1, id, true);
+        }
+        count();
+        upsert(1, 0, false);
+        delete(1, 1);
+
+        assertThat(counter.doWork(7, nowNs + ShardRowCounter.POLL_INTERVAL_NS))
+                .as("still scanning")
+                .isFalse();
+        assertCounts(counter.counts());
     }
 
     @Test
