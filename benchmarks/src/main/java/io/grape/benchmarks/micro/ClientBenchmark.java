@@ -38,13 +38,13 @@ import org.openjdk.jmh.annotations.Warmup;
 /**
  * Measures the callback client on a cluster with three groups, all of which take part in every request. The nodes are
  * separate processes, so the allocation profiler sees only the client: the caller, its polling thread and its media
- * driver.
+ * driver. JMH itself adds a few kilobytes to each iteration, and the teardown to the last one.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
-@Warmup(iterations = 5, time = 2)
-@Measurement(iterations = 5, time = 2)
+@Warmup(iterations = 3, time = 10)
+@Measurement(iterations = 3, time = 10)
 @Fork(1)
 public class ClientBenchmark {
     private static final int GROUPS = 3;
