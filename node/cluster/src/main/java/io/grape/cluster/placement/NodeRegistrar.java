@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records in the metadata group what only this node knows: its zone, weight and feature version, and the initial members
@@ -28,6 +29,9 @@ public final class NodeRegistrar implements Agent {
     private final PlacementCommands commands;
     private final NanoClock clock;
     private long nextPollNs;
+
+    /** The last registry that needed no change. */
+    private @Nullable NodeRegistry complete;
 
     /**
      * Creates the agent.
@@ -56,13 +60,14 @@ public final class NodeRegistrar implements Agent {
 
     @Override
     @HotPath
+    @SuppressWarnings("ReferenceEquality") // the registry is immutable, and comparing its maps allocates
     public int doWork() {
         long nowNs = clock.nanoTime();
         if (nowNs - nextPollNs < 0 || !cluster.isBootstrapped()) {
             return 0;
         }
         nextPollNs = nowNs + INTERVAL_NS;
-        return register(cluster.registry());
+        return cluster.registry() == complete ? 0 : register(cluster.registry());
     }
 
     private int register(NodeRegistry registry) {
@@ -73,6 +78,7 @@ public final class NodeRegistrar implements Agent {
         for (MemberConfig member : unregistered) {
             work += commands.register(NodeSpec.of(member.nodeId()), FeatureVersion.UNKNOWN, member.endpoint()) ? 1 : 0;
         }
+        complete = isCurrent && unregistered.isEmpty() ? registry : null;
         return work;
     }
 
