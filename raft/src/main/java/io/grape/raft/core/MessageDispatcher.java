@@ -108,6 +108,9 @@ final class MessageDispatcher {
             Progress peer = acceptResponse(source, heartbeat.term(), isCurrentTerm, nowNs, out);
             if (peer != null) {
                 heartbeats.onResponse(heartbeat, peer, nowNs);
+            } else if (state.role == Role.FOLLOWER && heartbeat.term() == state.term) {
+                // A leader's node sends a response only to report that the leader's pipeline has stalled.
+                hibernation.onNodeLost(source, nowNs);
             }
             state.confirmReads(out);
         } else if (!filter.acceptFromLeader(

@@ -25,6 +25,7 @@ public final class GroupTable {
     private final ReadySlots ready = new ReadySlots(0);
     private final ReadySlots visited = new ReadySlots(0);
     private GroupSlot[] slots = new GroupSlot[0];
+    private volatile List<GroupSlot> snapshot = List.of();
     private final Sequence publications = new Sequence(0);
     private long leaderPublications;
     private final Sequence leaderChanges = new Sequence(0);
@@ -89,6 +90,7 @@ public final class GroupTable {
         slots[slots.length - 1] = added;
         ready.addAll(slots.length);
         visited.addAll(slots.length);
+        snapshot = List.of(slots);
         return added;
     }
 
@@ -100,11 +102,17 @@ public final class GroupTable {
             slotByGroupId.put(slots[slot].groupId(), slot);
         }
         visited.addAll(slots.length);
+        snapshot = List.of(slots);
         leaderChanges.incrementAndGet();
     }
 
     RaftConfig config() {
         return config;
+    }
+
+    /** Returns the groups. Thread-safe. */
+    List<GroupSlot> snapshot() {
+        return snapshot;
     }
 
     /** Returns the number of groups. */

@@ -134,6 +134,12 @@ public final class InboundRing {
         return ring.getCursor() > poller.getSequence().get();
     }
 
+    /** Returns the sequence of the last consumed event. Thread-safe. */
+    @HotPath
+    long consumedSequence() {
+        return poller.getSequence().get();
+    }
+
     /** Returns the ring's poller. Consumer only. */
     EventPoller<InboundSlot> poller() {
         return poller;

@@ -25,6 +25,7 @@ import io.grape.raft.pipeline.InboundRouter;
 import io.grape.raft.pipeline.PeerSender;
 import io.grape.raft.pipeline.PipelinePorts;
 import io.grape.raft.pipeline.ReadyReads;
+import io.grape.raft.pipeline.StallDetector;
 import io.grape.server.ClusterNodes;
 import io.grape.server.RequestReplies;
 import io.grape.server.ingress.ChangeReader;
@@ -244,6 +245,10 @@ public final class NodeAssembly {
             if (pipeline.id() == 0) {
                 consensus = newConsensus(pipeline, this::submitRead, ports);
                 placement.add(canBootstrap);
+                for (Pipeline other : pipelines.subList(1, pipelines.size())) {
+                    placement.add(
+                            new StallDetector(other.ring(), other.table(), groups::members, ports.peers(), clock));
+                }
                 placement.add(new NodeRegistrar(
                         settings.spec(),
                         settings.identity().featureVersion(),
