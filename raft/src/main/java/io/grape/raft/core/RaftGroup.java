@@ -352,6 +352,21 @@ public final class RaftGroup {
         return state.history.currentIndex();
     }
 
+    /**
+     * Returns whether the log may hold a configuration that adds this replica again after its removal.
+     *
+     * @param removalIndex a committed index at which the group's membership excludes this node
+     */
+    public boolean mayBeMemberAfter(long removalIndex) {
+        int nodeId = state.config.nodeId();
+        // A log that differs from the committed one at that index has no later entry that can commit.
+        boolean hasDiverged = state.commitIndex < removalIndex
+                && state.history.at(removalIndex).isMember(nodeId);
+        return configurationIndex() > removalIndex
+                && !hasDiverged
+                && (state.isChangePending() || membership().isMember(nodeId));
+    }
+
     /** Returns whether the current configuration is joint or uncommitted, which blocks further changes. */
     public boolean isMembershipChanging() {
         return state.isChangePending();

@@ -146,4 +146,19 @@ class MembershipPitfallsTest extends PitfallTests {
         assertThat(leader.group.roleReason()).isEqualTo(RoleReason.REMOVED);
         assertThat(ofType(sent, SentMessage.TimeoutNow.class)).hasSize(1);
     }
+
+    @Test
+    void laterConfigurationOutweighsRemovalOnlyInLogThatContainsTheRemoval() {
+        TestReplica deposed = replica(3);
+        deposed.append(1, 1, 0, 0, 0, 1, 1);
+        deposed.appendConfiguration(1, 1, 2, 1, WITH_LEARNER);
+        assertThat(deposed.group.configurationIndex()).isEqualTo(3);
+        assertThat(deposed.group.mayBeMemberAfter(2)).isFalse();
+
+        TestReplica added = replica(3);
+        added.appendConfiguration(1, 1, 0, 0, Membership.ofVoters(List.of(1, 2)));
+        assertThat(added.group.mayBeMemberAfter(1)).isFalse();
+        added.appendConfiguration(1, 1, 1, 1, Membership.of(List.of(1, 2), List.of(0)));
+        assertThat(added.group.mayBeMemberAfter(1)).isTrue();
+    }
 }

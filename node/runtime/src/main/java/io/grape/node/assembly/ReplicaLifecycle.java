@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * repaired by deleting it and creating an empty one.
  *
  * <p>A replica is deleted only if the last committed membership that its leader reported excludes this node, and the
- * replica has no later configuration. That is safe however stale the local metadata is: a member that was added again
+ * replica has no later configuration that {@linkplain RaftGroup#mayBeMemberAfter may add it again}.
+ * That is safe however stale the local metadata is: a member that was added again
  * holds a later configuration before it counts towards a quorum, and a majority of the reported voters holds everything
  * committed earlier. The journal keeps the term and the vote; see {@link GroupLog#beginRepair}.
  *
@@ -136,7 +138,7 @@ public final class ReplicaLifecycle implements Agent {
             long retryNs = lastPollNs + RETRY_INTERVAL_NS;
             changes.put(groupId, () -> tryOpen(groupId, prepared, retryNs));
         } else if (replicas.get(groupId).storage().isStarted()
-                && isRemoved(placement, nodeId, replicas.get(groupId).raft().configurationIndex())) {
+                && isRemoved(placement, nodeId, replicas.get(groupId).raft()::mayBeMemberAfter)) {
             if (isAssigned) {
                 awaitedGroup = groupId;
                 repairs.incrementAndGet();
@@ -149,9 +151,10 @@ public final class ReplicaLifecycle implements Agent {
         }
     }
 
-    static boolean isRemoved(GroupReplicas placement, int nodeId, long localConfigurationIndex) {
+    static boolean isRemoved(GroupReplicas placement, int nodeId, LongPredicate mayBeMemberAfter) {
         return placement.phase() == GroupPhase.LOST
-                || (localConfigurationIndex <= placement.configurationIndex()
+                || (placement.isReported()
+                        && !mayBeMemberAfter.test(placement.configurationIndex())
                         && !placement.voters().contains(nodeId)
                         && !placement.learners().contains(nodeId));
     }

@@ -21,6 +21,7 @@ class ReplicaLifecycleTest {
             String name, long reportedIndex, int nodeId, long localIndex, boolean expected) {
         var placement = new GroupReplicas(
                 1, 1, GroupPhase.SERVING, false, List.of(1), reportedIndex, List.of(1), List.of(2), List.of());
-        assertThat(ReplicaLifecycle.isRemoved(placement, nodeId, localIndex)).isEqualTo(expected);
+        assertThat(ReplicaLifecycle.isRemoved(placement, nodeId, index -> localIndex > index))
+                .isEqualTo(expected);
     }
 }
