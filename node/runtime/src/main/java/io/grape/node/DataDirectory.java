@@ -19,17 +19,21 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's data directory. Holds an exclusive lock on it and maintains its identity file.
  *
  * <pre>
  * node.lock       locked while a process uses the directory, together with node.lock.guard
- * node.identity   one key=value per line: format, node, disk, incarnation, shards, groups, crc
+ * node.identity   one key=value per line: format, node, disk, incarnation, shards, groups, rejoined, crc;
+ *                 node.identity.copy is read if it is corrupt
  * cluster.yaml    on a node that joined, the configuration that it received
  * journal/        the Raft logs of all groups, in one journal per pipeline
  * checkpoints/    each group's checkpoints, from which log replay starts
  * collections/    each group's stores, rolled back to the checkpoint at startup
+ * damaged-N/      the journals and identity that were set aside at start N; damaged.tmp/ until that is complete
  * </pre>
  *
  * <p>Members of a restored cluster also have a {@link io.grape.store.checkpoint.ClusterIdentity} file.
@@ -42,7 +46,11 @@ public final class DataDirectory implements AutoCloseable {
     /** The directory format version that this release reads and writes. */
     public static final int FORMAT = 5;
 
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
     private static final String IDENTITY_FILE = "node.identity";
+    private static final String IDENTITY_COPY = "node.identity.copy";
+    private static final String JOURNAL = "journal";
+    private static final String PENDING_DAMAGED = "damaged.tmp";
     private static final String CRC_PREFIX = "crc=";
 
     private final Path path;
@@ -55,8 +63,11 @@ public final class DataDirectory implements AutoCloseable {
      * @param storageId the storage id, always positive
      * @param incarnation the start count, from 1
      * @param clusterParams the cluster's bootstrap parameters
+     * @param hasRejoined whether the storage id has ever been replaced
+     * @param isNew whether the storage id was generated at this start
      */
-    private record Identity(long storageId, long incarnation, ClusterParams clusterParams) {}
+    private record Identity(
+            long storageId, long incarnation, ClusterParams clusterParams, boolean hasRejoined, boolean isNew) {}
 
     /**
      * The parameters that are fixed at cluster bootstrap and stored with the data.
@@ -100,7 +111,13 @@ public final class DataDirectory implements AutoCloseable {
             }
             try {
                 checkNoIncompleteCopy(path);
-                return new DataDirectory(path, lock, advanceIncarnation(path, nodeId, clusterParams));
+                Identity identity = nextIdentity(path, nodeId, clusterParams);
+                if (isJournalLost(path)) {
+                    identity = setJournalAside(path, nodeId, identity);
+                } else {
+                    write(path, nodeId, identity);
+                }
+                return new DataDirectory(path, lock, identity);
             } catch (IOException | RuntimeException ex) {
                 lock.close();
                 throw ex;
@@ -141,10 +158,11 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static Identity advanceIncarnation(Path path, int nodeId, ClusterParams clusterParams) throws IOException {
+    private static Identity nextIdentity(Path path, int nodeId, ClusterParams clusterParams) throws IOException {
         Path file = path.resolve(IDENTITY_FILE);
         long incarnation = 1;
         long storageId = 0;
+        boolean hasRejoined = false;
         if (Files.exists(file)) {
             Map<String, String> identity = readIdentity(file);
             long format = parseLong(file, identity, "format");
@@ -171,6 +189,7 @@ public final class DataDirectory implements AutoCloseable {
             }
             incarnation = parseLong(file, identity, "incarnation") + 1;
             storageId = parseLong(file, identity, "disk");
+            hasRejoined = identity.containsKey("rejoined");
             ClusterParams stored = new ClusterParams(
                     (int) parseLong(file, identity, "shards"), (int) parseLong(file, identity, "groups"));
             if (!stored.equals(clusterParams)) {
@@ -183,11 +202,78 @@ public final class DataDirectory implements AutoCloseable {
                                 + " to the original values, or use an empty directory");
             }
         }
-        storageId = storageId == 0 ? generateStorageId() : storageId;
-        String text = "format=" + FORMAT + "\nnode=" + nodeId + "\ndisk=" + storageId + "\nincarnation=" + incarnation
-                + "\nshards=" + clusterParams.shards() + "\ngroups=" + clusterParams.groups() + "\n";
-        DurableFile.replace(path, IDENTITY_FILE, StandardCharsets.UTF_8.encode(text + CRC_PREFIX + crc(text) + "\n"));
-        return new Identity(storageId, incarnation, clusterParams);
+        return new Identity(
+                storageId == 0 ? generateStorageId() : storageId,
+                incarnation,
+                clusterParams,
+                hasRejoined,
+                storageId == 0);
+    }
+
+    /** Writes both files before the identity is used, so either of them covers every incarnation that peers have seen. */
+    private static void write(Path path, int nodeId, Identity identity) throws IOException {
+        String text = "format=" + FORMAT + "\nnode=" + nodeId + "\ndisk=" + identity.storageId() + "\nincarnation="
+                + identity.incarnation() + "\nshards="
+                + identity.clusterParams().shards() + "\ngroups="
+                + identity.clusterParams().groups() + (identity.hasRejoined() ? "\nrejoined=1\n" : "\n");
+        for (String name : List.of(IDENTITY_FILE, IDENTITY_COPY)) {
+            DurableFile.replace(path, name, StandardCharsets.UTF_8.encode(withChecksum(text)));
+        }
+    }
+
+    /** Durably requests that the next {@link #open} move the journals aside and generate a new storage id. */
+    void markJournalLost() {
+        try {
+            DurableFile.createDirectories(path.resolve(PENDING_DAMAGED));
+        } catch (IOException ex) {
+            throw cannotOpen(path, ex);
+        }
+    }
+
+    /** Returns whether {@link #markJournalLost} has been called since the directory was last opened. */
+    static boolean isJournalLost(Path path) {
+        return Files.exists(path.resolve(PENDING_DAMAGED));
+    }
+
+    /** The last rename commits the change. After a crash before it, the next start completes the remaining steps. */
+    private static Identity setJournalAside(Path path, int nodeId, Identity old) throws IOException {
+        Path pending = path.resolve(PENDING_DAMAGED);
+        if (Files.exists(path.resolve(JOURNAL))) {
+            write(pending, nodeId, old);
+            Files.move(path.resolve(JOURNAL), pending.resolve(JOURNAL));
+            DurableFile.syncDirectory(pending);
+        }
+        var identity = new Identity(generateStorageId(), old.incarnation(), old.clusterParams(), true, true);
+        write(path, nodeId, identity);
+        Path damaged = Files.move(pending, path.resolve("damaged-" + identity.incarnation()));
+        DurableFile.syncDirectory(path);
+        LOG.warn(
+                "Journal set aside. Delete the directory once the node is ready: node={} directory={}",
+                nodeId,
+                damaged);
+        return identity;
+    }
+
+    private static String withChecksum(String text) {
+        return text + CRC_PREFIX + crc(text) + "\n";
+    }
+
+    private static boolean hasValidChecksum(String text) {
+        return text.equals(withChecksum(text.substring(0, Math.max(0, text.indexOf(CRC_PREFIX)))));
+    }
+
+    /** Returns the text of the identity file, or that of its copy if only the copy is intact. */
+    private static String readIntactText(Path file) throws IOException {
+        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        Path copy = file.resolveSibling(IDENTITY_COPY);
+        if (!hasValidChecksum(text) && Files.exists(copy)) {
+            String copied = Files.readString(copy, StandardCharsets.ISO_8859_1);
+            if (hasValidChecksum(copied)) {
+                LOG.error("Identity file corrupt, using its copy. Check the disk: file={}", file);
+                return copied;
+            }
+        }
+        return text;
     }
 
     /** Generates a positive id from 59 random bits, which fits in the 18 digits that {@link #parseLong} accepts. */
@@ -203,7 +289,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private static Map<String, String> readIdentity(Path file) throws IOException {
         Map<String, String> identity = new LinkedHashMap<>();
-        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        String text = readIntactText(file);
         int crcOffset = text.indexOf(CRC_PREFIX);
         if (crcOffset >= 0) {
             // Files written by earlier versions have no checksum.
@@ -241,7 +327,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns the journal directory. */
     public Path journal() {
-        return path.resolve("journal");
+        return path.resolve(JOURNAL);
     }
 
     /** Returns the parent directory of all groups' collection stores. */
@@ -285,6 +371,16 @@ public final class DataDirectory implements AutoCloseable {
     /** Returns the positive random id generated when the directory was created. */
     public long storageId() {
         return identity.storageId();
+    }
+
+    /** Returns whether the storage id was generated at this start. */
+    boolean isNewStorage() {
+        return identity.isNew();
+    }
+
+    /** Returns whether a journal has ever been set aside. Such a node must not bootstrap the initial groups again. */
+    boolean hasRejoined() {
+        return identity.hasRejoined();
     }
 
     /** Returns the cluster's bootstrap parameters. */

@@ -1,5 +1,6 @@
 package io.grape.node;
 
+import io.grape.codecs.FaultException;
 import io.grape.node.assembly.LocalReplicas;
 import io.grape.node.assembly.ReplicaStorage;
 import io.grape.platform.CpuAffinity;
@@ -49,6 +50,9 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
         Replies replies(int groupId, LocalReplicas owner);
 
         GroupCheckpoints.Setup checkpoints(int groupId, StateMachine state, Journal journal, boolean isOnlyCopy);
+
+        /** Reports that all records of a group are lost, and returns the exception to throw. */
+        FaultException onLogLost(FaultException failure);
     }
 
     FileReplicaStorage(int nodeId, DataDirectory data, CollectionStores stores, Wiring wiring) {
@@ -90,7 +94,11 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
             boolean isOnlyCopy = placement != null && placement.voters().equals(List.of(nodeId));
 
             GroupCheckpoints.Setup setup = wiring.checkpoints(groupId, state, journal, isOnlyCopy);
-            MissingLogCheck.check(setup, placement, nodeId);
+            try {
+                MissingLogCheck.check(setup, placement, nodeId);
+            } catch (FaultException ex) {
+                throw wiring.onLogLost(ex);
+            }
             var handle = new FileHandle(setup, GroupCheckpoints.open(setup));
             open.put(groupId, handle);
             if (groupId > data.clusterParams().groups()) {
@@ -102,6 +110,11 @@ final class FileReplicaStorage implements ReplicaStorage, AutoCloseable {
             CloseHelper.close(ex::addSuppressed, state);
             throw ex;
         }
+    }
+
+    /** Schedules a check of every manifest. */
+    void scrubManifests() {
+        open.values().forEach(handle -> handle.checkpoints.scrubManifest());
     }
 
     /** Schedules the verification of the checkpoints that were loaded at startup. */

@@ -1,8 +1,10 @@
 package io.grape.node;
 
 import io.grape.client.ClientConfig;
+import io.grape.codecs.FaultException;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.node.assembly.LocalReplicas;
 import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.server.status.StatusPages;
@@ -69,6 +71,17 @@ public final class GrapeNode implements AutoCloseable {
      */
     public static GrapeNode launch(NodeConfig config, BootstrapPolicy bootstrapPolicy, NodeEnvironment environment) {
         NodeThreads.validateAffinity(config.aeron());
+        try {
+            return start(config, bootstrapPolicy, environment);
+        } catch (FaultException ex) {
+            if (ex.code() != ErrorCode.DATA_CORRUPT || !DataDirectory.isJournalLost(config.dataDirectory())) {
+                throw ex;
+            }
+            return start(config, bootstrapPolicy, environment);
+        }
+    }
+
+    private static GrapeNode start(NodeConfig config, BootstrapPolicy bootstrapPolicy, NodeEnvironment environment) {
         GrapeNode node = new GrapeNode(InitialGroups.resolve(config));
         try {
             NodeTelemetry telemetry = new NodeTelemetry(config, node.fatalHandler, version());
@@ -115,9 +128,14 @@ public final class GrapeNode implements AutoCloseable {
         return builder == null ? -1 : builder.status().leaderNodeId();
     }
 
+    /** Returns the local replicas. */
+    LocalReplicas replicas() {
+        return requireStarted().replicas();
+    }
+
     /** Returns the checkpoint counters of a local group. */
     CheckpointCounters checkpointCounters(int groupId) {
-        return requireStarted().replicas().get(groupId).view().checkpoints();
+        return replicas().get(groupId).view().checkpoints();
     }
 
     /**

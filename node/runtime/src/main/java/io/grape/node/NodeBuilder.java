@@ -53,7 +53,6 @@ import io.grape.shards.table.InitialShardTable;
 import io.grape.shards.table.NodeSpec;
 import io.grape.store.CollectionStores;
 import io.grape.store.Scrubber;
-import io.grape.store.checkpoint.CheckpointMembership;
 import io.grape.store.checkpoint.CheckpointResources;
 import io.grape.store.checkpoint.ClusterIdentity;
 import io.grape.store.checkpoint.GroupCheckpoints;
@@ -74,6 +73,7 @@ import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.IdleMode;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -168,7 +168,7 @@ final class NodeBuilder {
         TransportOpener transportOpener = register(TransportOpener.start(
                 "grape-" + config.nodeId() + "-open-streams", () -> NodeTransport.open(transportConfig())));
         CollectionStores stores = startStores(data, telemetry.budget());
-        JournalSet journals = register(openJournals(data));
+        JournalSet journals = register(journalOpener(data).open(this::journalConfig));
         // Sync the journals just before they close, so that a clean shutdown is durable under every sync policy.
         resources.push(journals::sync);
         SessionRegistry registry = new SessionRegistry(telemetry.requests(), AuditLog.create(clock));
@@ -192,8 +192,9 @@ final class NodeBuilder {
         NodeAssembly.Agents agents = node.connect(ports(transport, link, journals.all(), syncAgents, threads));
         InboundAgent ingress = agents.ingress();
         link.setChunkHandler(ingress::onChunk);
+        addresses.announceTo(agents.monitoring().monitor().peers()::suspected);
         BooleanSupplier isWarm = groups.metadata().status().lastIndex() == 0 ? () -> true : stores.prepareForSearches();
-        startBackgroundThreads(stores, agents.monitoring(), node, threads);
+        startBackgroundThreads(stores, storage, agents.monitoring(), node, threads);
         for (Pipeline pipeline : node.pipelines()) {
             pipeline.consensus().placement().setWarmCheck(isWarm);
             GroupTable table = pipeline.table();
@@ -241,9 +242,9 @@ final class NodeBuilder {
                 new DataDirectory.ClusterParams(config.groups().shards(), config.groupCount())));
     }
 
-    private List<Integer> initialVoters(int groupId) {
+    private List<Integer> initialVoters(int groupId, DataDirectory data) {
         // An initial member that lost its disk and joined again must not bootstrap a second cluster.
-        return JoinedConfig.exists(config.dataDirectory())
+        return JoinedConfig.exists(config.dataDirectory()) || data.hasRejoined()
                 ? List.of()
                 : clusterIdentity.initialVoters(groupId, config.voters(groupId));
     }
@@ -273,11 +274,21 @@ final class NodeBuilder {
     }
 
     private void startBackgroundThreads(
-            CollectionStores stores, MonitorComponents monitor, NodeAssembly node, NodeThreads nodeThreads) {
+            CollectionStores stores,
+            FileReplicaStorage storage,
+            MonitorComponents monitor,
+            NodeAssembly node,
+            NodeThreads nodeThreads) {
         HostedGroups groups = node.groups();
         int groupCount = groups.all().size();
-        Scrubber scrubber =
-                new Scrubber(groups::dataGroups, (long) config.operation().scrubMibPerSecond() << 20, clock);
+        List<Scrubber.Target> files = new ArrayList<>();
+        files.add(_ -> {
+            storage.scrubManifests();
+            return 0;
+        });
+        node.pipelines().forEach(pipeline -> files.add(pipeline.journal().newScrubber()::step));
+        Scrubber scrubber = new Scrubber(
+                groups::dataGroups, files, (long) config.operation().scrubMibPerSecond() << 20, clock);
         telemetry.register(scrubber, node.pipelines());
         stores.indexAgents().forEach(builder -> nodeThreads.start(builder, NodeThreads.index(groupCount)));
         nodeThreads.start(
@@ -361,6 +372,11 @@ final class NodeBuilder {
                     int groupId, StateMachine state, Journal journal, boolean isOnlyCopy) {
                 return checkpointSetup(groupId, data, state, stores, journal, isOnlyCopy);
             }
+
+            @Override
+            public FaultException onLogLost(FaultException failure) {
+                return journalOpener(data).onFailure(failure);
+            }
         });
     }
 
@@ -371,7 +387,7 @@ final class NodeBuilder {
                 journals,
                 storage,
                 registry,
-                newIncarnation(data),
+                newIncarnation(data, journals),
                 new SecureRandom()::nextLong,
                 clock);
         localReplicas.recover();
@@ -433,7 +449,7 @@ final class NodeBuilder {
                 stores,
                 journal,
                 journal.group(groupId),
-                Membership.ofVoters(initialVoters(groupId)),
+                Membership.ofVoters(initialVoters(groupId, data)),
                 config.checkpointPolicy(groupId),
                 checkpointResources,
                 journal.isForRepair() && !isOnlyCopy,
@@ -487,13 +503,8 @@ final class NodeBuilder {
         return new SessionPolicy(new SecureRandom()::nextLong, authenticator, security.failuresPerSecond());
     }
 
-    private JournalSet openJournals(DataDirectory data) {
-        // Without peers, a corrupt journal cannot be repaired.
-        return JournalSet.open(
-                data.journal(),
-                new PipelineLayout(config.pipelineThreads()),
-                this::journalConfig,
-                hasPeers(data) ? this::openForRepair : Journal::open);
+    private JournalOpener journalOpener(DataDirectory data) {
+        return new JournalOpener(config, data, environment.files());
     }
 
     private JournalConfig journalConfig(Path directory, PipelineLayout layout, int pipelineId) {
@@ -506,30 +517,6 @@ final class NodeBuilder {
                         config.syncPolicy(),
                         TimeUnit.MILLISECONDS.toNanos(config.timing().syncIntervalMs()))
                 .withMinFreeAndSalt((long) config.journal().minFreeMib() << 20, new SecureRandom().nextInt());
-    }
-
-    private Journal openForRepair(JournalConfig journalConfig) {
-        Journal journal = Journal.openForRepair(journalConfig, environment.files());
-        for (FaultException corruption : journal.corruptions()) {
-            LOG.error(
-                    "Journal corruption detected; the replica cannot vote or lead until it is repaired from its peers."
-                            + " Check the disk: node={} code={} detail={}",
-                    config.nodeId(),
-                    corruption.code(),
-                    corruption.getMessage());
-        }
-        return journal;
-    }
-
-    /** Also reads the saved membership, because the configuration file does not list nodes that joined later. */
-    private boolean hasPeers(DataDirectory data) {
-        if (config.members().size() > 1) {
-            return true;
-        }
-        List<GroupCheckpoints.Directories> groups = data.groupIds().stream()
-                .map(id -> new GroupCheckpoints.Directories(data.checkpoints(id), data.collections(id)))
-                .toList();
-        return CheckpointMembership.hasPeers(groups, config.nodeId());
     }
 
     /** The peer list starts empty and is updated as membership changes. */
@@ -565,12 +552,15 @@ final class NodeBuilder {
                 environment.featureVersion());
     }
 
-    private NodeIncarnation newIncarnation(DataDirectory data) {
+    private NodeIncarnation newIncarnation(DataDirectory data, List<Journal> journals) {
+        // A corrupt last frame looks like a torn write. The leader must resend its entries instead of excluding this
+        // node.
+        boolean isTorn = journals.stream().anyMatch(journal -> journal.tornBytes() > 0);
         return new NodeIncarnation(
                 data.storageId(),
                 Incarnation.of(data.incarnation(), new SecureRandom().nextInt()),
                 bootstrapPolicy,
-                config.syncPolicy() != SyncPolicy.FORCE);
+                isTorn || config.syncPolicy() != SyncPolicy.FORCE);
     }
 
     /** Starts the collection stores. A collection's budget is divided evenly among the initial groups. */

@@ -62,6 +62,7 @@ class DataDirectoryTest {
             byte[] corrupt = intact.clone();
             corrupt[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
             Files.write(file, corrupt);
+            Files.write(directory.resolve("node.identity.copy"), corrupt);
             try (DataDirectory data = DataDirectory.open(directory, 1, clusterParams)) {
                 assertThat(data.storageId()).as("bit %d", bit).isEqualTo(storageId);
                 assertThat(data.incarnation()).as("bit %d", bit).isEqualTo(2);
@@ -70,6 +71,38 @@ class DataDirectoryTest {
                 assertThat(ex.code()).as("bit %d", bit).isEqualTo(ErrorCode.DATA_CORRUPT);
                 assertThat(ex).hasMessageContaining(file.toString());
             }
+        }
+    }
+
+    @Test
+    void corruptIdentityIsRestoredFromItsCopy() throws Exception {
+        long storageId;
+        try (DataDirectory data = DataDirectory.open(directory, 1)) {
+            storageId = data.storageId();
+        }
+        Files.write(directory.resolve("node.identity"), new byte[50]);
+        try (DataDirectory data = DataDirectory.open(directory, 1)) {
+            assertThat(data.storageId()).isEqualTo(storageId);
+            assertThat(data.incarnation()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void lostJournalIsSetAsideWithItsStorageId() throws Exception {
+        long storageId;
+        try (DataDirectory data = DataDirectory.open(directory, 1)) {
+            storageId = data.storageId();
+            Files.createDirectory(data.journal());
+            data.markJournalLost();
+        }
+        DataDirectory.open(directory, 1).close();
+        try (DataDirectory data = DataDirectory.open(directory, 1);
+                DataDirectory old = DataDirectory.open(directory.resolve("damaged-2"), 1)) {
+            assertThat(data.storageId()).isNotEqualTo(storageId);
+            assertThat(data.hasRejoined()).isTrue();
+            assertThat(data.journal()).doesNotExist();
+            assertThat(old.storageId()).isEqualTo(storageId);
+            assertThat(old.journal()).exists();
         }
     }
 

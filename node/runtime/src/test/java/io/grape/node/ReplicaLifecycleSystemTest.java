@@ -7,11 +7,15 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
+import io.grape.codecs.sbe.EntryType;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.GroupSettings;
 import io.grape.node.config.OperationSettings;
 import io.grape.node.config.PlacementSettings;
+import io.grape.raft.journal.GroupLog;
+import io.grape.raft.journal.Journal;
+import io.grape.raft.journal.JournalConfig;
 import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +84,43 @@ class ReplicaLifecycleSystemTest {
                     TIMEOUT,
                     () -> client.node(from).listCollections().size() == 2);
             assertOnlyCopyIsNotDiscarded(nodes, from);
+        }
+    }
+
+    @Test
+    void corruptJournalWithTheOnlyCopyIsLeftAsItIs() throws IOException {
+        try (TestNodes nodes = start(2, 1);
+                GrapeClient client = nodes.connect(TIMEOUT)) {
+            load(client);
+            Wait.until("one replica", TIMEOUT, () -> members(client).size() == 1);
+            int owner = members(client).getFirst();
+            JournalConfig config = nodes.node(owner).replicas().journalOf(GROUP).config();
+            nodes.stop(owner);
+            // Imitates a crash, which leaves entries that no checkpoint covers.
+            try (Journal journal = Journal.open(config)) {
+                GroupLog log = journal.group(GROUP);
+                log.append(
+                        log.lastIndex() + 1,
+                        log.hardState().term(),
+                        EntryType.NO_OP.value(),
+                        new UnsafeBuffer(new byte[0]),
+                        0,
+                        0);
+                journal.flush();
+            }
+            Path segment = config.directory().resolve("00000000.journal");
+            byte[] bytes = Files.readAllBytes(segment);
+            bytes[1_000] ^= 1;
+            Files.write(segment, bytes);
+            assertThatThrownBy(() -> nodes.start(owner)).hasMessageContaining("holds the only copy");
+
+            bytes[1_000] ^= 1;
+            Files.write(segment, bytes);
+            nodes.start(owner);
+            assertThat(client.on(client.collection("points"))
+                            .count(Consistency.LINEARIZABLE)
+                            .points())
+                    .isEqualTo(POINTS);
         }
     }
 

@@ -12,10 +12,12 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.group.PerReplica;
 import io.grape.transport.Peer;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -30,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * <p>A node that is joining, or that was down while others joined, may receive entries from a leader whose address it
  * does not have. It cannot respond, so it would never replicate the metadata that contains the address. To break this
  * cycle, the known peers are queried while any group has an unknown leader or the metadata group remains leaderless.
+ *
+ * <p>A founder whose metadata is under repair may know no peer to query, so addresses are also sent to silent members. A
+ * founder that was wiped ignores them, because it has formed a cluster of its own.
  *
  * <p>Confined to the ingress thread.
  */
@@ -56,6 +61,9 @@ public final class PeerDiscovery {
     private List<Peer> checkedPeers = List.of();
     private long leaderLastSeenNs;
     private long lastCheckNs;
+    private long lastAnnouncedNs;
+    private Supplier<? extends Collection<Integer>> silentNodes = List::of;
+    private BooleanSupplier isParticipating = () -> false;
 
     /**
      * @param nodeId local node id
@@ -76,13 +84,21 @@ public final class PeerDiscovery {
         this.leaders = leaders;
         this.leaderLastSeenNs = nowNs;
         this.lastCheckNs = nowNs;
+        this.lastAnnouncedNs = nowNs;
     }
 
     /** Creates an instance for the given groups, the first of which must be the metadata group. */
     public static PeerDiscovery of(
             int nodeId, ClusterNodes nodes, HostedGroups groups, LongSupplier leaderChanges, long nowNs) {
         var leaders = new PerReplica<HostedGroup, IntSupplier>(groups::all, group -> group.status()::leaderNodeId);
-        return new PeerDiscovery(nodeId, nodes, leaders, leaderChanges, nowNs);
+        var discovery = new PeerDiscovery(nodeId, nodes, leaders, leaderChanges, nowNs);
+        discovery.isParticipating = groups.metadata().status()::isParticipating;
+        return discovery;
+    }
+
+    /** Sets the source of the members that do not respond, to which the addresses are sent periodically. */
+    public void announceTo(Supplier<? extends Collection<Integer>> nodeIds) {
+        silentNodes = nodeIds;
     }
 
     /** Returns the peers whose addresses are known. */
@@ -97,6 +113,11 @@ public final class PeerDiscovery {
             return 0;
         }
         lastCheckNs = nowNs;
+        if (nowNs - lastAnnouncedNs >= LEADERLESS_TIMEOUT_NS
+                && !silentNodes.get().isEmpty()) {
+            lastAnnouncedNs = nowNs;
+            announce(peers);
+        }
         leaderLastSeenNs = leaders.get().getFirst().getAsInt() == RaftGroup.NO_NODE ? leaderLastSeenNs : nowNs;
         return nowNs - leaderLastSeenNs >= LEADERLESS_TIMEOUT_NS || hasUnknownLeader() ? sendToAll(peers) : 0;
     }
@@ -118,6 +139,11 @@ public final class PeerDiscovery {
         checkedLeaderChanges = changes;
         checkedPeers = peers;
         return false;
+    }
+
+    private void announce(PeerSender peers) {
+        int length = encode(nodes.members());
+        silentNodes.get().forEach(silent -> peers.send(silent, buffer, 0, length));
     }
 
     private int sendToAll(PeerSender peers) {
@@ -149,7 +175,7 @@ public final class PeerDiscovery {
         }
         if (endpoints.isEmpty()) {
             peers.send(source, buffer, 0, encode(nodes.members()));
-        } else if (nodes.addDiscovered(endpoints)) {
+        } else if ((!nodes.peers().isEmpty() || !isParticipating.getAsBoolean()) && nodes.addDiscovered(endpoints)) {
             LOG.info("Peers discovered: from={} nodes={}", source, endpoints);
         }
     }

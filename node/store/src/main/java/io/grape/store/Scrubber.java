@@ -24,20 +24,28 @@ public final class Scrubber implements Agent {
     private static final long STEP_BYTES = 256 << 10;
 
     private final Supplier<List<HostedGroup>> groups;
+    private final List<Target> otherFiles;
     private final long bytesPerSecond;
     private final NanoClock clock;
     private final ArrayDeque<Target> remaining = new ArrayDeque<>();
     private final AtomicLong verifiedBytes = new AtomicLong();
     private long nextStepNs;
 
-    private record Target(HostedGroup group, CollectionStore store) {}
+    /** Files that are verified in steps. */
+    @FunctionalInterface
+    public interface Target {
+        /** Verifies about {@code maxBytes} more, and returns the bytes verified, or 0 once at the end of a pass. */
+        long step(long maxBytes);
+    }
 
     /**
      * @param groups the local data groups
+     * @param otherFiles what to verify besides their stores
      * @param bytesPerSecond maximum average rate, or 0 to verify nothing
      * @param clock monotonic clock
      */
-    public Scrubber(Supplier<List<HostedGroup>> groups, long bytesPerSecond, NanoClock clock) {
+    public Scrubber(Supplier<List<HostedGroup>> groups, List<Target> otherFiles, long bytesPerSecond, NanoClock clock) {
+        this.otherFiles = List.copyOf(otherFiles);
         this.groups = groups;
         this.bytesPerSecond = bytesPerSecond;
         this.clock = clock;
@@ -55,12 +63,13 @@ public final class Scrubber implements Agent {
                 group.state()
                         .catalog()
                         .all()
-                        .forEach(collection -> remaining.add(new Target(group, collection.store())));
+                        .forEach(collection -> remaining.add(maxBytes -> step(group, collection.store(), maxBytes)));
             }
+            remaining.addAll(otherFiles);
         }
         nextStepNs = nowNs - Math.min(nowNs - nextStepNs, MAX_BURST_NS);
         while (!remaining.isEmpty() && nowNs - nextStepNs >= 0) {
-            long bytes = step(remaining.getFirst());
+            long bytes = remaining.getFirst().step(STEP_BYTES);
             if (bytes == 0) {
                 remaining.removeFirst();
             }
@@ -74,12 +83,12 @@ public final class Scrubber implements Agent {
     }
 
     /** Returns the bytes verified, or 0 if this pass is finished with the store. */
-    private static long step(Target target) {
+    private static long step(HostedGroup group, CollectionStore store, long maxBytes) {
         try {
-            return target.group().isQuarantined() ? 0 : target.store().scrub(STEP_BYTES);
+            return group.isQuarantined() ? 0 : store.scrub(maxBytes);
         } catch (VectorsException ex) {
             if (ex.reason() != Reason.STORE_CLOSED
-                    && !target.group().state().quarantine().enterIfCorrupt(ex)) {
+                    && !group.state().quarantine().enterIfCorrupt(ex)) {
                 throw ex;
             }
             return 0;

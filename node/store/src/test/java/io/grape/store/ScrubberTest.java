@@ -28,8 +28,8 @@ class ScrubberTest {
         StateMachine state = new StateMachine((id, columns) -> new TenMibStore(), new IgnoredReplies(), 10, 10);
         Requests create = new Requests().create(1, 1, "points", 2, Metric.DOT);
         state.apply(1, EntryType.COMMAND.value(), create.buffer(), 0, create.length());
-        Scrubber scrubber =
-                new Scrubber(() -> List.of(new HostedGroup(1, state, () -> 1, new GroupStatus())), MIB, () -> nowNs);
+        Scrubber scrubber = new Scrubber(
+                () -> List.of(new HostedGroup(1, state, () -> 1, new GroupStatus())), List.of(), MIB, () -> nowNs);
         nowNs = Scrubber.PAUSE_BETWEEN_PASSES_NS;
 
         run(scrubber, 5);

@@ -7,7 +7,8 @@ package io.grape.raft.core;
  *     so that the replica trusts its own storage and records peers in memory only
  * @param incarnation id of this run; see {@link io.grape.raft.core.identity.Incarnation}
  * @param bootstrapPolicy when the replica may vote if its storage is empty
- * @param mayLoseWrites whether the sync policy allows a power failure to lose acknowledged entries
+ * @param mayLoseWrites whether acknowledged entries may be missing for a known reason: the sync policy, or an invalid
+ *     last frame in the journal
  */
 public record NodeIncarnation(
         long storageId, long incarnation, BootstrapPolicy bootstrapPolicy, boolean mayLoseWrites) {

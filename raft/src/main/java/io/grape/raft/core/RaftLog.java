@@ -38,6 +38,14 @@ public interface RaftLog {
     int payloadLengthAt(long index);
 
     /**
+     * Returns whether an entry still matches its checksum. If not, the log's owner compacts the entry once it has been
+     * applied. The entry must be in the log. The default suits a log in memory.
+     */
+    default boolean verify(long index) {
+        return true;
+    }
+
+    /**
      * Copies an entry's payload. The entry must be in the log.
      *
      * @return number of bytes copied

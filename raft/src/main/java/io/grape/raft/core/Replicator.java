@@ -1,5 +1,7 @@
 package io.grape.raft.core;
 
+import io.grape.codecs.FaultException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.progress.Progress;
 import io.grape.raft.core.progress.ProgressState;
@@ -129,7 +131,7 @@ final class Replicator {
 
     /**
      * Sends one append with as many entries as fit. Returns false if the window, the output or the peer's stream is
-     * full.
+     * full, or if an entry is corrupt.
      */
     @HotPath
     private boolean sendEntries(Progress peer, long nowNs, RaftOutput out) {
@@ -150,13 +152,37 @@ final class Replicator {
         if (!out.hasCapacity()
                 || (peer.state() == ProgressState.REPLICATE && !peer.inflight().hasCapacityFor(bytes))
                 || !out.flowControl()
-                        .tryAcquire(peer.nodeId(), bytes, peer.inflight().count() == 0)) {
+                        .tryAcquire(peer.nodeId(), bytes, peer.inflight().count() == 0)
+                || !areIntact(firstIndex, count)) {
             return false;
         }
         long requestId = peer.sentEntries(firstIndex + count - 1, bytes, nowNs);
         publisher.append(out.sendNow(), peer.nodeId(), firstIndex - 1, count, bytes, requestId);
         peer.commitSent(state.commitIndex);
         return true;
+    }
+
+    /** The peer would store a corrupt entry with a valid checksum, so it must wait for the snapshot that replaces the entry. */
+    @HotPath
+    private boolean areIntact(long firstIndex, int count) {
+        for (long index = firstIndex; index < firstIndex + count; index++) {
+            if (!state.log.verify(index)) {
+                if (index > state.commitIndex) {
+                    throw corruptUncommittedEntry(index);
+                }
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private FaultException corruptUncommittedEntry(long index) {
+        return new FaultException(
+                FaultException.Severity.FAIL_NODE,
+                ErrorCode.DATA_CORRUPT,
+                "uncommitted entry " + index + " of group " + state.config.groupId()
+                        + " is corrupt in the leader's journal. Check the disk and restart the node",
+                null);
     }
 
     /**

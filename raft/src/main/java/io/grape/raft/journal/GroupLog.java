@@ -16,11 +16,14 @@ import static io.grape.raft.journal.record.RecordDescriptor.TRUNCATION;
 import static io.grape.raft.journal.record.RecordDescriptor.VOTED_FOR_OFFSET;
 import static io.grape.raft.journal.record.RecordDescriptor.align;
 
+import io.grape.codecs.FaultException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.raft.core.HardState;
 import io.grape.raft.core.RaftLog;
 import io.grape.raft.core.identity.IncarnationTable;
 import io.grape.raft.journal.record.RecordDescriptor;
+import io.grape.raft.journal.record.RecordVerifier;
 import io.grape.raft.journal.segment.Segment;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -46,6 +49,8 @@ public final class GroupLog implements RaftLog {
     private long firstStaged = Long.MAX_VALUE;
     private int stagedHardState = NOT_STAGED;
     private long appliedIndex;
+    private long suspectThrough;
+    private long suspectPosition;
     private boolean dirty;
 
     GroupLog(int groupId, JournalWriter writer) {
@@ -90,8 +95,48 @@ public final class GroupLog implements RaftLog {
     @Override
     @HotPath
     public int payloadLengthAt(long entryIndex) {
-        long position = checkedPosition(entryIndex);
-        return RecordDescriptor.length(bufferOf(position), offsetOf(position)) - HEADER_LENGTH;
+        if (!contains(entryIndex)) {
+            throw outOfRange(entryIndex);
+        }
+        return index.length(entryIndex) - HEADER_LENGTH;
+    }
+
+    @Override
+    @HotPath
+    public boolean verify(long entryIndex) {
+        return verify(entryIndex, checkedPosition(entryIndex), writer.verifier());
+    }
+
+    @HotPath
+    private boolean verify(long entryIndex, long position, RecordVerifier verifier) {
+        if (position < 0) {
+            // A staged entry has no checksum yet.
+            return true;
+        }
+        Segment segment = writer.segments().at(position);
+        boolean isIntact =
+                verifier.isIntact(segment.buffer(), offsetOf(position), index.length(entryIndex), segment.salt());
+        if (!isIntact) {
+            writer.reportCorruption(position);
+        }
+        return isIntact;
+    }
+
+    /**
+     * Returns the last index that may keep a corrupt segment in use. While it is at least {@link #firstIndex}, the owner
+     * should take a checkpoint and compact the log.
+     */
+    @HotPath
+    public long suspectThrough() {
+        return Math.min(suspectThrough, current.lastIndex);
+    }
+
+    /** Marks all entries as suspect because of corruption before a journal position, unless that has been done before. */
+    void markSuspect(long position) {
+        if (position > suspectPosition && !current.underRepair) {
+            suspectPosition = position;
+            suspectThrough = current.lastIndex;
+        }
     }
 
     @Override
@@ -108,6 +153,7 @@ public final class GroupLog implements RaftLog {
     /**
      * Wraps {@code entry} around the entry at the given index. See the class comment for use from a second thread.
      *
+     * @throws FaultException DATA_CORRUPT if the entry fails its checksum
      * @throws IllegalStateException if the entry is not at its indexed position
      */
     @HotPath
@@ -118,11 +164,19 @@ public final class GroupLog implements RaftLog {
         }
         DirectBuffer source = bufferOf(position);
         int record = offsetOf(position);
+        if (!verify(entryIndex, position, entry.verifier)) {
+            throw corruptEntry(entryIndex, position);
+        }
         if (RecordDescriptor.index(source, record) != entryIndex
                 || RecordDescriptor.groupId(source, record) != groupId) {
             throw positionMismatch(entryIndex, position);
         }
         entry.wrap(source, record);
+    }
+
+    /** Returns the term of an entry without reading the journal. A second thread may use it like {@link #read}. */
+    public long readTerm(long entryIndex) {
+        return index.term(entryIndex);
     }
 
     /**
@@ -141,7 +195,7 @@ public final class GroupLog implements RaftLog {
         int staged = writer.frame()
                 .stage(RecordDescriptor.types(ENTRY, entryType), groupId, term, entryIndex, payload, offset, length);
         index.put(entryIndex, ~(long) staged, term);
-        index.length(entryIndex, align(HEADER_LENGTH + length));
+        index.length(entryIndex, HEADER_LENGTH + length);
         current.lastIndex = entryIndex;
         current.lastTerm = term;
         firstStaged = Math.min(firstStaged, entryIndex);
@@ -276,6 +330,7 @@ public final class GroupLog implements RaftLog {
         current.discardLog(through);
         index.reset();
         appliedIndex = 0;
+        suspectThrough = 0;
         stageState(current.repairStatus());
     }
 
@@ -340,7 +395,7 @@ public final class GroupLog implements RaftLog {
             if (position < 0) {
                 index.put(entryIndex, framePosition + ~position, index.term(entryIndex));
                 entries++;
-                bytes += index.length(entryIndex);
+                bytes += align(index.length(entryIndex));
             }
         }
         writer.addLive(segment, entries, bytes);
@@ -359,7 +414,7 @@ public final class GroupLog implements RaftLog {
             Segment segment = writer.segments().at(position);
             int length =
                     RecordDescriptor.length(segment.buffer(), writer.segments().offsetOf(position));
-            index.length(entryIndex, align(length));
+            index.length(entryIndex, length);
             writer.addLive(segment, 1, align(length));
         }
     }
@@ -372,7 +427,7 @@ public final class GroupLog implements RaftLog {
         }
         releaseLive(entryIndex, entryIndex);
         index.put(entryIndex, position, index.term(entryIndex));
-        writer.addLive(writer.segments().at(position), 1, index.length(entryIndex));
+        writer.addLive(writer.segments().at(position), 1, align(index.length(entryIndex)));
     }
 
     /** Returns whether the entry may be relocated, which requires that no other thread can be reading it. */
@@ -386,7 +441,7 @@ public final class GroupLog implements RaftLog {
         for (long entryIndex = from; entryIndex <= to; entryIndex++) {
             long position = index.position(entryIndex);
             if (position > 0) {
-                writer.addLive(writer.segments().at(position), -1, -index.length(entryIndex));
+                writer.addLive(writer.segments().at(position), -1, -align(index.length(entryIndex)));
             }
         }
     }
@@ -457,5 +512,14 @@ public final class GroupLog implements RaftLog {
     private IllegalStateException positionMismatch(long entryIndex, long position) {
         return new IllegalStateException(
                 "group " + groupId + ": entry " + entryIndex + " not found at journal position " + position);
+    }
+
+    private FaultException corruptEntry(long entryIndex, long position) {
+        return new FaultException(
+                FaultException.Severity.FAIL_GROUP,
+                ErrorCode.DATA_CORRUPT,
+                "journal segment " + writer.segments().at(position).path() + " is corrupt at offset "
+                        + offsetOf(position) + ": entry " + entryIndex + " of group " + groupId + " fails its checksum",
+                null);
     }
 }

@@ -16,6 +16,7 @@ import io.grape.raft.journal.segment.SegmentTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The write-ahead log of one pipeline, shared by all of its Raft groups.
@@ -70,7 +71,7 @@ public final class Journal implements AutoCloseable {
      *     INVALID_CONFIGURATION
      */
     public static Journal open(JournalConfig config, FileOps files) {
-        return open(config, files, new OpenMode(false, false));
+        return open(config, files, new OpenMode(false, false, _ -> {}));
     }
 
     /**
@@ -85,7 +86,17 @@ public final class Journal implements AutoCloseable {
      *     region follows the last batch, so that the extent of acknowledged data is unknown
      */
     public static Journal openForRepair(JournalConfig config, FileOps files) {
-        return open(config, files, new OpenMode(true, false));
+        return openForRepair(config, files, _ -> {});
+    }
+
+    /**
+     * Same as {@link #openForRepair(JournalConfig, FileOps)}, with a veto.
+     *
+     * @param checkRepairable if the journal is corrupt, receives each log under repair before that state is recorded, and
+     *     throws to leave the records as they are
+     */
+    public static Journal openForRepair(JournalConfig config, FileOps files, Consumer<GroupLog> checkRepairable) {
+        return open(config, files, new OpenMode(true, false, checkRepairable));
     }
 
     /**
@@ -93,10 +104,10 @@ public final class Journal implements AutoCloseable {
      * background thread. For single-threaded callers such as the simulator.
      */
     public static Journal openThreadless(JournalConfig config, FileOps files) {
-        return open(config, files, new OpenMode(false, true));
+        return open(config, files, new OpenMode(false, true, _ -> {}));
     }
 
-    private record OpenMode(boolean tolerateCorruption, boolean isThreadless) {}
+    private record OpenMode(boolean tolerateCorruption, boolean isThreadless, Consumer<GroupLog> checkRepairable) {}
 
     private static Journal open(JournalConfig config, FileOps files, OpenMode mode) {
         SegmentPool.Settings settings = new SegmentPool.Settings(
@@ -134,6 +145,11 @@ public final class Journal implements AutoCloseable {
         JournalWriter writer = new JournalWriter(config, segments, new IoFailureLatch());
         RecordReplay replay = new RecordReplay(writer);
         JournalRecovery.Tail tail = new JournalRecovery(config, directory, replay, mode.tolerateCorruption()).recover();
+        for (GroupLog log : writer.groups()) {
+            if (log.isUnderRepair() && !tail.corruptions().isEmpty()) {
+                mode.checkRepairable().accept(log);
+            }
+        }
         SegmentPool pool = new SegmentPool(
                 settings, files, directory.nextFileNumber(), () -> segments.offsetOf(writer.writtenPosition()));
         directory.free().forEach(pool::addLeftover);
@@ -141,6 +157,7 @@ public final class Journal implements AutoCloseable {
             Segment segment = liveSegment.segment();
             Segment last = tail.segment();
             if (last != null && segment.sequence() <= last.sequence()) {
+                requireNoGap(segments, segment);
                 segments.add(segment);
             } else {
                 pool.addTruncated(segment);
@@ -160,6 +177,18 @@ public final class Journal implements AutoCloseable {
         Journal journal = new Journal(config, writer, pool, segments, tail, mode.tolerateCorruption());
         journal.start();
         return journal;
+    }
+
+    private static void requireNoGap(SegmentTable segments, Segment next) {
+        long expected = segments.lastSequence() + 1;
+        if (expected > 0 && next.sequence() != expected) {
+            throw new FaultException(
+                    Severity.FAIL_NODE,
+                    ErrorCode.DATA_CORRUPT,
+                    "the journal segment with sequence " + expected + " is missing before " + next.path()
+                            + ": restore this node's data from its peers or from a backup",
+                    null);
+        }
     }
 
     private void start() throws IOException {
@@ -270,6 +299,11 @@ public final class Journal implements AutoCloseable {
     /** Returns whether a segment is available for the next roll. Thread-safe. */
     public SegmentPool.Availability segmentAvailability() {
         return pool.availability();
+    }
+
+    /** Creates a scrubber for a journal on the real file system. */
+    public JournalScrubber newScrubber() {
+        return new JournalScrubber(writer);
     }
 
     /** Returns the journal's counters. Thread-safe. */

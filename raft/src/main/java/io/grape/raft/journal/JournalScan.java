@@ -129,6 +129,7 @@ final class JournalScan {
             nextOrdinal++;
             frames++;
         }
+        segment.setEnd(offset);
         return offset;
     }
 
@@ -149,7 +150,7 @@ final class JournalScan {
      */
     private long classifyTail(int i, int end, FrameReader reader) {
         long breakPosition = positionOf(i, end);
-        boolean torn = reader.isBatchHeader(end) || i + 1 < live.size();
+        boolean torn = reader.isBatchHeader(end) || reader.hasFirstRecord(end) || i + 1 < live.size();
         for (int later = i; later < live.size(); later++) {
             FrameReader candidate = later == i ? reader : readerOf(later);
             int from = later == i ? end + RecordDescriptor.ALIGNMENT : SegmentDescriptor.HEADER_LENGTH;

@@ -13,6 +13,7 @@ import io.grape.platform.HotPath;
 import io.grape.platform.file.JournalFile;
 import io.grape.raft.journal.record.BatchFrame;
 import io.grape.raft.journal.record.RecordDescriptor;
+import io.grape.raft.journal.record.RecordVerifier;
 import io.grape.raft.journal.segment.AppendBackEnd;
 import io.grape.raft.journal.segment.Segment;
 import io.grape.raft.journal.segment.SegmentDescriptor;
@@ -38,6 +39,8 @@ final class JournalWriter {
     private final AppendBackEnd backEnd;
     private final IoFailureLatch failureLatch;
     private final BatchFrame frame;
+    private final SegmentRepair repair;
+    private final RecordVerifier verifier = new RecordVerifier();
     private final JournalCounters counters = new JournalCounters();
     private final Int2ObjectHashMap<GroupLog> groups = new Int2ObjectHashMap<>();
     private GroupLog[] dirty = new GroupLog[16];
@@ -49,6 +52,7 @@ final class JournalWriter {
     private int offset;
     private long nextOrdinal;
     private int journalSalt;
+    private boolean isRollRequested;
     /** End position of the last frame written since startup. Initially the synced position. */
     private long lastFrameEnd;
 
@@ -58,6 +62,7 @@ final class JournalWriter {
     JournalWriter(JournalConfig config, SegmentTable segments, IoFailureLatch failureLatch) {
         this.config = config;
         this.segments = segments;
+        this.repair = new SegmentRepair(segments);
         this.backEnd = config.backEnd().newAppender();
         this.failureLatch = failureLatch;
         this.frame = new BatchFrame(config.maxBatchBytes(), config.salt());
@@ -181,6 +186,8 @@ final class JournalWriter {
         }
         Segment target = currentSegment();
         if (willRollSegment()) {
+            // Cleared first, so that writing continues in this segment if the disk has no space for another.
+            isRollRequested = false;
             target = roll();
         }
         long framePosition = segments.positionOf(target.sequence(), offset);
@@ -200,16 +207,35 @@ final class JournalWriter {
         return position;
     }
 
-    /** Returns whether the staged batch does not fit in the current segment. */
+    /** Returns whether the staged batch goes to a new segment. */
     @HotPath
     boolean willRollSegment() {
-        return frame.frameLength() > config.segmentBytes() - offset;
+        return isRollRequested || frame.frameLength() > config.segmentBytes() - offset;
+    }
+
+    /** Makes the next flush start a new segment, unless the disk is full. */
+    void requestRoll() {
+        isRollRequested = pool != null && pool.availability() != SegmentPool.Availability.DISK_FULL;
+        if (isRollRequested && frame.records() == 0) {
+            frame.stage(RecordDescriptor.FILLER, 0, 0, 0, HEADER_LENGTH);
+        }
+    }
+
+    /** See {@link SegmentRepair#report}. Thread-safe. */
+    void reportCorruption(long position) {
+        repair.report(position);
+    }
+
+    /** Returns the verifier of the pipeline thread. */
+    RecordVerifier verifier() {
+        return verifier;
     }
 
     /** Performs a bounded amount of segment recycling. */
     @HotPath
     int maintain() {
         failureLatch.check();
+        repair.poll(this);
         return recycler == null ? 0 : recycler.doWork();
     }
 
@@ -342,6 +368,7 @@ final class JournalWriter {
         write(target, offset, sealed);
         nextOrdinal++;
         offset += length;
+        target.setEnd(offset);
         lastFrameEnd = segments.positionOf(target.sequence(), offset);
     }
 

@@ -2,6 +2,7 @@ package io.grape.raft.journal;
 
 import io.grape.platform.HotPath;
 import io.grape.raft.journal.record.RecordDescriptor;
+import io.grape.raft.journal.record.RecordVerifier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -12,6 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * compacted past the entry, or the journal is closed.
  */
 public final class LogEntry {
+    final RecordVerifier verifier = new RecordVerifier();
     private final UnsafeBuffer payload = new UnsafeBuffer(0, 0);
     private long index;
     private long term;

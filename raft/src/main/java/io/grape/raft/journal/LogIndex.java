@@ -61,10 +61,10 @@ final class LogIndex {
         return low;
     }
 
-    /** Returns the length of the entry's record. Pipeline thread only. */
+    /** Returns the length of the entry's record, without padding. */
     @HotPath
-    long length(long index) {
-        return chunkOf(index)[slotOf(index) + 2];
+    int length(long index) {
+        return (int) chunkOf(index)[slotOf(index) + 2];
     }
 
     /** Sets the record length of an indexed entry. The length is preserved when the entry moves. */

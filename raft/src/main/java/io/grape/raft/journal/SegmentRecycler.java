@@ -140,11 +140,12 @@ final class SegmentRecycler {
             long position = group.contains(index) ? group.index().position(index) : LogIndex.NULL_POSITION;
             offsets[next] = -1;
             if (position > 0 && segments.sequenceOf(position) == oldest.sequence()) {
-                int length = RecordDescriptor.length(oldest.buffer(), segments.offsetOf(position));
+                int length = group.index().length(index);
                 // An entry that exceeds any budget is copied on its own.
                 boolean isOversized = align(length) > MAX_COPY_BYTES;
                 int available = isOversized && staged == 0 ? writer.remainingEntryBytes() - MAX_COPY_BYTES : budget;
-                if (!group.mayMove(index) || available < align(length)) {
+                // A copy gets a new checksum, which would hide corruption.
+                if (!group.mayMove(index) || available < align(length) || !group.verify(index)) {
                     break;
                 }
                 budget -= align(length);

@@ -377,7 +377,7 @@ public final class ConfigKeys {
                     "scrub",
                     "mib-per-s",
                     "MiB/s",
-                    "Maximum rate at which a node verifies stored points in the background; 0 disables the scrub",
+                    "Maximum rate at which a node verifies stored data in the background; 0 disables the scrub",
                     config -> config.operation().scrubMibPerSecond()),
             new ConfigKey(
                     "http",

@@ -168,6 +168,10 @@ public final class LogChangeReader implements ChangeReader {
         long omittedBytes = 0;
         long end = Math.min(applied, fromIndex + MAX_ENTRIES - 1);
         for (long index = fromIndex; index <= end; index++) {
+            if (!log.verify(index)) {
+                // The entry is about to be compacted, which a later request reports.
+                return index;
+            }
             if (log.entryTypeAt(index) == EntryType.COMMAND.value() && effects.hadEffect(index)) {
                 int length = log.payloadLengthAt(index);
                 if (page.count > 0 && (page.bytes + length > maxBytes || page.count >= MAX_ENTRIES)) {

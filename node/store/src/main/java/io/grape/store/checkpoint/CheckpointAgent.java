@@ -1,8 +1,8 @@
 package io.grape.store.checkpoint;
 
 import com.lmax.disruptor.Sequence;
+import io.grape.codecs.FaultException;
 import io.grape.raft.journal.GroupLog;
-import io.grape.raft.journal.LogEntry;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
 import io.grape.vectors.model.Reason;
@@ -33,7 +33,7 @@ final class CheckpointAgent implements Agent {
     private final NanoClock clock;
     private final CheckpointStep.Listener stepListener;
     private final CheckpointVerifier verifier;
-    private final LogEntry entry = new LogEntry();
+
     private long lastIndex;
     private long lastTimeAdvances;
     private long lastJournalPosition;
@@ -95,6 +95,13 @@ final class CheckpointAgent implements Agent {
                 throw ex;
             }
             machine.quarantine().enterIfCorrupt(verifier.diagnose(ex));
+            return 1;
+        } catch (FaultException ex) {
+            // The metadata group cannot be rebuilt online.
+            if (log.groupId() == Checkpointer.METADATA_GROUP
+                    || !machine.quarantine().enterIfCorrupt(ex)) {
+                throw ex;
+            }
             return 1;
         }
     }
@@ -166,8 +173,7 @@ final class CheckpointAgent implements Agent {
             // The log may have been compacted up to this entry.
             return newest.manifest().term();
         }
-        log.read(index, entry);
-        return entry.term();
+        return log.readTerm(index);
     }
 
     private void capture(long index, long nowNs) {

@@ -268,6 +268,56 @@ final class CheckpointDirectory {
         return true;
     }
 
+    /** Rewrites the file of the latest manifest if it is corrupt or missing. A full disk leaves that to the next call. */
+    synchronized void rewriteIfCorrupt(CheckpointManifest manifest) {
+        if (corrupt || manifest.index() != newestIndex || isIntact(path(manifest.index()))) {
+            return;
+        }
+        try {
+            write(manifest);
+        } catch (FaultException ex) {
+            if (ex.severity() != FaultException.Severity.RETRY) {
+                throw ex;
+            }
+        }
+    }
+
+    private boolean isIntact(Path manifest) {
+        try {
+            CheckpointManifest.verifyChecksum(files.read(manifest), manifest);
+            return true;
+        } catch (IOException | FaultException | VectorsException ex) {
+            LOG.error(
+                    "Checkpoint corrupt, rewriting it. Check the disk: file={} error=\"{}\"",
+                    manifest,
+                    ex.getMessage());
+            return false;
+        }
+    }
+
+    /**
+     * Durably deletes the manifests of snapshots that were published but never installed, before another transfer overwrites
+     * their files.
+     *
+     * @param index index of the checkpoint in use, or 0
+     */
+    synchronized void withdrawAfter(long index) {
+        if (newestIndex <= index) {
+            return;
+        }
+        try {
+            for (Path file : list(SUFFIX)) {
+                if (indexOf(file) > index) {
+                    files.delete(file);
+                }
+            }
+            files.syncDirectory(directory);
+        } catch (IOException ex) {
+            throw ioFailure("cannot delete an abandoned snapshot in " + directory, ex);
+        }
+        newestIndex = index;
+    }
+
     /** Writes and syncs a manifest under a temporary name, which recovery ignores. */
     synchronized void stage(CheckpointManifest manifest) {
         Path temporary = temporaryPath(manifest.index());

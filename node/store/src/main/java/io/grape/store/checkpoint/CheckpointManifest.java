@@ -103,11 +103,8 @@ public record CheckpointManifest(
      */
     public static CheckpointManifest decode(byte[] content, Path path) {
         ByteBuffer bytes = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
-        if (content.length < HEADER_BYTES + Integer.BYTES) {
-            throw corruptionError(
-                    path, 0, "at least " + (HEADER_BYTES + Integer.BYTES) + " bytes", content.length + " bytes");
-        }
-        expect(path, 0, MAGIC, bytes.getLong(0));
+        // First, so that a corrupt version field is not taken for another format.
+        verifyChecksum(content, path);
         int version = bytes.getInt(8);
         if (version != FORMAT_VERSION) {
             throw new FaultException(
@@ -117,9 +114,6 @@ public record CheckpointManifest(
                             + "; run the Grape version that wrote it",
                     null);
         }
-        expect(path, LENGTH_OFFSET, content.length, bytes.getInt(LENGTH_OFFSET));
-        int crcOffset = content.length - Integer.BYTES;
-        expect(path, crcOffset, crc(content, crcOffset), bytes.getInt(crcOffset));
         try {
             return read(bytes, path);
         } catch (BufferUnderflowException | IllegalArgumentException | VectorsException ex) {
@@ -129,6 +123,19 @@ public record CheckpointManifest(
                     path + " has a valid checksum but is malformed near offset " + bytes.position() + ": " + ex,
                     ex);
         }
+    }
+
+    /** Verifies the magic number, length and checksum, which all versions have in the same place. */
+    static void verifyChecksum(byte[] content, Path path) {
+        ByteBuffer bytes = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
+        if (content.length < HEADER_BYTES + Integer.BYTES) {
+            throw corruptionError(
+                    path, 0, "at least " + (HEADER_BYTES + Integer.BYTES) + " bytes", content.length + " bytes");
+        }
+        expect(path, 0, MAGIC, bytes.getLong(0));
+        expect(path, LENGTH_OFFSET, content.length, bytes.getInt(LENGTH_OFFSET));
+        int crcOffset = content.length - Integer.BYTES;
+        expect(path, crcOffset, crc(content, crcOffset), bytes.getInt(crcOffset));
     }
 
     private static CheckpointManifest read(ByteBuffer bytes, Path path) {

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class Checkpointer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
     private static final long CLOSE_TIMEOUT_S = 60;
-    private static final int METADATA_GROUP = 0;
+    static final int METADATA_GROUP = 0;
 
     /**
      * Maximum wait for verification on shutdown. After that the final checkpoint is skipped, and the next startup
@@ -200,6 +199,16 @@ final class Checkpointer implements AutoCloseable {
         counters.setDurableAt(clock.nanoTime());
     }
 
+    /** Passes the newest checkpoint, if any, to a background task, while no other is being written. */
+    void withNewest(Consumer<Checkpoint> task) {
+        execute(sharedExecutor, () -> {
+            Checkpoint current = newest;
+            if (current != null && !closing) {
+                task.accept(current);
+            }
+        });
+    }
+
     /** Returns whether shutdown has started, so that tasks should stop waiting. */
     boolean isClosing() {
         return closing;
@@ -228,8 +237,13 @@ final class Checkpointer implements AutoCloseable {
         }
     }
 
-    private synchronized Future<?> lastSubmitted() {
+    private synchronized CompletableFuture<?> lastSubmitted() {
         return lastTask;
+    }
+
+    /** Waits for submitted tasks to finish, however long that takes. */
+    void awaitSubmitted() {
+        lastSubmitted().join();
     }
 
     /** Waits for submitted tasks to finish, up to a timeout. */

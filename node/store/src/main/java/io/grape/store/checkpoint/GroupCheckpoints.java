@@ -214,7 +214,17 @@ public final class GroupCheckpoints implements AutoCloseable {
      * @param keepBlocks whether to keep the store files until a snapshot has reused their intact blocks
      */
     public void delete(boolean keepBlocks) {
-        close();
+        // Unlike a shutdown, this cannot give up on a task: the directories may be reused by the next replica.
+        closed = true;
+        checkpointer.beginShutdown();
+        checkpointer.awaitSubmitted();
+        verificationLock.lock();
+        try {
+            worker.awaitSubmitted();
+            close();
+        } finally {
+            verificationLock.unlock();
+        }
         Checkpoint last = newest();
         directory.discardAll(last == null ? 0 : last.index());
         if (!keepBlocks) {
@@ -227,6 +237,11 @@ public final class GroupCheckpoints implements AutoCloseable {
         if (recovered != null) {
             setup.shared().verifiers().execute(this::verify);
         }
+    }
+
+    /** Schedules a check of the latest manifest file, which is rewritten from memory if it is corrupt. Thread-safe. */
+    public void scrubManifest() {
+        checkpointer.withNewest(checkpoint -> directory.rewriteIfCorrupt(checkpoint.manifest()));
     }
 
     private void verify() {

@@ -107,7 +107,19 @@ final class GroupSnapshots implements SnapshotStore {
         while (checkpointer.newest() != visible) {
             expose(checkpointer.newest());
         }
+        if (hasCapacity && log.suspectThrough() >= log.firstIndex()) {
+            return replaceSuspectEntries(group, log, nowNs);
+        }
         return hasCapacity && index() != lastCompactedCheckpoint ? compact(group, journal, log, nowNs) : 0;
+    }
+
+    /** Compacts the entries that keep a corrupt journal segment in use, even if followers then need a snapshot. */
+    private int replaceSuspectEntries(RaftGroup group, GroupLog log, long nowNs) {
+        if (index() < log.suspectThrough() && checkpointer.isIdle()) {
+            checkpointer.request();
+        }
+        long compactTo = Math.min(index(), log.suspectThrough());
+        return compactTo >= log.firstIndex() && group.compactTo(compactTo, nowNs) ? 1 : 0;
     }
 
     /** Runs only while a follower responds, so that an unreachable one does not cause an export per checkpoint. */

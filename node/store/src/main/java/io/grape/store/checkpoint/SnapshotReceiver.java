@@ -227,6 +227,7 @@ final class SnapshotReceiver {
         incoming = snapshot;
         stepListener.reached(CheckpointStep.INCOMING_MANIFEST);
         runInBackground(Phase.PREFILLING, () -> {
+            directory.withdrawAfter(checkpointer.newestIndex());
             Checkpoint local = checkpointer.newest();
             checkpointer.counters().countSkipped(snapshot.prefill(local == null ? null : local.manifest()));
         });

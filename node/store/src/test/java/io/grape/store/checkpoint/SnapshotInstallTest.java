@@ -2,8 +2,14 @@ package io.grape.store.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -160,6 +166,58 @@ class SnapshotInstallTest {
             assertThat(Duration.ofNanos(System.nanoTime() - startNs))
                     .as("shutdown must not wait for the 30-second pause timeout")
                     .isLessThan(Duration.ofSeconds(15));
+        }
+    }
+
+    @Test
+    void corruptLogEntryIsReplacedBySnapshotInsteadOfBeingSent() throws Exception {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), 1024)) {
+            cluster.startAll();
+            int follower = follower(cluster);
+            cluster.kill(follower);
+            cluster.createCollection("needle");
+            cluster.write(1, 0, 10);
+            Path segment = cluster.directory(cluster.leader().nodeId()).resolve("journal/00000000.journal");
+            Files.writeString(
+                    segment,
+                    Files.readString(segment, StandardCharsets.ISO_8859_1).replace("needle", "noodle"),
+                    StandardCharsets.ISO_8859_1,
+                    StandardOpenOption.WRITE);
+
+            CheckpointReplica lagging = cluster.start(follower);
+            cluster.awaitConvergence();
+            assertThat(lagging.checkpoints().counters().installed()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void abandonedSnapshotIsWithdrawnBeforeItsFilesAreWrittenAgain() throws Exception {
+        try (CheckpointCluster cluster =
+                new CheckpointCluster(directory, 3, CheckpointCluster.checkpointEvery(400, 50), 1024)) {
+            int follower = createLaggingFollower(cluster, 500);
+            Path home = cluster.directory(follower);
+            var files = new GroupCheckpoints.Directories(home.resolve("checkpoints"), home.resolve("collections"));
+            List<Boolean> hadManifest = new CopyOnWriteArrayList<>();
+            CompletableFuture<Boolean> published = new CompletableFuture<>();
+            CompletableFuture<Boolean> partitioned = new CompletableFuture<>();
+            CheckpointReplica lagging = cluster.start(follower, step -> {
+                if (step == CheckpointStep.INCOMING_SYNCED) {
+                    hadManifest.add(StoredCheckpoints.newest(files).isPresent());
+                } else if (step == CheckpointStep.MANIFEST_DURABLE) {
+                    published.complete(true);
+                    partitioned.join();
+                }
+            });
+            cluster.runUntil("the manifest", published::isDone);
+            cluster.dropEvery(1);
+            cluster.step();
+            partitioned.complete(true);
+            cluster.runUntil(
+                    "the timeout", () -> lagging.checkpoints().counters().incomingBytes() == 0);
+            cluster.dropEvery(Integer.MAX_VALUE);
+            cluster.awaitConvergence();
+            assertThat(hadManifest).containsExactly(false, false);
         }
     }
 

@@ -62,6 +62,16 @@ public final class FrameReader {
                 && isPlausible(offset);
     }
 
+    /** Returns whether an intact record follows the place of a batch header, which shows that a frame was written there. */
+    public boolean hasFirstRecord(int frame) {
+        if (frame > limit - FRAME_OVERHEAD) {
+            return false;
+        }
+        int record = frame + BATCH_HEADER_LENGTH;
+        int length = RecordDescriptor.length(buffer, record);
+        return length >= HEADER_LENGTH && length <= limit - record && isIntact(record, length);
+    }
+
     private boolean isPlausible(int offset) {
         int frameLength = frameLength(offset);
         return frameLength >= FRAME_OVERHEAD

@@ -18,7 +18,8 @@ public final class Segment {
     private final ByteBuffer mapping;
     private final UnsafeBuffer buffer;
     private final int unreadableEnd;
-    private long sequence = SegmentDescriptor.FREE;
+    private volatile long sequence = SegmentDescriptor.FREE;
+    private volatile int end;
     private int salt;
     private long liveBytes;
     private int liveEntries;
@@ -88,10 +89,22 @@ public final class Segment {
 
     /** Assigns the segment's sequence number and salt, and resets its live counts. */
     public void assign(long newSequence, int newSalt) {
-        this.sequence = newSequence;
         this.salt = newSalt;
+        this.end = 0;
+        // Written last, so that a thread that reads it also sees the salt and end of this use of the file.
+        this.sequence = newSequence;
         this.liveEntries = 0;
         this.liveBytes = 0;
+    }
+
+    /** Publishes the offset after the last frame. */
+    public void setEnd(int offset) {
+        end = offset;
+    }
+
+    /** Returns the offset after the last frame. Thread-safe. */
+    public int end() {
+        return end;
     }
 
     /** Returns the file path. */

@@ -17,7 +17,7 @@ public final class SegmentTable {
 
     private final int positionBits;
     private volatile @Nullable Segment[] ring = new Segment[INITIAL_CAPACITY];
-    private long firstSequence = 0;
+    private volatile long firstSequence = 0;
     private long lastSequence = -1;
 
     /** @param segmentBytes segment size; a power of two */
@@ -52,15 +52,22 @@ public final class SegmentTable {
     /** Returns the segment with the given sequence. */
     @HotPath
     public Segment bySequence(long sequence) {
-        @Nullable Segment[] current = ring;
-        Segment segment = current[(int) sequence & (current.length - 1)];
-        if (segment == null || segment.sequence() != sequence) {
+        Segment segment = find(sequence);
+        if (segment == null) {
             throw missingSegment(sequence);
         }
         return segment;
     }
 
-    /** Returns the lowest sequence in the table. Pipeline thread only. */
+    /** Returns the segment with the given sequence, or null if it is not in the table. */
+    @HotPath
+    public @Nullable Segment find(long sequence) {
+        @Nullable Segment[] current = ring;
+        Segment segment = current[(int) sequence & (current.length - 1)];
+        return segment != null && segment.sequence() == sequence ? segment : null;
+    }
+
+    /** Returns the lowest sequence in the table. Thread-safe. */
     public long firstSequence() {
         return firstSequence;
     }
@@ -94,7 +101,7 @@ public final class SegmentTable {
         Segment segment = bySequence(firstSequence);
         @Nullable Segment[] current = ring;
         current[(int) firstSequence & (current.length - 1)] = null;
-        firstSequence++;
+        firstSequence = segment.sequence() + 1;
         ring = current;
         return segment;
     }

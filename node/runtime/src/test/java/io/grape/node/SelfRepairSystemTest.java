@@ -1,0 +1,238 @@
+package io.grape.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grape.client.ClientConfig;
+import io.grape.client.CollectionInfo;
+import io.grape.client.Consistency;
+import io.grape.client.GrapeClient;
+import io.grape.client.PointBatch;
+import io.grape.client.WriteResult;
+import io.grape.cluster.MemberConfig;
+import io.grape.cluster.monitor.BalanceSettings;
+import io.grape.model.schema.Metric;
+import io.grape.node.assembly.LocalReplicas;
+import io.grape.node.config.CheckpointSettings;
+import io.grape.node.config.GroupSettings;
+import io.grape.node.config.HttpSettings;
+import io.grape.node.config.JournalSettings;
+import io.grape.node.config.NodeConfig;
+import io.grape.node.config.OperationSettings;
+import io.grape.node.config.SecuritySettings;
+import io.grape.node.config.ThreadSettings;
+import io.grape.raft.journal.Journal;
+import io.grape.raft.journal.JournalInspector;
+import io.grape.server.TestPorts;
+import io.grape.store.state.CollectionStore;
+import io.grape.store.testing.Wait;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Damages one node of three at a time. Node 0 founded the cluster alone, so its configuration names no peer. */
+class SelfRepairSystemTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int GROUP = 1;
+    private static final List<MemberConfig> MEMBERS = new ArrayList<>();
+    private static final Map<Integer, GrapeNode> NODES = new TreeMap<>();
+
+    @TempDir
+    private static Path directory;
+
+    private static GrapeClient client;
+    private static CollectionInfo points;
+    private static long count;
+
+    @BeforeAll
+    static void startCluster() {
+        IntStream.range(0, 3).forEach(id -> MEMBERS.add(new MemberConfig(id, "localhost:" + TestPorts.free(), id > 0)));
+        start(0);
+        client = GrapeClient.connect(ClientConfig.builder()
+                .endpoint(MEMBERS.getFirst().endpoint())
+                .requestTimeout(TIMEOUT)
+                .build());
+        points = client.createCollection("points", 4, Metric.EUCLIDEAN);
+        write(200);
+        for (int id = 1; id < 3; id++) {
+            client.admin().addNode(id, MEMBERS.get(id).endpoint());
+            start(id);
+        }
+        assertRepaired();
+    }
+
+    @AfterAll
+    static void stopCluster() {
+        CloseHelper.close(client);
+        CloseHelper.closeAll(NODES.values());
+    }
+
+    @Test
+    void founderWithUnusableJournalRejoins() throws IOException {
+        NODES.get(0).close();
+        List<Path> segments = files(0, "journal");
+        for (Path segment : segments) {
+            flip(segment, 3);
+        }
+        start(0);
+        assertRepaired();
+        assertThat(home(0)).isDirectoryContaining("glob:**/damaged-*");
+    }
+
+    @Test
+    @Tag("slow")
+    void nodeWithoutJournalRejoins() {
+        NODES.get(1).close();
+        IoUtil.delete(home(1).resolve("journal").toFile(), false);
+        start(1);
+        assertRepaired();
+        assertThat(home(1).resolve("node.identity")).content().contains("rejoined");
+    }
+
+    @Test
+    @Tag("slow")
+    void founderWithoutManifestsLearnsTheAddressesOfItsPeers() throws IOException {
+        NODES.get(0).close();
+        for (Path manifest : files(0, "checkpoints/0/")) {
+            flip(manifest, 8);
+        }
+        start(0);
+        assertRepaired();
+    }
+
+    @Test
+    void replicaInTheMinorityOfDigestsIsRebuilt() {
+        LocalReplicas.Replica diverged = NODES.get(0).replicas().get(GROUP);
+        // No write is in progress, so this thread can act as a faulty apply thread. All checksums stay valid.
+        CollectionStore store = Objects.requireNonNull(
+                        diverged.hosted().state().catalog().byId(points.id()))
+                .store();
+        assertThat(store.delete(0, 7)).isTrue();
+        store.publish();
+        write(1);
+        Wait.until("the quarantine", TIMEOUT, diverged.hosted()::isQuarantined);
+        assertThat(diverged.hosted().state().quarantine().reason()).contains("differ from those of a majority");
+        assertRepaired();
+    }
+
+    @Test
+    @Tag("slow")
+    void journalsOfAllRunningNodesAreRepaired() throws IOException {
+        for (int id : NODES.keySet()) {
+            for (Path segment : files(id, "journal")) {
+                flip(segment, 130);
+            }
+        }
+        for (GrapeNode node : NODES.values()) {
+            for (int group = 0; group <= GROUP; group++) {
+                Journal journal = node.replicas().journalOf(group);
+                Wait.until("an intact journal", TIMEOUT, () -> isHealthy(journal));
+            }
+        }
+        CloseHelper.closeAll(NODES.values());
+        IntStream.range(0, 3).forEach(SelfRepairSystemTest::start);
+        assertRepaired();
+    }
+
+    private static void assertRepaired() {
+        write(1);
+        Wait.until(
+                "three voters",
+                TIMEOUT,
+                () -> NODES.values().stream().allMatch(SelfRepairSystemTest::isReady)
+                        && client.admin().placement().isSettled());
+        Consistency current = Consistency.atLeast(write(1).positions());
+        for (int id : NODES.keySet()) {
+            assertThat(client.node(id)
+                            .getAsync(points, LongStream.range(0, count).toArray(), true, current)
+                            .join()
+                            .points())
+                    .hasSize((int) count)
+                    .allMatch(point -> Arrays.equals(point.vector(), vector(point.id())));
+        }
+    }
+
+    private static boolean isHealthy(Journal journal) {
+        try {
+            return JournalInspector.inspect(journal.config().directory()).isHealthy();
+        } catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    private static boolean isReady(GrapeNode node) {
+        return node.statusPages().get("/readyz", "").body().contains("\"ok\"");
+    }
+
+    private static WriteResult write(int more) {
+        PointBatch batch = new PointBatch(4);
+        for (int i = 0; i < more; i++, count++) {
+            batch.add(count, vector(count));
+        }
+        return client.upsert(points, batch);
+    }
+
+    private static float[] vector(long id) {
+        return new float[] {id, id % 7, id % 13, 1};
+    }
+
+    private static Path home(int id) {
+        return directory.resolve("n" + id);
+    }
+
+    private static List<Path> files(int id, String part) throws IOException {
+        try (Stream<Path> files = Files.walk(home(id).resolve(part))) {
+            return files.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    private static void flip(Path path, long offset) throws IOException {
+        try (var file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.seek(offset);
+            int value = file.read();
+            file.seek(offset);
+            file.write(value ^ 4);
+        }
+    }
+
+    private static void start(int id) {
+        NodeConfig defaults = NodeConfig.single(home(id), 9);
+        NODES.put(
+                id,
+                GrapeNode.launch(new NodeConfig(
+                        id,
+                        MEMBERS.subList(0, id + 1),
+                        home(id),
+                        defaults.syncPolicy(),
+                        defaults.timing(),
+                        new JournalSettings(16, 1, new CheckpointSettings(1_000, 1024, 300, 0, 256)),
+                        defaults.aeron(),
+                        defaults.limits(),
+                        new GroupSettings(2, 1),
+                        defaults.index(),
+                        new OperationSettings(
+                                HttpSettings.disabled(),
+                                SecuritySettings.none(),
+                                new BalanceSettings(false, 64, 1),
+                                ThreadSettings.embedded(),
+                                8))));
+    }
+}
