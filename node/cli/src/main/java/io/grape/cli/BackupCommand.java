@@ -64,29 +64,38 @@ final class BackupCommand implements Runnable {
         }
     }
 
-    /** The state of one backup, for output. */
-    private record Report(String id, String state, @Nullable Manifest manifest, String problem) {
-        JsonNode json() {
-            ObjectNode json = Trees.object().put("id", id).put("state", state);
-            if (manifest == null) {
-                return json.put("problem", problem);
-            }
-            return json.put("points", manifest.points())
+    /** The output for one backup. It does not retain the manifest, whose size grows with the data. */
+    private record Report(String id, ObjectNode json, String line) {
+        static Report of(Manifest manifest, String state) {
+            Report report = of(
+                    manifest.id(),
+                    state,
+                    String.format(
+                            Locale.ROOT,
+                            "%s, %,d bytes (%,d added)",
+                            summarize(manifest.collections()),
+                            manifest.bytes(),
+                            manifest.addedBytes()));
+            report.json
+                    .put("points", manifest.points())
                     .put("bytes", manifest.bytes())
                     .put("addedBytes", manifest.addedBytes())
                     .set("collections", collectionsJson(manifest.collections()));
+            return report;
         }
 
-        String line() {
-            return id + "  " + state + "  "
-                    + (manifest == null
-                            ? problem
-                            : String.format(
-                                    Locale.ROOT,
-                                    "%s, %,d bytes (%,d added)",
-                                    summarize(manifest.collections()),
-                                    manifest.bytes(),
-                                    manifest.addedBytes()));
+        private static Report of(String id, String state, String details) {
+            return new Report(id, Trees.object().put("id", id).put("state", state), id + "  " + state + "  " + details);
+        }
+
+        static Report ofProblem(String id, String state, String problem) {
+            Report report = of(id, state, problem);
+            report.json.put("problem", problem);
+            return report;
+        }
+
+        boolean hasProblem() {
+            return json.has("problem");
         }
     }
 
@@ -109,7 +118,7 @@ final class BackupCommand implements Runnable {
         try (BackupRepository repository = location.open();
                 GrapeClient client = options.connect()) {
             Manifest manifest = BackupWriter.create(client, repository, isFull);
-            Report report = new Report(manifest.id(), "complete", manifest, "");
+            Report report = Report.of(manifest, "complete");
             new ResultPrinter(spec, output).print(report::json, () -> Stream.of(report.line()));
         }
     }
@@ -135,9 +144,7 @@ final class BackupCommand implements Runnable {
             List<Report> reports = inspect(
                     repository, repository.select(id), "verified", manifest -> repository.verify(manifest, verified));
             print(output, repository, reports);
-            return reports.stream().allMatch(report -> report.problem().isEmpty())
-                    ? ExitCode.OK
-                    : ExitCode.CHECK_FAILED;
+            return reports.stream().noneMatch(Report::hasProblem) ? ExitCode.OK : ExitCode.CHECK_FAILED;
         }
     }
 
@@ -223,12 +230,12 @@ final class BackupCommand implements Runnable {
             try {
                 Manifest manifest = repository.manifest(id);
                 check.accept(manifest);
-                reports.add(new Report(id, state, manifest, ""));
+                reports.add(Report.of(manifest, state));
             } catch (GrapeException failure) {
                 if (failure.code() != ErrorCode.DATA_CORRUPT) {
                     throw failure;
                 }
-                reports.add(new Report(id, "corrupt", null, String.valueOf(failure.getMessage())));
+                reports.add(Report.ofProblem(id, "corrupt", String.valueOf(failure.getMessage())));
             }
         }
         return reports;
@@ -240,7 +247,7 @@ final class BackupCommand implements Runnable {
                 .list()
                 .incomplete()
                 .forEach(id ->
-                        all.add(new Report(id, "incomplete", null, "running or interrupted; cannot be restored")));
+                        all.add(Report.ofProblem(id, "incomplete", "running or interrupted; cannot be restored")));
         all.sort(Comparator.comparing(Report::id));
         new ResultPrinter(spec, output)
                 .print(

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -150,7 +151,7 @@ public final class BackupRepository implements AutoCloseable {
 
     /**
      * Deletes all but the latest complete backups, incomplete ones that a complete one has superseded, and unused chunks.
-     * Deletes nothing if a chunk of a backup to keep is missing.
+     * Deletes nothing if a chunk of a backup to keep is missing or, in a directory, corrupt.
      *
      * @param keep number of complete backups to keep, at least 1
      * @param allIncomplete whether to delete every incomplete backup, so that one that is running fails
@@ -167,12 +168,12 @@ public final class BackupRepository implements AutoCloseable {
         }
         Set<String> used = new HashSet<>();
         for (String id : complete.subList(firstKept, complete.size())) {
-            Manifest kept = manifest(id);
-            requireChunks(kept, chunks);
-            kept.chunks().forEach(chunk -> used.add(chunk.key()));
+            requireChunks(manifest(id), chunk -> !used.add(chunk.key()) || isIntact(chunk, chunks));
         }
         List<String> deleted = new ArrayList<>(complete.subList(0, firstKept));
-        listing.incomplete().stream()
+        // A backup may have completed during the checks.
+        list().incomplete().stream()
+                .filter(listing.incomplete()::contains)
                 .filter(id -> allIncomplete || (!complete.isEmpty() && id.compareTo(complete.getLast()) < 0))
                 .forEach(deleted::add);
         deleted.forEach(id -> store.delete(key(id, MARKER)));
@@ -212,7 +213,8 @@ public final class BackupRepository implements AutoCloseable {
 
     void commit(Manifest manifest) {
         requireNotPruned(manifest.id());
-        requireChunks(manifest, chunkSizes());
+        Map<String, Long> sizes = chunkSizes();
+        requireChunks(manifest, chunk -> isStored(chunk, sizes));
         store.put(key(manifest.id(), MANIFEST), ManifestCodec.encode(manifest));
         requireNotPruned(manifest.id());
     }
@@ -268,13 +270,19 @@ public final class BackupRepository implements AutoCloseable {
         }
     }
 
-    private static void requireChunks(Manifest manifest, Map<String, Long> sizes) {
-        manifest.chunks().filter(chunk -> !isStored(chunk, sizes)).findAny().ifPresent(chunk -> {
-            throw corrupt(chunk.key() + " of backup " + manifest.id() + " is missing or truncated");
+    private static void requireChunks(Manifest manifest, Predicate<Manifest.Chunk> check) {
+        manifest.chunks().filter(check.negate()).findAny().ifPresent(chunk -> {
+            throw corrupt(chunk.key() + " of backup " + manifest.id() + " is missing or corrupt");
         });
     }
 
-    static boolean isStored(Manifest.Chunk chunk, Map<String, Long> sizes) {
+    /** Returns whether a backup can rely on a chunk. Reads it, unless the storage protects its content. */
+    boolean isIntact(Manifest.Chunk chunk, Map<String, Long> sizes) {
+        return isStored(chunk, sizes)
+                && (store.protectsContent() || ManifestCodec.checksum(get(chunk.key())) == chunk.checksum());
+    }
+
+    private static boolean isStored(Manifest.Chunk chunk, Map<String, Long> sizes) {
         return sizes.getOrDefault(chunk.key(), -1L) == chunk.bytes();
     }
 

@@ -10,9 +10,11 @@ import io.grape.model.PointId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Copies a running cluster into a repository, one range of ids at a time. */
@@ -74,6 +76,9 @@ public final class BackupWriter {
     private Manifest copyAll(List<Manifest.Entry> parent) {
         Map<Integer, List<Manifest.Range>> copied = new HashMap<>();
         List<CollectionInfo> collections = listCollections();
+        Set<String> initialNames = new HashSet<>();
+        collections.forEach(
+                collection -> initialNames.addAll(collection.definition().names()));
         for (int round = 0;
                 round < MAX_CATALOG_ROUNDS
                         && !collections.stream().map(CollectionInfo::id).allMatch(copied::containsKey);
@@ -96,9 +101,23 @@ public final class BackupWriter {
             List<Manifest.Range> ranges = copied.get(collection.id());
             if (ranges != null) {
                 entries.add(new Manifest.Entry(collection.definition(), ranges));
+            } else {
+                requireNewNames(collection, initialNames);
             }
         }
         return new Manifest(id, List.copyOf(entries));
+    }
+
+    /** A collection that was created during the backup may be omitted only if no earlier name now refers to it. */
+    private static void requireNewNames(CollectionInfo omitted, Set<String> initialNames) {
+        for (String name : omitted.definition().names()) {
+            if (initialNames.contains(name)) {
+                throw new GrapeException(
+                        ErrorCode.TIMED_OUT,
+                        "'" + name + "' refers to a collection that was not copied in " + MAX_CATALOG_ROUNDS
+                                + " passes; pause the jobs that replace collections, and create the backup again");
+            }
+        }
     }
 
     private List<CollectionInfo> listCollections() {
@@ -141,11 +160,10 @@ public final class BackupWriter {
         } while (!next.equals(until));
     }
 
-    /** Keeps or patches a range. Returns false if it lacks a chunk, or has doubled in size and must be split. */
+    /** Keeps or patches a range. Returns false if a chunk is damaged, or it has doubled in size and must be split. */
     private boolean tryReuse(RowTransfer source, PointId from, Manifest.Range old, TaskWindow<Manifest.Range> ranges) {
         Optional<RowTransfer.Digest> digest = source.digest(from, old.until(), 2 * chunkBytes);
-        if (digest.isEmpty()
-                || !old.chunks().stream().allMatch(chunk -> BackupRepository.isStored(chunk, storedChunks))) {
+        if (digest.isEmpty() || !old.chunks().stream().allMatch(chunk -> repository.isIntact(chunk, storedChunks))) {
             return false;
         }
         if (digest.get().equals(old.digest())) {

@@ -20,6 +20,11 @@ interface ObjectStore extends AutoCloseable {
     /** Durably deletes an object, if it exists. */
     void delete(String key);
 
+    /** Returns whether the storage itself detects and repairs the decay of stored objects. */
+    default boolean protectsContent() {
+        return false;
+    }
+
     @Override
     default void close() {}
 }

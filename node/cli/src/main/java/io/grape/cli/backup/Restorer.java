@@ -9,6 +9,7 @@ import io.grape.model.schema.AliasAction;
 import io.grape.model.schema.Names;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,10 +17,11 @@ import java.util.TreeSet;
 
 /**
  * Restores collections into a running cluster. They are loaded under staging names and renamed once all are complete.
- * Not thread-safe.
+ * The collections that they replace are dropped last, so an interruption destroys nothing. Not thread-safe.
  */
 public final class Restorer {
     private static final String STAGING_PREFIX = "_restoring-";
+    private static final String REPLACED_PREFIX = "_replaced-";
 
     /** One chunk is read while another is written. More would only queue in the leaders. */
     private static final int CONCURRENT_CHUNKS = 2;
@@ -50,20 +52,33 @@ public final class Restorer {
         try {
             for (Manifest.Entry entry : entries) {
                 // The name is predictable, so that a repeated restore removes what an interrupted one left.
-                String name = STAGING_PREFIX
-                        + "%016x".formatted(Names.hash(entry.definition().name()));
+                String name = STAGING_PREFIX + hashOfName(entry);
                 client.findCollection(name).ifPresent(_ -> client.dropCollection(name));
                 staged.add(client.createNewCollection(name, entry.definition().schema()));
                 load(entry, staged.getLast());
+            }
+            for (int i = 0; i < entries.size(); i++) {
+                checkCount(entries.get(i), staged.get(i));
             }
             checkNames(entries);
         } catch (GrapeException failure) {
             discard(staged, failure);
             throw failure;
         }
-        for (int i = 0; i < entries.size(); i++) {
-            publish(entries.get(i), staged.get(i));
+        try {
+            publish(entries, staged);
+        } catch (GrapeException failure) {
+            throw new GrapeException(
+                    failure.code(),
+                    failure.getMessage()
+                            + ". Some collections may have been restored, and their previous contents renamed to "
+                            + REPLACED_PREFIX + "*; repeat the restore with --overwrite",
+                    failure);
         }
+    }
+
+    private static String hashOfName(Manifest.Entry entry) {
+        return "%016x".formatted(Names.hash(entry.definition().name()));
     }
 
     private void checkNames(List<Manifest.Entry> entries) {
@@ -118,7 +133,7 @@ public final class Restorer {
         }
     }
 
-    private void publish(Manifest.Entry entry, CollectionInfo staged) {
+    private void checkCount(Manifest.Entry entry, CollectionInfo staged) {
         String name = entry.definition().name();
         long points = client.on(staged).count(Filter.all()).points();
         if (points != entry.points()) {
@@ -127,18 +142,33 @@ public final class Restorer {
                     staged.name() + " has " + points + " points, but the backup of '" + name + "' has " + entry.points()
                             + "; stop other writes to it and repeat the restore");
         }
-        Set<String> aliases = new TreeSet<>(entry.definition().aliases());
-        if (mayOverwrite) {
-            client.findCollection(name).ifPresent(old -> {
-                aliases.addAll(old.aliases());
-                client.dropCollection(name);
-            });
+    }
+
+    private void publish(List<Manifest.Entry> entries, List<CollectionInfo> staged) {
+        List<CollectionInfo> existing = mayOverwrite ? client.listCollections() : List.of();
+        Set<String> restoredNames = new HashSet<>();
+        entries.forEach(entry -> restoredNames.addAll(entry.definition().names()));
+        List<CollectionInfo> replaced = new ArrayList<>();
+        for (int i = 0; i < entries.size(); i++) {
+            String name = entries.get(i).definition().name();
+            String prefix = REPLACED_PREFIX + hashOfName(entries.get(i)) + "-";
+            Set<String> aliases = new TreeSet<>(entries.get(i).definition().aliases());
+            for (CollectionInfo old : existing) {
+                // The second kind remains from an interrupted restore.
+                if (old.name().equals(name) || (old.name().startsWith(prefix) && !restoredNames.contains(old.name()))) {
+                    replaced.add(client.on(old).rename(prefix + old.id()));
+                    old.aliases().stream()
+                            .filter(alias -> !restoredNames.contains(alias))
+                            .forEach(aliases::add);
+                }
+            }
+            client.on(staged.get(i)).rename(name);
+            if (!aliases.isEmpty()) {
+                client.updateAliases(aliases.stream()
+                        .map(alias -> AliasAction.create(alias, name))
+                        .toList());
+            }
         }
-        client.on(staged).rename(name);
-        if (!aliases.isEmpty()) {
-            client.updateAliases(aliases.stream()
-                    .map(alias -> AliasAction.create(alias, name))
-                    .toList());
-        }
+        replaced.forEach(old -> client.dropCollection(old.name()));
     }
 }

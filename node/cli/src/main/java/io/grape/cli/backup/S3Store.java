@@ -106,6 +106,11 @@ final class S3Store implements ObjectStore {
     }
 
     @Override
+    public boolean protectsContent() {
+        return true;
+    }
+
+    @Override
     public void close() {
         s3.close();
     }

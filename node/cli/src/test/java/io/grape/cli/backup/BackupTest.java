@@ -7,12 +7,14 @@ import io.grape.cli.ExitCode;
 import io.grape.cli.GrapeCli;
 import io.grape.cli.demo.cluster.Await;
 import io.grape.client.Change;
+import io.grape.client.ChangeFeed;
 import io.grape.client.ClientConfig;
 import io.grape.client.CollectionClient;
 import io.grape.client.CollectionInfo;
 import io.grape.client.CountResult;
 import io.grape.client.EncodedRow;
 import io.grape.client.GrapeClient;
+import io.grape.client.Position;
 import io.grape.codecs.GrapeException;
 import io.grape.model.Point;
 import io.grape.model.Vector;
@@ -51,6 +53,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -273,15 +276,81 @@ class BackupTest {
     }
 
     @Test
+    void nameThatKeepsMovingToNewCollectionsFailsTheBackup() {
+        AtomicInteger generation = new AtomicInteger();
+        Runnable switchAlias = () -> {
+            String name = "points-" + generation.incrementAndGet();
+            fill(name, 0, 1);
+            client.updateAliases(AliasAction.create("current", name));
+        };
+        switchAlias.run();
+        assertThatThrownBy(() -> backUp(onEachChunk(switchAlias))).hasMessageContaining("'current'");
+        assertThat(repository().list().complete()).isEmpty();
+    }
+
+    @Test
+    void nothingIsReplacedUnlessEveryCollectionIsComplete() {
+        fill("first", 0, 1);
+        fill("second", 0, 1);
+        Manifest manifest = backUp();
+        fill("first", 1, 2);
+        BackupRepository disturbed = onEachChunk(() -> client.listCollections().stream()
+                .filter(collection -> Restorer.isStagingName(collection.name()))
+                .skip(1)
+                .forEach(collection -> fill(collection.name(), 1, 2)));
+        assertThatThrownBy(() -> new Restorer(client, disturbed, true).restore(manifest.collections()))
+                .hasMessageContaining("has 2 points, but the backup of 'second' has 1");
+        assertThat(client.listCollections()).extracting(CollectionInfo::points).containsExactly(2L, 1L);
+    }
+
+    @Test
+    void replacedCollectionIsDroppedLastAndAnInterruptedSwitchIsCompleted() {
+        fill("points", 0, 1);
+        Manifest manifest = backUp();
+        client.updateAliases(AliasAction.create("current", "points"));
+        Position start =
+                new Position(0, client.admin().status().groups().getFirst().commitIndex() + 1);
+        new Restorer(client, repository(), true).restore(manifest.collections());
+        List<Change> steps = new ArrayList<>();
+        ChangeFeed feed = client.changes(start);
+        Await.until("the drop", TIMEOUT, () -> {
+            steps.addAll(feed.poll(TIMEOUT));
+            return steps.stream().anyMatch(step -> step.kind() == Change.Kind.DROPPED);
+        });
+        assertThat(steps)
+                .extracting(step -> step.kind().name())
+                .containsExactly("CREATED", "RENAMED", "RENAMED", "ALIASES_CHANGED", "DROPPED");
+
+        // The state after the first rename.
+        fill("points", 1, 2).rename(steps.get(1).name());
+        assertThat(backUp().points()).isEqualTo(2);
+        new Restorer(client, repository(), true).restore(manifest.collections());
+        assertThat(client.listCollections()).hasSize(1);
+        assertThat(contents("current")).hasSize(1);
+    }
+
+    @Test
+    void corruptChunkIsNeitherSharedNorKeptInPlaceOfAnIntactBackup() throws IOException {
+        fill("points", 0, 20);
+        backUp();
+        flipBit(BackupWriter.create(client, repository(), true)
+                .chunks()
+                .toList()
+                .getFirst()
+                .key());
+        assertThat(cli(ExitCode.FAULT, "prune", directory, "--keep", 1)).contains("corrupt");
+        assertThat(repository().list().complete()).hasSize(2);
+        assertRestores(backUp(), "points");
+    }
+
+    @Test
     void damageIsDetected() throws IOException {
         fill("points", 0, 20);
         Manifest manifest = backUp();
         dropAll();
         String chunk = manifest.chunks().toList().getFirst().key();
         for (String key : List.of(chunk, "backups/" + manifest.id() + ".manifest")) {
-            byte[] bytes = Files.readAllBytes(directory.resolve(key));
-            bytes[100] ^= 1;
-            Files.write(directory.resolve(key), bytes);
+            flipBit(key);
             assertThat(cli(ExitCode.CHECK_FAILED, "verify", directory)).contains("corrupt");
             cli(ExitCode.FAULT, "restore", directory, "-e", endpoint());
             assertThat(client.listCollections()).isEmpty();
@@ -362,6 +431,12 @@ class BackupTest {
                 .copyValueAs(new Row().putPayload(value.array()), Row.PAYLOAD, columnId));
     }
 
+    private void flipBit(String key) throws IOException {
+        byte[] bytes = Files.readAllBytes(directory.resolve(key));
+        bytes[100] ^= 1;
+        Files.write(directory.resolve(key), bytes);
+    }
+
     private static void crash() {
         throw new IllegalStateException("crash");
     }
@@ -415,11 +490,19 @@ class BackupTest {
 
     /** Returns a repository that runs an action before a chunk is first read or written. */
     private BackupRepository onFirstChunk(Runnable action) {
-        ObjectStore files = new DirectoryStore(directory);
         AtomicBoolean isFirst = new AtomicBoolean(true);
+        return onEachChunk(() -> {
+            if (isFirst.getAndSet(false)) {
+                action.run();
+            }
+        });
+    }
+
+    private BackupRepository onEachChunk(Runnable action) {
+        ObjectStore files = new DirectoryStore(directory);
         Object store = Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, (_, method, arguments) -> {
-                    if (arguments[0].toString().startsWith("chunks/") && isFirst.getAndSet(false)) {
+                    if (arguments != null && arguments[0].toString().startsWith("chunks/")) {
                         action.run();
                     }
                     return method.invoke(files, arguments);
