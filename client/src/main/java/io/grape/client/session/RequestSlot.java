@@ -2,6 +2,9 @@ package io.grape.client.session;
 
 import io.grape.codecs.MessageLimits;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.codecs.sbe.ImportRowsDecoder;
+import io.grape.codecs.sbe.MessageHeaderDecoder;
+import java.nio.ByteOrder;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -183,7 +186,10 @@ public final class RequestSlot {
 
     /** Replaces a buffer that a large request has expanded, which every slot would otherwise retain eventually. */
     void trim() {
-        if (buffer.capacity() > 2 * MessageLimits.PART_BYTES) {
+        // A restore passes a full part through every slot and, unlike a plain upsert, may allocate.
+        boolean isImport = buffer.getShort(MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN)
+                == ImportRowsDecoder.TEMPLATE_ID;
+        if (isImport || buffer.capacity() > 2 * MessageLimits.PART_BYTES) {
             buffer = new ExpandableArrayBuffer(INITIAL_LENGTH);
         }
     }
