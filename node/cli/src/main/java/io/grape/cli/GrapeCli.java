@@ -87,9 +87,7 @@ public final class GrapeCli implements Runnable {
         if (isPlainServe(args)) {
             return serve(Path.of(args[2]), out, err);
         }
-        // For serve, skip building the other commands to reduce startup time.
-        boolean isServe = args.length > 0 && args[0].equals(ServeCommand.NAME);
-        CommandLine root = isServe ? new CommandLine(new ServeOnly()) : allCommands();
+        CommandLine root = args.length == 0 ? allCommands() : commandsFor(args[0]);
         addVersionProvider(root);
         return root.setOut(out)
                 .setErr(err)
@@ -134,9 +132,17 @@ public final class GrapeCli implements Runnable {
         return root;
     }
 
-    /** Root command with {@code serve} as its only subcommand. */
-    @Command(name = "grape", subcommands = ServeCommand.class)
-    static final class ServeOnly {}
+    /** Returns a tree with only the named command if possible, because building all of them delays every start. */
+    private static CommandLine commandsFor(String name) {
+        for (Class<?> command : GrapeCli.class.getAnnotation(Command.class).subcommands()) {
+            if (command.getAnnotation(Command.class).name().equals(name) && command != CompletionCommand.class) {
+                CommandLine root = new CommandLine(CommandSpec.create().name("grape")).addSubcommand(command);
+                HelpExamples.addTo(root);
+                return root;
+            }
+        }
+        return allCommands();
+    }
 
     /** Reports a usage error. Called when no subcommand is given. */
     @Override
