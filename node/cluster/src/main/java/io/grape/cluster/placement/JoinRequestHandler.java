@@ -63,10 +63,11 @@ public final class JoinRequestHandler {
     /** Returns {@code OK} if a reply was or will be sent. The leader must have applied the entries of earlier terms. */
     ErrorCode handle(RequestView request, int activeFeatureVersion, long nowNs) {
         JoinClusterDecoder join = request.decode(new JoinClusterDecoder());
-        if (join.featureVersion() < activeFeatureVersion) {
+        // The activation of a version that all members support may already be in the log, ahead of this node's entry.
+        int required = Math.max(activeFeatureVersion, cluster.maxFeatureVersion());
+        if (join.featureVersion() < required) {
             return request.reject(
-                    ErrorCode.UNSUPPORTED_VERSION,
-                    FeatureVersion.describeUnsupported(activeFeatureVersion, join.featureVersion()));
+                    ErrorCode.UNSUPPORTED_VERSION, FeatureVersion.describeUnsupported(required, join.featureVersion()));
         }
         String endpoint = join.endpoint();
         String zone = join.zone();
