@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** Checks the deployment files statically, since the build does not run Docker, Kubernetes or Prometheus. */
+/** Checks the deployment files against the code. The integration tests validate their schemas. */
 class DeployFilesTest {
     private static final Path DEPLOY = Path.of("../../deploy");
 
