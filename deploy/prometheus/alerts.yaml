@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. Tests check that every metric and runbook named here exists.
+# Alert rules for Prometheus. Tests check that every metric exists, and run the commands of every runbook.
 # Runbook paths are relative to the root of the repository.
 groups:
   - name: grape
@@ -70,8 +70,8 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has committed entries that conflict with the leader of group {{ $labels.group }}"
-          description: "A disk lost synced writes or was rolled back. Preserve all data directories."
-          runbook: docs/how-to/troubleshooting.md#a-replica-conflicts-with-its-leader
+          description: "A disk lost synced writes or was rolled back. Copy the data directories of all members, then replace this node."
+          runbook: docs/how-to/operations.md#replace-a-node
       - alert: GrapeFrequentLeaderChanges
         expr: increase(grape_raft_leader_changes_total[10m]) > 6
         labels: { severity: warning }
@@ -101,8 +101,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of limits.node-budget-mib"
-          description: "Writes fail with MEMORY_LIMIT near the budget. Raise the budget or delete data."
-          runbook: docs/how-to/operations.md#plan-capacity
+          description: "Writes fail with MEMORY_LIMIT near the budget. Raise the budget, delete data, or add nodes beyond the replication factor."
+          runbook: docs/how-to/scale.md#add-a-node
       - alert: GrapeLowDiskSpace
         expr: grape_disk_free_bytes < 2e9
         for: 1m
@@ -132,7 +132,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reports {{ $value }} authentication failures per second"
           description: "Check for clients with revoked API keys and for unauthorized connection attempts."
-          runbook: docs/how-to/security.md#read-the-audit-log
+          runbook: docs/how-to/troubleshooting.md#authentication-fails
       - alert: GrapeRepliesDropped
         expr: rate(grape_replies_dropped_total[5m]) > 10
         for: 5m

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class DocsLinksTest {
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)\\)");
     private static final Pattern CITED_PAGE = Pattern.compile("(?<!\\w/)\\b(docs/[\\w/-]+\\.md(?:#[\\w-]+)?)");
+    private static final Pattern RUNBOOK = Pattern.compile("new Runbook\\(\\s*\"(.+?)\",\\s*\"#+ (.+?)\"");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
 
     private final Repository repository = Repository.find();
@@ -46,7 +47,13 @@ class DocsLinksTest {
     }
 
     @Test
-    void everyAlertLinksToARunbookSection() throws IOException {
+    void everyAlertLinksToARunbookThatATestExecutes() throws IOException {
+        List<String> executed = new ArrayList<>();
+        for (Path test : files("RunbookTest.java")) {
+            RUNBOOK.matcher(Files.readString(test))
+                    .results()
+                    .forEach(use -> executed.add(use.group(1) + "#" + anchor(use.group(2))));
+        }
         Path file = repository.root().resolve("deploy/prometheus/alerts.yaml");
         assertThat(Stream.of(Files.readString(file).split("- alert: ", -1)).skip(1))
                 .isNotEmpty()
@@ -54,6 +61,7 @@ class DocsLinksTest {
                     var link = Pattern.compile("runbook: (\\S+#\\S+)").matcher(alert);
                     assertThat(link.find()).as("has a runbook").isTrue();
                     assertExists(repository.root().resolve(link.group(1)), file);
+                    assertThat(link.group(1).replace("docs/how-to/", "")).isIn(executed);
                 });
     }
 

@@ -10,7 +10,9 @@ import io.grape.client.PointBatch;
 import io.grape.client.ReplicaPlacement;
 import io.grape.model.schema.Metric;
 import io.grape.node.GrapeNode;
+import io.grape.node.NodeEnvironment;
 import io.grape.node.config.NodeConfigFile;
+import io.grape.raft.core.BootstrapPolicy;
 import io.grape.server.TestPorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -40,6 +42,7 @@ final class RecoveryFixture implements AutoCloseable {
     private final Map<String, String> environment;
     private final Map<Integer, String> endpoints = new TreeMap<>();
     private final Map<Integer, GrapeNode> running = new TreeMap<>();
+    private NodeEnvironment release = NodeEnvironment.DEFAULT;
 
     /** @param initialMembers number of initial members; nodes with higher ids are configured as joining */
     RecoveryFixture(Path directory, int initialMembers) {
@@ -89,6 +92,11 @@ final class RecoveryFixture implements AutoCloseable {
         return directory.resolve("data-" + nodeId);
     }
 
+    /** Makes the nodes that start from now on imitate a release with this feature version. */
+    void setFeatureVersion(int version) {
+        release = release.withFeatureVersion(version);
+    }
+
     void start(int... nodeIds) {
         startWithGroups(0, nodeIds);
     }
@@ -108,7 +116,9 @@ final class RecoveryFixture implements AutoCloseable {
                     """.formatted(nodeId, groups, members, data(nodeId));
             try {
                 Path file = Files.writeString(directory.resolve("node.yaml"), text);
-                running.put(nodeId, GrapeNode.launch(NodeConfigFile.load(file, environment)));
+                running.put(
+                        nodeId,
+                        GrapeNode.launch(NodeConfigFile.load(file, environment), BootstrapPolicy.ALL_MEMBERS, release));
             } catch (IOException ex) {
                 throw new UncheckedIOException(ex);
             }

@@ -12,7 +12,6 @@ import io.grape.node.config.JournalSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeTiming;
 import io.grape.node.config.OperationSettings;
-import io.grape.raft.core.BootstrapPolicy;
 import io.grape.raft.journal.SyncPolicy;
 import io.grape.server.TestPorts;
 import io.grape.store.config.IndexSettings;
@@ -31,7 +30,6 @@ import java.util.stream.IntStream;
 final class TestNodes implements AutoCloseable {
     private OperationSettings operation;
     private IndexSettings index = IndexSettings.defaults();
-    private NodeEnvironment environment = NodeEnvironment.DEFAULT;
     private final GroupSettings groups;
 
     private final Path directory;
@@ -88,11 +86,6 @@ final class TestNodes implements AutoCloseable {
         index = settings;
     }
 
-    /** Caps the feature version of the nodes that start from now on. */
-    void setFeatureVersion(int version) {
-        environment = environment.withFeatureVersion(version);
-    }
-
     void startAll() {
         members.forEach(member -> start(member.nodeId()));
     }
@@ -114,7 +107,7 @@ final class TestNodes implements AutoCloseable {
                 groups,
                 index,
                 operation);
-        running.put(nodeId, GrapeNode.launch(config, BootstrapPolicy.ALL_MEMBERS, environment));
+        running.put(nodeId, GrapeNode.launch(config));
     }
 
     void stop(int nodeId) {

@@ -1,4 +1,4 @@
-package io.grape.node;
+package io.grape.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,24 +11,26 @@ import io.grape.client.NodeStatus;
 import io.grape.codecs.FeatureVersion;
 import io.grape.model.Point;
 import io.grape.model.schema.Metric;
-import io.grape.node.config.CheckpointSettings;
-import io.grape.node.config.GroupSettings;
+import io.grape.node.GrapeNode;
+import io.grape.node.NodeEnvironment;
 import io.grape.node.config.NodeConfig;
-import io.grape.node.config.OperationSettings;
 import io.grape.raft.core.BootstrapPolicy;
 import io.grape.shards.health.ClusterHealth;
 import io.grape.store.testing.Wait;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows {@code docs/how-to/upgrade.md} under load. Nodes with a capped feature version stand for the old release. */
 @Timeout(120)
-class RollingUpgradeTest {
+class UpgradeRunbookTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int OLD = FeatureVersion.INITIAL;
     private static final int NEW = FeatureVersion.LATEST;
@@ -37,16 +39,25 @@ class RollingUpgradeTest {
     private volatile boolean isStopping;
     private CompletableFuture<Void> load;
 
+    @TempDir
+    private Path directory;
+
     @Test
-    void clusterActivatesAVersionOnlyOnceEveryMemberSupportsIt(@TempDir Path directory) {
-        var checkpoints = new CheckpointSettings(1_000, 1024, 300, 10_000, 256);
-        try (var nodes =
-                new TestNodes(directory, checkpoints, 3, new GroupSettings(16, 2), OperationSettings.embedded())) {
+    void clusterActivatesAVersionOnlyOnceEveryMemberSupportsIt() throws IOException {
+        var settings = Map.of("GRAPE_CLUSTER_GROUPS", "2", "GRAPE_CHECKPOINT_ENTRIES", "1000");
+        try (var runbook = new Runbook("upgrade.md", "## Upgrade the nodes");
+                var nodes = new RecoveryFixture(directory, 3, settings)) {
+            UnaryOperator<String> localize = command -> command.replace("/backup/grape", directory + "/backups")
+                    .replace("localhost:9410", nodes.endpoint(1));
             nodes.setFeatureVersion(OLD);
-            nodes.startAll();
-            try (GrapeClient client = nodes.connect(TIMEOUT)) {
+            nodes.start(1, 2, 3);
+            try (GrapeClient client = nodes.connect(1)) {
                 CollectionClient points = client.on(client.createCollection("points", 2, Metric.DOT));
                 load = CompletableFuture.runAsync(() -> writeAndRead(points), Thread.ofVirtual()::start);
+                awaitProgress(client);
+                assertThat(runbook.runNext(localize)).contains("complete  1 collection");
+                assertThat(runbook.runNext(localize)).contains("verified");
+                assertThat(runbook.runNext(localize)).contains("3 of 3 nodes up", "feature version " + OLD);
                 restart(nodes, client, 1, NEW);
                 restart(nodes, client, 2, NEW);
                 restart(nodes, client, 1, OLD);
@@ -66,6 +77,7 @@ class RollingUpgradeTest {
                         () -> client.admin().status().groups().stream()
                                 .flatMap(group -> group.replicas().stream())
                                 .allMatch(replica -> replica.activeFeatureVersion() == NEW));
+                assertThat(runbook.runNext(localize)).contains("feature version " + NEW);
                 points.compact();
                 assertRefusesOldRelease(nodes, client);
 
@@ -86,7 +98,7 @@ class RollingUpgradeTest {
         }
     }
 
-    private void assertRefusesOldRelease(TestNodes nodes, GrapeClient client) {
+    private void assertRefusesOldRelease(RecoveryFixture nodes, GrapeClient client) {
         String refusal = "activated feature version " + NEW + ", but this node supports only up to " + OLD;
         assertThatThrownBy(() -> client.admin().join("localhost:1", "", 1, OLD)).hasMessageContaining(refusal);
         NodeConfig config = nodes.node(2).config();
@@ -108,10 +120,14 @@ class RollingUpgradeTest {
         }
     }
 
-    private void restart(TestNodes nodes, GrapeClient client, int nodeId, int version) {
+    private void restart(RecoveryFixture nodes, GrapeClient client, int nodeId, int version) {
         nodes.stop(nodeId);
         nodes.setFeatureVersion(version);
         nodes.start(nodeId);
+        awaitProgress(client);
+    }
+
+    private void awaitProgress(GrapeClient client) {
         Wait.until("green", TIMEOUT, () -> client.admin().status().health() == ClusterHealth.GREEN);
         long target = acknowledged.get() + 20;
         Wait.until("more writes", TIMEOUT, () -> load.isDone() || acknowledged.get() >= target);
