@@ -54,6 +54,7 @@ final class NodeFiles implements AutoCloseable {
     private volatile MemorySegment[] mappings = {};
     private volatile long[] baseAddresses = {};
 
+    private Runnable releasePreloaded = () -> {};
     private int allocatedNodes;
     private int allocatedCodes;
     /** Offset in the last file up to which space for codes is allocated. */
@@ -346,10 +347,22 @@ final class NodeFiles implements AutoCloseable {
         forEachRange(from, to, MappedFile::requireReadable);
     }
 
-    /** Reads the first {@code count} nodes into memory, so that searches do not fault them in one by one. */
-    void preload(int count) {
-        forEachRange(0, count, (file, from, to) -> {
-            if (from == NodeLayout.HEADER_BYTES) {
+    /**
+     * Reads the first {@code count} nodes into memory, so that searches do not fault them in one by one.
+     *
+     * @return the number of nodes that fit in the budget and were read
+     */
+    int preload(int count, PreloadBudget memory) {
+        long bytes = memory.reserveUpTo((long) count * layout.nodeBytes());
+        releasePreloaded = () -> memory.release(bytes);
+        int loaded = (int) (bytes / layout.nodeBytes());
+        // These pages will be evicted repeatedly, so a fault must not read their neighbors too.
+        forEachRange(
+                loaded,
+                count,
+                (file, from, to) -> NativeMemory.advise(file.address() + from, to - from, NativeMemory.Advice.RANDOM));
+        forEachRange(0, loaded, (file, from, to) -> {
+            if (from == NodeLayout.HEADER_BYTES && loaded == count) {
                 // Only codes get huge pages, because a change to a neighbor list would write back the whole page.
                 NativeMemory.advise(file.address(), to & -MappedFile.HUGE_PAGE_BYTES, NativeMemory.Advice.HUGE_PAGES);
             }
@@ -357,6 +370,7 @@ final class NodeFiles implements AutoCloseable {
                 file.requireReadable(from, to);
             }
         });
+        return loaded;
     }
 
     /** Copies the first {@code count} nodes to files of the same names in another directory, while lists may change. */
@@ -450,6 +464,7 @@ final class NodeFiles implements AutoCloseable {
     @Override
     public void close() {
         arena.close();
+        releasePreloaded.run();
         for (MappedFile file : files) {
             file.close();
         }

@@ -120,7 +120,13 @@ public final class VectorGraph implements AutoCloseable {
             throw new VectorsException(Reason.SHAPE_MISMATCH, "graph does not match the rows in the store");
         }
         nodes.open(upTo);
-        nodes.preload(upTo);
+        int preloaded = nodes.preload(upTo, PreloadBudget.PROCESS);
+        if (preloaded < upTo) {
+            LOGGER.warn(
+                    "Graphs exceed 75 % of memory, so searches will read them from disk; add memory or nodes:"
+                            + " directory={} rows={} preloadedRows={}",
+                    directory, upTo, preloaded);
+        }
         entries.restore(manifest.entries(), upTo, progress.offered());
         if (entries.count() == 0) {
             throw new VectorsException(Reason.CORRUPT_FILE, "graph has no entry point");

@@ -41,6 +41,19 @@ class NodeFilesTest {
         }
     }
 
+    @Test
+    void openGraphsShareThePreloadBudget(@TempDir Path other) {
+        PreloadBudget memory = new PreloadBudget(1_500 * 192);
+        try (NodeFiles first = nodeFiles(directory);
+                NodeFiles second = nodeFiles(other)) {
+            first.allocate(0, 0);
+            second.allocate(0, 0);
+            assertThat(first.preload(1_000, memory)).isEqualTo(1_000);
+            assertThat(second.preload(1_000, memory)).isEqualTo(500);
+        }
+        assertThat(memory.reserveUpTo(Long.MAX_VALUE)).isEqualTo(1_500 * 192);
+    }
+
     private static NodeFiles nodeFiles(Path path) {
         return new NodeFiles(path, new NodeLayout(8, 16_384), 1, new DiskBudget(1L << 30, _ -> Long.MAX_VALUE));
     }
