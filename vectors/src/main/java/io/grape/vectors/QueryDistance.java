@@ -81,11 +81,11 @@ final class QueryDistance {
         return column.datatype() == Datatype.FLOAT32 ? toFloats(address) : to(decode(address));
     }
 
-    /** Computes the distances to adjacent stored vectors. */
+    /** Computes the distances to adjacent stored vectors, with the multi-row kernels if {@code isBatched}. */
     @HotPath
-    void toAll(long address, int count, float[] distances) {
+    void toAll(long address, int count, boolean isBatched, float[] distances) {
         int done = 0;
-        if (column.datatype() == Datatype.FLOAT32 && metric != Metric.MANHATTAN) {
+        if (isBatched && column.datatype() == Datatype.FLOAT32 && metric != Metric.MANHATTAN) {
             done = count & -DistanceKernel.ROWS_PER_ITERATION;
             if (metric == Metric.EUCLIDEAN) {
                 kernel.squaredDistance(query, AddressSpace.ALL, address, floatStride, done, distances);

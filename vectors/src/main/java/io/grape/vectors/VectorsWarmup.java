@@ -5,6 +5,7 @@ import io.grape.vectors.id.IdMap;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Metric;
+import io.grape.vectors.model.VectorsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteOrder;
@@ -38,6 +39,7 @@ public final class VectorsWarmup implements Runnable {
     private static final int DIMENSION = 100;
     private static final int K = 10;
     private static final long MAX_DURATION_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_SEARCH_DURATION_NS = TimeUnit.SECONDS.toNanos(10);
     private static final String PREFIX = "warm-up-";
 
     private static final AtomicBoolean KERNELS_WARMED = new AtomicBoolean();
@@ -81,6 +83,34 @@ public final class VectorsWarmup implements Runnable {
             withTempDirectory(directory -> indexAndSearch(config(directory), withGraphs, shouldStop));
         }
         LOGGER.info("Kernel warm-up finished");
+    }
+
+    /**
+     * Searches the graphs of open stores until the search code is compiled, for at most ten seconds. Only the first call
+     * of this method or {@link #warmUpKernels} in a process has an effect.
+     *
+     * @param isStopped ends the warm-up early
+     */
+    public static void warmUpSearches(List<PointStore> stores, BooleanSupplier isStopped) {
+        if (!Kernels.isSimdEnabled() || !KERNELS_WARMED.compareAndSet(false, true)) {
+            return;
+        }
+        long startNs = System.nanoTime();
+        BooleanSupplier shouldStop =
+                () -> isStopped.getAsBoolean() || System.nanoTime() - startNs > MAX_SEARCH_DURATION_NS;
+        boolean compiled = true;
+        for (PointStore store : stores) {
+            try {
+                compiled = compiled && SearchWarmup.run(store, shouldStop);
+            } catch (VectorsException e) {
+                // Log replay may drop the store, and checkpoint verification handles corruption.
+                LOGGER.info("Search warm-up skipped: directory={} reason=\"{}\"", store.directory(), e.getMessage());
+            }
+        }
+        LOGGER.info(
+                "Search warm-up finished: compiled={} elapsedMs={}",
+                compiled,
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
     }
 
     private static void indexAndSearch(PointStoreConfig config, boolean withGraphs, BooleanSupplier shouldStop) {

@@ -217,14 +217,15 @@ final class NodeBuilder {
                         new WorkloadSampler(
                                 workload,
                                 journals::writtenPosition,
-                                node.queries().counters()::searches,
+                                node.queries().counters(),
                                 clock)));
         resources.push(() -> transferLeadership(node.pipelines()));
         telemetry.onStarted(
                 node.pipelines(),
                 ingressMetrics(registry, agents.sessions(), ingress, transport),
                 new NodeShardView(
-                        groups, replicas.cluster(), agents.monitoring().monitor(), agents.health()));
+                        groups, replicas.cluster(), agents.monitoring().monitor(), agents.health()),
+                stores::isWarmingUp);
         return groups.metadata().status();
     }
 

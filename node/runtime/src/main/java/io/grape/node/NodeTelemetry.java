@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -137,7 +138,7 @@ final class NodeTelemetry {
     }
 
     /** Registers the metrics of the fully built node and marks it as started. */
-    void onStarted(List<Pipeline> pipelines, IngressMetrics ingress, ShardView shards) {
+    void onStarted(List<Pipeline> pipelines, IngressMetrics ingress, ShardView shards, BooleanSupplier isWarmingUp) {
         List<JournalView> journals = pipelines.stream()
                 .map(pipeline -> new JournalView(
                         pipeline.id(),
@@ -158,6 +159,7 @@ final class NodeTelemetry {
                 .filter(groupId -> groupId != ReplicaLifecycle.NONE)
                 .distinct()
                 .toList());
+        health.setWarmingUp(isWarmingUp);
         health.markStarted(this::groups);
     }
 

@@ -1,6 +1,7 @@
 package io.grape.node;
 
 import io.grape.platform.HotPath;
+import io.grape.store.query.QueryCounters;
 import io.grape.store.state.WorkloadMonitor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -15,19 +16,19 @@ final class WorkloadSampler implements Agent {
 
     private final WorkloadMonitor workload;
     private final LongSupplier writtenBytes;
-    private final LongSupplier searches;
+    private final QueryCounters queries;
     private final NanoClock clock;
     private long lastSampleNs;
 
     /**
      * @param workload the monitor to update
      * @param writtenBytes supplies the journal's write position
-     * @param searches supplies the total number of searches
+     * @param queries the counters of the query pool
      */
-    WorkloadSampler(WorkloadMonitor workload, LongSupplier writtenBytes, LongSupplier searches, NanoClock clock) {
+    WorkloadSampler(WorkloadMonitor workload, LongSupplier writtenBytes, QueryCounters queries, NanoClock clock) {
         this.workload = workload;
         this.writtenBytes = writtenBytes;
-        this.searches = searches;
+        this.queries = queries;
         this.clock = clock;
         this.lastSampleNs = clock.nanoTime() - SAMPLE_INTERVAL_NS;
     }
@@ -38,7 +39,7 @@ final class WorkloadSampler implements Agent {
         long nowNs = clock.nanoTime();
         if (nowNs - lastSampleNs >= SAMPLE_INTERVAL_NS) {
             lastSampleNs = nowNs;
-            workload.sample(writtenBytes.getAsLong(), searches.getAsLong(), nowNs);
+            workload.sample(writtenBytes.getAsLong(), queries.searches(), queries.isSearchRunning(), nowNs);
         }
         return 0;
     }

@@ -19,6 +19,7 @@ import io.grape.store.state.Quarantine;
 import io.grape.store.state.StagingStores;
 import io.grape.store.state.StoreFactory;
 import io.grape.store.state.WorkloadMonitor;
+import io.grape.vectors.PointStore;
 import io.grape.vectors.PointStoreConfig;
 import io.grape.vectors.VectorsWarmup;
 import io.grape.vectors.collection.IndexBuilder;
@@ -26,6 +27,7 @@ import io.grape.vectors.collection.VectorCollection;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.VectorsException;
 import io.grape.vectors.segment.StoreManifest;
+import io.grape.vectors.unindexed.ScanWarmup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -66,6 +69,10 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
     private final NodeBudget nodeBudget;
     private final ThreadPoolExecutor startupExecutor = newSerialExecutor("grape-background");
     private final ThreadPoolExecutor idMapExecutor = newSerialExecutor("grape-id-maps");
+    private final ThreadPoolExecutor jitExecutor = newSerialExecutor("grape-warm-up");
+    /** The stores that were opened with a graph at startup, until their searches are warmed up. */
+    private final List<PointStore> coldStores = new CopyOnWriteArrayList<>();
+
     private final ThreadPoolExecutor pageExecutor;
     private final IndexSettings indexSettings;
     private final IndexingBackpressure backpressure;
@@ -93,7 +100,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
                 workload,
                 (long) indexSettings.backlogLimits().deferredMib() << 20,
                 (long) indexSettings.backlogLimits().duringSearchKib() << 10);
-        this.builder = new IndexBuilder(backpressure);
+        this.builder = new IndexBuilder(backpressure, new ScanWarmup(jitExecutor, () -> closing)::poll);
         this.directory = directory;
         this.budgetBytes = budgetBytes;
         this.nodeBudget = nodeBudget;
@@ -142,6 +149,9 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
      */
     public void startBackgroundTasks(Runnable finalTask) {
         running = true;
+        if (isWarmingUp()) {
+            jitExecutor.execute(this::warmUpSearches);
+        }
         startupExecutor.execute(unlessClosing(warmUp));
         startupExecutor.execute(unlessClosing(
                 () -> new VectorsWarmup(directory).warmUpKernels(indexSettings.enabled(), () -> closing)));
@@ -149,10 +159,23 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         startupExecutor.execute(unlessClosing(finalTask));
     }
 
+    private void warmUpSearches() {
+        try {
+            VectorsWarmup.warmUpSearches(coldStores, () -> closing);
+        } finally {
+            coldStores.clear();
+        }
+    }
+
+    /** Returns whether the code that searches the recovered graphs is still being compiled. Thread-safe. */
+    public boolean isWarmingUp() {
+        return !coldStores.isEmpty();
+    }
+
     /** Starts preparing the collections for searches, and returns a thread-safe readiness check. */
     public BooleanSupplier prepareForSearches() {
         builder.expectSearches();
-        return builder::isReadyForSearches;
+        return () -> !isWarmingUp() && builder.isReadyForSearches();
     }
 
     private Runnable unlessClosing(Runnable task) {
@@ -171,6 +194,7 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
         payloadIndexer.close();
         shutdownAndAwait(startupExecutor);
         shutdownAndAwait(idMapExecutor);
+        shutdownAndAwait(jitExecutor);
     }
 
     private void shutdownAndAwait(ThreadPoolExecutor executor) {
@@ -282,12 +306,11 @@ public final class CollectionStores implements StoreOpener, AutoCloseable {
             startupExecutor.execute(CollectionStores::delayStartupTasks);
         }
         recovered = true;
-        return register(
-                path,
-                VectorCollection.open(
-                        config,
-                        indexSettings.toConfig(),
-                        section.manifest(),
-                        running ? idMapExecutor : startupExecutor));
+        VectorCollection collection = VectorCollection.open(
+                config, indexSettings.toConfig(), section.manifest(), running ? idMapExecutor : startupExecutor);
+        if (!running && collection.indexedRows() > 0) {
+            coldStores.add(collection.points());
+        }
+        return register(path, collection);
     }
 }

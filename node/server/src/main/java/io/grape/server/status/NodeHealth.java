@@ -4,6 +4,7 @@ import io.grape.server.metrics.GroupView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Live: no thread has failed.
  *   <li>Started: the journal has been recovered and the threads are running.
- *   <li>Ready: live, started and not stopping, the node holds the data assigned to it,
+ *   <li>Ready: live, started, warmed up and not stopping, the node holds the data assigned to it,
  *       and every local replica is intact, participates in its group,
  *       has replayed its log, and has a leader and an apply lag of at most {@link #MAX_LAG_ENTRIES}.
  * </ul>
@@ -29,6 +30,7 @@ public final class NodeHealth {
     private volatile @Nullable Supplier<List<GroupView>> groups;
     private volatile Map<Integer, Long> lastIndexesAtStart = Map.of();
     private volatile Supplier<List<Integer>> awaitedGroups = List::of;
+    private volatile BooleanSupplier isWarmingUp = () -> false;
     private volatile boolean stopping;
 
     /** @param failure supplies the exception that terminated a node thread, or null */
@@ -46,6 +48,11 @@ public final class NodeHealth {
     /** Sets the source of the groups whose data the node must receive before it is ready. */
     public void setAwaitedGroups(Supplier<List<Integer>> groupIds) {
         awaitedGroups = groupIds;
+    }
+
+    /** Sets the check of whether the search code is still being compiled. */
+    public void setWarmingUp(BooleanSupplier check) {
+        isWarmingUp = check;
     }
 
     /** Marks the node as not ready because it is shutting down. */
@@ -74,6 +81,9 @@ public final class NodeHealth {
         List<String> reasons = new ArrayList<>(livenessFailures());
         if (!hasStarted()) {
             reasons.add("the node is starting");
+        }
+        if (isWarmingUp.getAsBoolean()) {
+            reasons.add("warming up the search code");
         }
         if (stopping) {
             reasons.add("the node is stopping");

@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class QueryCounters {
     final AtomicLong pending = new AtomicLong();
     final AtomicLong searches = new AtomicLong();
+    final AtomicLong endedSearches = new AtomicLong();
     final AtomicLong rejected = new AtomicLong();
     final AtomicLong expired = new AtomicLong();
     final AtomicLong cancelled = new AtomicLong();
@@ -19,6 +20,11 @@ public final class QueryCounters {
     /** Returns the number of searches started. */
     public long searches() {
         return searches.get();
+    }
+
+    /** Returns whether a worker is executing a search. */
+    public boolean isSearchRunning() {
+        return endedSearches.get() != searches.get();
     }
 
     /** Returns the number of reads rejected because the queue was full. */

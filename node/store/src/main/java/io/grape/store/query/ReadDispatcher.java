@@ -53,6 +53,10 @@ final class ReadDispatcher implements ReadExecutor {
             // The collection was dropped, or its store was replaced, after the handler looked it up.
             boolean exists = group.state().catalog().byId(request.collectionId()) != null;
             return exists ? ErrorCode.BACK_PRESSURE : Rejections.unknownCollection(request);
+        } finally {
+            if (handler.isSearch()) {
+                counters.endedSearches.incrementAndGet();
+            }
         }
     }
 }

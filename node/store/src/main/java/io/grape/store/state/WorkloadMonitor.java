@@ -44,10 +44,11 @@ public final class WorkloadMonitor {
      * Takes a sample. Must always be called from the same thread.
      *
      * @param writtenBytes total bytes written to the journal
-     * @param searches total number of searches
+     * @param searches total number of searches started
+     * @param isSearchRunning whether one is unfinished; a slow search must not look like the absence of searches
      * @param nowNs monotonic time
      */
-    public void sample(long writtenBytes, long searches, long nowNs) {
+    public void sample(long writtenBytes, long searches, boolean isSearchRunning, long nowNs) {
         lastSampleNs = nowNs;
         if (!initialized) {
             initialized = true;
@@ -56,7 +57,7 @@ public final class WorkloadMonitor {
             lastSearchCount = searches;
             return;
         }
-        if (searches != lastSearchCount) {
+        if (searches != lastSearchCount || isSearchRunning) {
             lastSearchCount = searches;
             lastSearchNs = nowNs;
             recentSearches = true;

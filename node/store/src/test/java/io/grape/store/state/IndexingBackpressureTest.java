@@ -33,13 +33,14 @@ class IndexingBackpressureTest {
     private final WorkloadMonitor workload = new WorkloadMonitor();
     private long writtenBytes;
     private long searches;
+    private boolean isSearchRunning;
     private long nowNs = 5;
 
     private void advance(long millis, long bytes) {
         for (long ms = 0; ms < millis; ms++) {
             nowNs += MS;
             writtenBytes += bytes / millis;
-            workload.sample(writtenBytes, searches, nowNs);
+            workload.sample(writtenBytes, searches, isSearchRunning, nowNs);
         }
     }
 
@@ -68,6 +69,16 @@ class IndexingBackpressureTest {
         assertThat(workload.hasRecentSearches()).isTrue();
         advance(200, 0);
         assertThat(workload.hasRecentSearches()).isFalse();
+    }
+
+    @Test
+    void slowSearchKeepsWritesThrottledAndBuildersPaused() {
+        advance(1, 0);
+        searches++;
+        isSearchRunning = true;
+        advance(3_000, 0);
+        assertThat(workload.hasRecentSearches()).isTrue();
+        assertThat(workload.isSearching()).isTrue();
     }
 
     @Test
