@@ -54,6 +54,7 @@ final class ConnectAttempt implements AutoCloseable {
         this.channel = channel;
         this.clusterId = clusterId;
         this.clock = clock;
+this.deadlineNs = clock.nanoTime() + Connection.HANDSHAKE_TIMEOUT_NS;
     }
 
     /**
@@ -124,7 +125,7 @@ final class ConnectAttempt implements AutoCloseable {
         return Objects.requireNonNull(connection).receive(message, offset, length, sessionId, handler);
     }
 
-    /** Returns whether the connection is over. An attempt waits indefinitely for a node that does not answer. */
+    /** Returns whether the connection is over. A peer stream in plain text has no handshake and no timeout. */
     @HotPath
     boolean hasEnded() {
         if (refusal != null || (connection != null && connection.failure() != null)) {
@@ -140,8 +141,9 @@ final class ConnectAttempt implements AutoCloseable {
             isEstablished = true;
             return false;
         }
-        if (!hasReachedNode) {
-            hasReachedNode = publication.isConnected();
+        if (!hasReachedNode && publication.isConnected()) {
+// A node that has only just started gets the full time for its handshakes.
+hasReachedNode = true;
             deadlineNs = clock.nanoTime() + Connection.HANDSHAKE_TIMEOUT_NS;
         }
         return isEstablished || clock.nanoTime() - deadlineNs >= 0;

@@ -255,15 +255,7 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
         return bulk.poll(bulkCheck.wrap(handler), fragmentLimit);
     }
 
-    /**
-     * Sets the listener invoked on the polling thread when a client's ingress image becomes unavailable. Must be
-     * called before the first poll.
-     *
-     * @param listener receives the image's Aeron session id
-     */
-    public void onClientDisconnect(IntConsumer listener) {
-        ingress.forEach(stream -> stream.onDisconnect(listener));
-    }
+    
 
     /**
      * Offers a Raft message to a peer.

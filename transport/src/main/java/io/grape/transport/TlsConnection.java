@@ -1,5 +1,6 @@
 package io.grape.transport;
 
+import io.grape.platform.HotPath;
 import io.aeron.Publication;
 import io.grape.transport.tls.TlsStream;
 import java.nio.ByteBuffer;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A connection that encrypts its messages.
  *
  * <p>A TLS engine is sequential, and costs more per record than per byte. Senders therefore only copy their messages to
- * a buffer, under a lock, and the polling thread encrypts all that have accumulated. Messages may share and span
+ * a queue, and the polling thread encrypts all that have accumulated. Messages may share and span
  * records. The plain text is a sequence of little-endian frames, whose version is given by the {@link StreamId}:
  *
  * <pre>
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class TlsConnection extends Connection {
-    private static final int FRAME_HEADER_BYTES = Integer.BYTES + Long.BYTES;
+    private static final int FRAME_HEADER_BYTES = PlaintextQueue.FRAME_HEADER_BYTES;
     private static final int MAX_RECORD_MESSAGE_BYTES = 16 << 10;
 
     /** Leaves space for the TLS and Aeron headers, so that two records fit in a loopback datagram. */
@@ -43,14 +44,12 @@ final class TlsConnection extends Connection {
     private final NanoClock clock;
     private final int maxInboundLength;
     private final UnsafeBuffer receivedView = new UnsafeBuffer();
-    private final AtomicInteger unencryptedBytes = new AtomicInteger();
+    private final PlaintextQueue accepted;
 
-    /** Guarded by {@code this}. */
-    private ByteBuffer accepted = allocate(INITIAL_BUFFER_BYTES);
-
-    private ByteBuffer encrypting = allocate(INITIAL_BUFFER_BYTES).limit(0);
+private ByteBuffer encrypting = allocate(0);
     private ByteBuffer received = allocate(INITIAL_BUFFER_BYTES);
     private int deliveredBytes;
+private int peakReceivedBytes;
     private boolean isRedelivery;
     private long senderClusterId;
     private long lastTrimNs;
@@ -60,47 +59,33 @@ final class TlsConnection extends Connection {
         super(publication, () -> 0);
         this.clusterId = clusterId;
         this.tls = tls;
+this.accepted = new PlaintextQueue(publication.termBufferLength() / 2, Math.min(MAX_RECORD_MESSAGE_BYTES, maxMessageLength()) - RECORD_OVERHEAD_BYTES);
         this.maxInboundLength = maxInboundLength;
         this.clock = clock;
         this.lastTrimNs = clock.nanoTime();
     }
 
     @Override
-    SendOutcome offer(DirectBuffer header, int headerLength, DirectBuffer body, int offset, int length) {
+    @HotPath
+SendOutcome offer(DirectBuffer header, int headerLength, DirectBuffer body, int offset, int length) {
         if (!isConnected()) {
             return SendOutcome.NOT_CONNECTED;
         }
-        int frameLength = FRAME_HEADER_BYTES + headerLength + length;
-        synchronized (this) {
-            if (unencryptedBytes.get() + frameLength > publication.termBufferLength() / 2) {
-                return SendOutcome.BACK_PRESSURED;
-            }
-            accepted = withSpace(accepted, frameLength)
-                    .putInt(headerLength + length)
-                    .putLong(clusterId.getAsLong());
-            header.getBytes(0, accepted, headerLength);
-            body.getBytes(offset, accepted, length);
-            unencryptedBytes.addAndGet(frameLength);
-        }
-        return SendOutcome.SENT;
+        return accepted.offer(clusterId.getAsLong(), header, headerLength, body, offset, length) ? SendOutcome.SENT : SendOutcome.BACK_PRESSURED;
     }
 
     @Override
-    int flush() {
-        if (!encrypting.hasRemaining() && unencryptedBytes.get() > 0) {
-            synchronized (this) {
-                ByteBuffer empty = encrypting.clear();
-                encrypting = accepted.flip();
-                accepted = empty;
-            }
-        }
-        int start = encrypting.position();
-        int records = tls.encrypt(
-                encrypting, Math.min(MAX_RECORD_MESSAGE_BYTES, maxMessageLength()) - RECORD_OVERHEAD_BYTES, sink);
-        if (encrypting.position() > start) {
-            unencryptedBytes.addAndGet(start - encrypting.position());
-        }
-        long nowNs = clock.nanoTime();
+    @HotPath
+int flush() {
+int records = tls.encrypt(encrypting, sink);
+// The limit keeps continuous senders from occupying the polling thread.
+for (int bytes = accepted.sizeBytes(); bytes > 0 && !encrypting.hasRemaining(); bytes -= encrypting.limit()) {
+ByteBuffer page = accepted.poll();
+if (page == null) { break; }
+encrypting = page;
+records += tls.encrypt(page, sink);
+}
+long nowNs = clock.nanoTime();
         tls.checkTrust(nowNs);
         if (nowNs - lastTrimNs >= TRIM_INTERVAL_NS) {
             lastTrimNs = nowNs;
@@ -109,16 +94,15 @@ final class TlsConnection extends Connection {
         return records;
     }
 
-    /** Releases empty buffers, so that a past burst does not hold memory for as long as the client stays. */
-    private synchronized void trimBuffers() {
-        if (unencryptedBytes.get() == 0) {
-            accepted = trimmed(accepted);
-            encrypting = trimmed(encrypting).limit(0);
-        }
-        if (received.position() == 0) {
-            received = trimmed(received);
-            receivedView.wrap(received);
-        }
+    /** Releases unused space, so that a past burst does not hold memory for as long as the client stays. */
+    private void trimBuffers() {
+accepted.trim();
+int neededBytes = peakReceivedBytes + TlsStream.MAX_RECORD_BYTES;
+if (received.position() == 0 && received.capacity() > 2 * neededBytes) {
+received = allocate(neededBytes);
+receivedView.wrap(received);
+}
+peakReceivedBytes = 0;
     }
 
     private boolean offerRecord(DirectBuffer record, int length) throws SSLException {
@@ -138,6 +122,7 @@ final class TlsConnection extends Connection {
             }
         }
         isRedelivery = false;
+peakReceivedBytes = Math.max(peakReceivedBytes, received.position());
         receivedView.wrap(received);
         while (failure() == null && received.position() - deliveredBytes >= FRAME_HEADER_BYTES) {
             int start = deliveredBytes;
@@ -177,7 +162,7 @@ final class TlsConnection extends Connection {
 
     @Override
     long backlogBytes() {
-        return super.backlogBytes() + unencryptedBytes.get();
+        return super.backlogBytes() + accepted.sizeBytes();
     }
 
     @Override
@@ -193,9 +178,7 @@ final class TlsConnection extends Connection {
                         .put(buffer.flip());
     }
 
-    private static ByteBuffer trimmed(ByteBuffer empty) {
-        return empty.capacity() > 2 * TlsStream.MAX_RECORD_BYTES ? allocate(INITIAL_BUFFER_BYTES) : empty;
-    }
+    
 
     /** The JDK's AES-GCM works on arrays, and would copy a direct buffer. */
     private static ByteBuffer allocate(int bytes) {

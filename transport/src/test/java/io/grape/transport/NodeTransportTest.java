@@ -1,5 +1,6 @@
 package io.grape.transport;
 
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,6 +46,29 @@ class NodeTransportTest {
     }
 
     @Test
+void batchedRepliesReachOnlyTheirClient() throws IOException {
+String endpoint = Polling.freeEndpoint();
+// This form of the address selects the MTU of a network.
+try (NodeTransport node = NodeTransport.open(config(1, endpoint));
+InterceptingProxy proxy = new InterceptingProxy(endpoint);
+TestClient first = new TestClient(node, proxy.endpoint().replace("localhost", "LOCALHOST"), TERM_LENGTH, null);
+TestClient second = new TestClient(node, endpoint.replace("localhost", "LOCALHOST"), TERM_LENGTH, null)) {
+first.exchange("first", "open");
+second.exchange("second", "open");
+for (int i = 0; i < 500; i++) {
+UnsafeBuffer own = TestClient.text("public".repeat(800 + i));
+UnsafeBuffer other = TestClient.text("secret".repeat(800 - i));
+first.egress.offer(own, 0, own.capacity());
+second.egress.offer(other, 0, other.capacity());
+node.wakeSender();
+first.until("first reply", () -> first.replies.remove(own));
+second.until("second reply", () -> second.replies.remove(other));
+}
+assertThat(proxy.capture()).contains("public").doesNotContain("secret");
+}
+}
+
+@Test
     void peersExchangeRaftAndBulkMessagesOnOneEndpoint() {
         String endpoint1 = Polling.freeEndpoint();
         String endpoint2 = Polling.freeEndpoint();
@@ -131,17 +155,15 @@ class NodeTransportTest {
     }
 
     @Test
-    void clientFallsBackToShortTermsAndItsDisconnectIsReported() {
+    void clientFallsBackToShortTermsAndItsDisconnectClosesTheEgress() {
         String endpoint = Polling.freeEndpoint();
-        List<Integer> closedSessionIds = new ArrayList<>();
         try (NodeTransport node = NodeTransport.open(config(1, endpoint).withLengths(TERM_LENGTH, 1 << 20, 8192));
                 TestClient client = new TestClient(node, endpoint, 2 << 20, null)) {
-            node.onClientDisconnect(closedSessionIds::add);
             client.exchange("search", "found");
             assertThat(client.publisher.maxMessageLength()).isEqualTo(BufferSpace.SHORT_TERM_LENGTH / 8);
 
             client.publisher.close();
-            client.until("client disconnected", () -> closedSessionIds.size() == 1);
+            client.until("client disconnected", () -> client.egress.offer(TestClient.text("x"), 0, 1) == SendOutcome.CLOSED);
             assertThat(client.egress.isConnected()).isFalse();
         }
     }

@@ -136,6 +136,7 @@ final class TestNodes implements AutoCloseable {
     GrapeClient connect(Duration requestTimeout) {
         return GrapeClient.connect(ClientConfig.builder()
                 .endpoints(endpoints())
+                .tlsCa(operation.security().tlsCa())
                 .requestTimeout(requestTimeout)
                 .build());
     }

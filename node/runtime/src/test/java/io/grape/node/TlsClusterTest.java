@@ -10,17 +10,23 @@ import io.grape.client.PointBatch;
 import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.model.schema.Metric;
+import io.grape.node.config.CheckpointSettings;
 import io.grape.node.config.HttpSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.OperationSettings;
 import io.grape.node.config.SecuritySettings;
 import io.grape.server.TestPorts;
+import io.grape.store.config.IndexSettings;
+import io.grape.store.testing.Wait;
 import io.grape.transport.tls.DevelopmentCa;
 import io.grape.transport.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +54,46 @@ class TlsClusterTest {
                 defaults.groups(),
                 defaults.index(),
                 new OperationSettings(HttpSettings.disabled(), new SecuritySettings(null, 10, tls))));
+    }
+
+    @Test
+    void followerInstallsSnapshotThatExceedsTheSendWindow() {
+        var security = new SecuritySettings(null, 10, DevelopmentCa.issue(directory, "node", List.of("localhost")));
+        try (TestNodes nodes = new TestNodes(directory, new CheckpointSettings(1_000, 1024, 300, 200, 256))) {
+            nodes.setOperation(new OperationSettings(HttpSettings.disabled(), security));
+            nodes.setIndex(new IndexSettings(true, Integer.MAX_VALUE, 64, 1, IndexSettings.BacklogLimits.DEFAULT));
+            nodes.startAll();
+            try (GrapeClient client = nodes.connect(TIMEOUT)) {
+                CollectionInfo points = client.createCollection("points", 1024, Metric.EUCLIDEAN);
+                nodes.stop(3);
+                IntStream.range(0, 1_300)
+                        .mapToObj(id -> {
+                            float[] vector = new float[1024];
+                            Arrays.fill(vector, id);
+                            return client.upsertAsync(points, new PointBatch(1024).add(id, vector));
+                        })
+                        .toList()
+                        .forEach(CompletableFuture::join);
+                for (int node : List.of(1, 2)) {
+                    Wait.until(
+                            "a checkpoint",
+                            TIMEOUT,
+                            () -> nodes.node(node).checkpointCounters(1).lastIndex() > 500);
+                }
+
+                nodes.start(3);
+
+                Wait.until(
+                        "a snapshot",
+                        TIMEOUT,
+                        () -> nodes.node(3).checkpointCounters(1).installed() > 0);
+                Wait.until(
+                        "equal replicas",
+                        TIMEOUT,
+                        () -> client.node(3).statusAsync(1).join().stateHash()
+                                == client.node(1).statusAsync(1).join().stateHash());
+            }
+        }
     }
 
     @Test

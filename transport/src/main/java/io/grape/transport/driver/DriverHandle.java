@@ -49,8 +49,7 @@ public final class DriverHandle implements AutoCloseable {
     private static final int MAX_DRAIN_CYCLES = 1_000;
 
     /**
-     * Maximum driver duty cycles per {@link #doWork} call. Each receives one datagram per socket and sends one per
-     * stream.
+     * Maximum driver duty cycles per {@link #doWork} call. Each sends one datagram per stream.
      */
     private static final int MAX_BURST_CYCLES = 128;
 
@@ -256,7 +255,8 @@ public final class DriverHandle implements AutoCloseable {
             hooks.portTracker().install(context);
             context.receiveChannelEndpointSupplier((channel, dispatcher, status, driver) ->
                     new ListeningEndpoint(hooks.ports(), channel, dispatcher, status, driver));
-            hooks.ports().install(context, () -> {});
+            SharedPorts.install(
+                    context, (channel, status, driver) -> new ResponseEndpoint(hooks.ports(), channel, status, driver));
         } else {
             selector.install(context, hooks.portTracker(), hooks.ports());
         }

@@ -5,6 +5,7 @@ import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.UdpChannel;
+import io.aeron.protocol.StatusMessageFlyweight;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
@@ -19,8 +20,11 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.agrona.CloseHelper;
 import org.agrona.SystemUtil;
 import org.agrona.concurrent.IdleStrategy;
@@ -84,7 +88,10 @@ final class DriverSelector implements AutoCloseable {
                         new ReceiveEndpoint(ports, channel, dispatcher, status, driverContext))
                 .sendChannelEndpointSupplier((channel, status, driverContext) ->
                         new SendEndpoint(portTracker, channel, status, driverContext));
-        ports.install(context, () -> isSendingResponse = true);
+        SharedPorts.install(
+                context,
+                (channel, status, driverContext) ->
+                        new BatchingResponseEndpoint(ports, channel, status, driverContext));
     }
 
     private void register(DatagramChannel channel, Object endpoint) {
@@ -124,7 +131,7 @@ final class DriverSelector implements AutoCloseable {
         }
     }
 
-    /** Returns the total bytes received, including control messages. Driver thread only. */
+    /** Returns the total bytes received, except control frames on receive sockets. Driver thread only. */
     @HotPath
     long receivedBytes() {
         return receivedBytes;
@@ -226,10 +233,11 @@ final class DriverSelector implements AutoCloseable {
 
         @Override
         @HotPath
-        public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
-            InetSocketAddress sourceAddress = read(buffer);
+        public @Nullable InetSocketAddress read(ByteBuffer buffer) {
+            InetSocketAddress sourceAddress = readSocket(buffer);
             if (sourceAddress != null) {
-                receivedBytes += buffer.position();
+                // The heartbeats of many clients would never let a burst end.
+                receivedBytes += buffer.position() > StatusMessageFlyweight.HEADER_LENGTH ? buffer.position() : 0;
                 if (++datagramCount == NATIVE_IO_THRESHOLD) {
                     createReaderAsync();
                 }
@@ -238,13 +246,13 @@ final class DriverSelector implements AutoCloseable {
         }
 
         @HotPath
-        private @Nullable InetSocketAddress read(ByteBuffer buffer) {
+        private @Nullable InetSocketAddress readSocket(ByteBuffer buffer) {
             DatagramReader nativeReader = reader;
             if (nativeReader == null || !receiveDatagramChannel().isOpen()) {
-                return super.receive(buffer);
+                return super.read(buffer);
             }
             InetSocketAddress sourceAddress = nativeReader.receive(buffer);
-            return nativeReader.isErrorCheckDue() ? super.receive(buffer) : sourceAddress;
+            return nativeReader.isErrorCheckDue() ? super.read(buffer) : sourceAddress;
         }
 
         private void createReaderAsync() {
@@ -262,13 +270,108 @@ final class DriverSelector implements AutoCloseable {
         }
     }
 
-    /** Send channel endpoint that batches datagrams and limits polling for status messages and NAKs. */
-    private final class SendEndpoint extends PortUnreachableTracker.Endpoint {
-        private final NanoClock clock;
+    /** Sends datagrams individually, and through a {@link DatagramBatch} once enough of them could have used one. */
+    private final class LazyBatch {
+        private final ToIntFunction<ByteBuffer> sender;
+        private final Supplier<@Nullable DatagramChannel> socket;
+        private final Supplier<@Nullable InetSocketAddress> destination;
         private final int mtuLength;
         private volatile @Nullable SegmentOffload offload;
         private @Nullable DatagramBatch batch;
         private long batchableDatagrams;
+
+        LazyBatch(
+                ToIntFunction<ByteBuffer> sender,
+                Supplier<@Nullable DatagramChannel> socket,
+                Supplier<@Nullable InetSocketAddress> destination,
+                int mtuLength) {
+            this.sender = sender;
+            this.socket = socket;
+            this.destination = destination;
+            this.mtuLength = mtuLength;
+        }
+
+        @HotPath
+        int send(ByteBuffer datagram) {
+            if (batch != null) {
+                return batch.send(datagram);
+            }
+            if (DatagramBatch.canStartBatch(datagram.remaining(), mtuLength)
+                    && ++batchableDatagrams >= NATIVE_IO_THRESHOLD) {
+                tryEnableBatching();
+            }
+            return sender.applyAsInt(datagram);
+        }
+
+        @HotPath
+        boolean flush() {
+            return batch == null || batch.flush();
+        }
+
+        private void tryEnableBatching() {
+            SegmentOffload segmenter = offload;
+            if (segmenter != null) {
+                batch = new DatagramBatch(sender, segmenter, mtuLength);
+                batches.add(batch);
+            } else if (batchableDatagrams == NATIVE_IO_THRESHOLD && DatagramReader.isAvailable()) {
+                Thread.ofPlatform().daemon().name("grape-link-setsockopt").start(this::createOffload);
+            }
+        }
+
+        private void createOffload() {
+            try {
+                offload = new SegmentOffload(Objects.requireNonNull(socket.get()), destination);
+            } catch (ReflectiveOperationException e) {
+                LOG.info("UDP segmentation offload unavailable, sending datagrams individually: {}", e.toString());
+            }
+        }
+
+        void close() {
+            if (batch != null) {
+                batches.remove(batch);
+                batch.close();
+                batch = null;
+            }
+        }
+    }
+
+    /** Response endpoint that batches consecutive datagrams to the same client. */
+    private final class BatchingResponseEndpoint extends ResponseEndpoint {
+        private final LazyBatch batch;
+        private final int mtuLength;
+        private InetSocketAddress client = new InetSocketAddress(0);
+
+        BatchingResponseEndpoint(
+                SharedPorts ports, UdpChannel channel, AtomicCounter statusIndicator, MediaDriver.Context context) {
+            super(ports, channel, statusIndicator, context);
+            this.mtuLength = context.mtuLength();
+            this.batch = new LazyBatch(
+                    datagram -> super.transmit(datagram, client), this::sharedSocket, () -> client, mtuLength);
+        }
+
+        @Override
+        @HotPath
+        int transmit(ByteBuffer datagram, InetSocketAddress destination) {
+            if (!destination.equals(client) && !batch.flush()) {
+                return 0;
+            }
+            client = destination;
+            int sentBytes = batch.send(datagram);
+            isSendingResponse |= sentBytes >= mtuLength;
+            return sentBytes;
+        }
+
+        @Override
+        public void close() {
+            batch.close();
+            super.close();
+        }
+    }
+
+    /** Send channel endpoint that batches datagrams and limits polling for status messages and NAKs. */
+    private final class SendEndpoint extends PortUnreachableTracker.Endpoint {
+        private final NanoClock clock;
+        private final LazyBatch batch;
         private boolean isReady;
         private long lastPollNs;
         private long lastSelectCount;
@@ -281,53 +384,25 @@ final class DriverSelector implements AutoCloseable {
             super(portTracker, channel, statusIndicator, context);
             this.clock = context.senderCachedNanoClock();
             String mtu = channel.channelUri().get(CommonContext.MTU_LENGTH_PARAM_NAME);
-            this.mtuLength = mtu == null ? context.mtuLength() : (int) SystemUtil.parseSize("mtu", mtu);
+            int mtuLength = mtu == null ? context.mtuLength() : (int) SystemUtil.parseSize("mtu", mtu);
+            this.batch = new LazyBatch(super::send, () -> sendDatagramChannel, () -> null, mtuLength);
         }
 
         @Override
         @HotPath
         public int send(ByteBuffer buffer) {
-            if (batch != null) {
-                return batch.send(buffer);
-            }
-            if (DatagramBatch.canStartBatch(buffer.remaining(), mtuLength)
-                    && ++batchableDatagrams >= NATIVE_IO_THRESHOLD) {
-                tryEnableBatching();
-            }
-            return super.send(buffer);
-        }
-
-        private void tryEnableBatching() {
-            SegmentOffload segmenter = offload;
-            if (segmenter != null) {
-                batch = new DatagramBatch(super::send, segmenter, mtuLength);
-                batches.add(batch);
-            } else if (batchableDatagrams == NATIVE_IO_THRESHOLD && DatagramReader.isAvailable()) {
-                Thread.ofPlatform().daemon().name("grape-link-setsockopt").start(this::createOffload);
-            }
-        }
-
-        private void createOffload() {
-            try {
-                offload = new SegmentOffload(sendDatagramChannel);
-            } catch (ReflectiveOperationException e) {
-                LOG.info("UDP segmentation offload unavailable, sending datagrams individually: {}", e.toString());
-            }
+            return batch.send(buffer);
         }
 
         @Override
         public void close() {
-            if (batch != null) {
-                batches.remove(batch);
-                batch.close();
-                batch = null;
-            }
+            batch.close();
             super.close();
         }
 
         @Override
         @HotPath
-        public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
+        public @Nullable InetSocketAddress read(ByteBuffer buffer) {
             long nowNs = clock.nanoTime();
             if (lastSelectCount != selectCount) {
                 // A select counts as a poll, because it reports whether the socket is readable.
@@ -338,7 +413,7 @@ final class DriverSelector implements AutoCloseable {
                 return null;
             }
             lastPollNs = nowNs;
-            InetSocketAddress sourceAddress = super.receive(buffer);
+            InetSocketAddress sourceAddress = super.read(buffer);
             isReady = sourceAddress != null;
             receivedBytes += isReady ? buffer.position() : 0;
             return sourceAddress;

@@ -15,21 +15,25 @@ import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import io.grape.platform.HotPath;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A receive socket that applies {@link StreamAdmission}, and passes the control frames of response streams to the
  * {@link ResponseEndpoint} that shares its port. Called by the driver's receiver.
  */
-class ListeningEndpoint extends ReceiveChannelEndpoint {
+class ListeningEndpoint extends ReceiveChannelEndpoint implements SocketDrain.Source {
     private static final int MALFORMED = -1;
 
     private final StreamAdmission admission;
     private final SharedPorts.Port port;
     private final NanoClock cachedClock;
+    private final SocketDrain drain = new SocketDrain();
+    private final DataHeaderFlyweight dataHeader = new DataHeaderFlyweight();
 
     ListeningEndpoint(
             SharedPorts ports,
@@ -47,6 +51,35 @@ class ListeningEndpoint extends ReceiveChannelEndpoint {
     public void openChannel() {
         super.openChannel();
         port.listener = this;
+    }
+
+    @Override
+    @HotPath
+    public final @Nullable InetSocketAddress receive(ByteBuffer buffer) {
+        return drain.receive(this, buffer);
+    }
+
+    @Override
+    @HotPath
+    public @Nullable InetSocketAddress read(ByteBuffer buffer) {
+        return super.receive(buffer);
+    }
+
+    @Override
+    @HotPath
+    public final boolean tryHandle(UnsafeBuffer frame, int length, InetSocketAddress source) {
+        int type = FrameDescriptor.frameType(frame, 0);
+        boolean isData = type == HeaderFlyweight.HDR_TYPE_DATA;
+        if (!(isData || type == HeaderFlyweight.HDR_TYPE_SM) || !isValidFrame(frame, length)) {
+            return false;
+        }
+        if (isData) {
+            dataHeader.wrap(frame);
+            onDataPacket(dataHeader, frame, length, source, 0);
+        } else {
+            receiveHook(frame, length, source);
+        }
+        return true;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.grape.transport.driver;
 
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.grape.platform.HotPath;
 import java.io.IOException;
@@ -43,7 +42,7 @@ final class PortUnreachableTracker {
     }
 
     /** Send channel endpoint that counts port unreachable errors while polling for status messages. */
-    static class Endpoint extends SendChannelEndpoint {
+    static class Endpoint extends DrainingSendEndpoint {
         private final PortUnreachableTracker tracker;
         private final int channelStatusId;
         private final AtomicLong errorCount = new AtomicLong();
@@ -67,7 +66,7 @@ final class PortUnreachableTracker {
 
         @Override
         @HotPath
-        public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
+        public @Nullable InetSocketAddress read(ByteBuffer buffer) {
             DatagramChannel socket = receiveDatagramChannel();
             buffer.clear();
             try {

@@ -4,7 +4,6 @@ import io.aeron.Publication;
 import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
-import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
@@ -36,12 +35,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Called by the driver's sender, except where noted.
  */
-final class ResponseEndpoint extends SendChannelEndpoint {
+class ResponseEndpoint extends DrainingSendEndpoint {
     private static final int CONTROL_FRAME_BYTES = StatusMessageFlyweight.HEADER_LENGTH;
-    private static final int FULL_DATAGRAM_BYTES = 1024;
 
     private final SharedPorts.Port port;
-    private final Runnable onFullDatagram;
     private final ByteBuffer relayBuffer = ByteBuffer.allocateDirect(2 * CONTROL_FRAME_BYTES);
     private final AtomicLong unreadFrames = new AtomicLong();
     private final Map<Integer, ByteBuffer> preparedSetups = new ConcurrentHashMap<>();
@@ -50,14 +47,9 @@ final class ResponseEndpoint extends SendChannelEndpoint {
     private final SetupFlyweight outgoing = new SetupFlyweight();
 
     ResponseEndpoint(
-            SharedPorts.Port port,
-            Runnable onFullDatagram,
-            UdpChannel channel,
-            AtomicCounter statusIndicator,
-            MediaDriver.Context context) {
+            SharedPorts ports, UdpChannel channel, AtomicCounter statusIndicator, MediaDriver.Context context) {
         super(channel, statusIndicator, context);
-        this.port = port;
-        this.onFullDatagram = onFullDatagram;
+        this.port = ports.at(channel.localControl());
     }
 
     @Override
@@ -96,8 +88,8 @@ final class ResponseEndpoint extends SendChannelEndpoint {
 
     @Override
     @HotPath
-    public @Nullable InetSocketAddress receive(ByteBuffer buffer) {
-        InetSocketAddress self = unreadFrames.get() == 0 ? null : super.receive(buffer);
+    public @Nullable InetSocketAddress read(ByteBuffer buffer) {
+        InetSocketAddress self = unreadFrames.get() == 0 ? null : super.read(buffer);
         if (self == null) {
             return null;
         }
@@ -171,20 +163,27 @@ final class ResponseEndpoint extends SendChannelEndpoint {
     public int send(ByteBuffer datagram, InetSocketAddress destination) {
         int length = datagram.remaining();
         outgoing.wrap(datagram, datagram.position(), length);
-        ListeningEndpoint listener = port.listener;
         // Aeron repeats a setup frame until it is answered, but the request for it may have had a forged source.
-        if (listener == null
-                || (outgoing.headerType() == HeaderFlyweight.HDR_TYPE_SETUP
-                        && !requestedSetups.remove(outgoing.sessionId()))) {
+        if (outgoing.headerType() == HeaderFlyweight.HDR_TYPE_SETUP && !requestedSetups.remove(outgoing.sessionId())) {
             return length;
         }
+        return transmit(datagram, destination);
+    }
+
+    /** Returns the listener's socket, or null if there is no listener yet. */
+    @HotPath
+    final @Nullable DatagramChannel sharedSocket() {
+        ListeningEndpoint listener = port.listener;
+        return listener == null ? null : listener.receiveDatagramChannel();
+    }
+
+    /** Returns the datagram's length, or 0 if it must be retried. */
+    @HotPath
+    int transmit(ByteBuffer datagram, InetSocketAddress destination) {
+        int length = datagram.remaining();
+        DatagramChannel socket = sharedSocket();
         try {
-            DatagramChannel socket = listener.receiveDatagramChannel();
-            int sentBytes = socket.isOpen() ? socket.send(datagram, destination) : length;
-            if (sentBytes >= FULL_DATAGRAM_BYTES) {
-                onFullDatagram.run();
-            }
-            return sentBytes;
+            return socket != null && socket.isOpen() ? socket.send(datagram, destination) : length;
         } catch (IOException e) {
             // An unroutable datagram counts as lost. Otherwise Aeron would retry it on every duty cycle.
             onSendError(e, destination, errorHandler);

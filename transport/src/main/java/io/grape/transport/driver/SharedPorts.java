@@ -3,6 +3,7 @@ package io.grape.transport.driver;
 import io.aeron.Image;
 import io.aeron.Publication;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.SendChannelEndpointSupplier;
 import io.aeron.driver.media.PortManager;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.protocol.HeaderFlyweight;
@@ -45,15 +46,11 @@ public final class SharedPorts {
         return address.getPort() == 0 ? new Port() : ports.computeIfAbsent(address, key -> new Port());
     }
 
-    /**
-     * Adds response endpoints to a driver whose other send endpoints are configured.
-     *
-     * @param onFullDatagram called by the sender after a datagram that is probably followed by more
-     */
-    void install(MediaDriver.Context context, Runnable onFullDatagram) {
+    /** Adds response endpoints to a driver whose other send endpoints are configured. */
+    static void install(MediaDriver.Context context, SendChannelEndpointSupplier responses) {
         var others = context.sendChannelEndpointSupplier();
         context.sendChannelEndpointSupplier((channel, status, driver) -> channel.isResponseControlMode()
-                ? new ResponseEndpoint(at(channel.localControl()), onFullDatagram, channel, status, driver)
+                ? responses.newInstance(channel, status, driver)
                 : others.newInstance(channel, status, driver));
         context.senderPortManager(new PortManager() {
             @Override

@@ -54,7 +54,8 @@ public final class TlsStream {
     private final Runnable onProgress;
     private final ByteBuffer inbound = ByteBuffer.allocate(MAX_RECORD_BYTES).limit(0);
     private final ByteBuffer outbound = ByteBuffer.allocate(MAX_RECORD_BYTES);
-    private final UnsafeBuffer outboundView = new UnsafeBuffer(outbound);
+    private final ByteBuffer noPlaintext = ByteBuffer.allocate(0);
+private final UnsafeBuffer outboundView = new UnsafeBuffer(outbound);
     private volatile @Nullable SSLEngine engine;
     private volatile @Nullable Exception failure;
     private volatile boolean isBusy = true;
@@ -131,11 +132,10 @@ public final class TlsStream {
     /**
      * Sends pending handshake records and alerts, then as much of {@code plaintext} as the sink accepts.
      *
-     * @param recordBytes maximum plain text per record
+     * @param plaintext the contents of at most one record
      * @return the number of records sent
      */
-    public int encrypt(ByteBuffer plaintext, int recordBytes, RecordSink sink) {
-        int limit = plaintext.limit();
+    public int encrypt(ByteBuffer plaintext,  RecordSink sink) {
         int records = 0;
         try {
             while (true) {
@@ -146,11 +146,11 @@ public final class TlsStream {
                     outbound.clear();
                     records++;
                 }
-                int length = failure == null ? Math.min(recordBytes, limit - plaintext.position()) : 0;
-                if (isBusy || engine == null || (!needsWrap && length == 0)) {
+                ByteBuffer source = failure == null ? plaintext : noPlaintext;
+if (isBusy || engine == null || (!needsWrap && !source.hasRemaining())) {
                     break;
                 }
-                onResult(engine().wrap(plaintext.limit(plaintext.position() + length), outbound));
+                onResult(engine().wrap(source, outbound));
                 if (outbound.position() == 0) {
                     break;
                 }
@@ -158,7 +158,6 @@ public final class TlsStream {
         } catch (SSLException | RuntimeException e) {
             onError(e);
         }
-        plaintext.limit(limit);
         return records;
     }
 

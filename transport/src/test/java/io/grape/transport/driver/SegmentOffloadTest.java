@@ -28,7 +28,7 @@ class SegmentOffloadTest {
         receiver = DatagramChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         sender = DatagramChannel.open().connect(receiver.getLocalAddress());
         assumeTrue(DatagramReader.isAvailable());
-        offload = new SegmentOffload(sender);
+        offload = new SegmentOffload(sender, () -> null);
     }
 
     private int nextLength() throws IOException {
