@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param endpoints seed nodes as {@code host:port}, from which the client discovers the other members; {@code "ipc"}
  *     denotes the local node that shares {@code aeronDirectory}
- * @param clientId identity used to deduplicate writes, which no other client may ever use; 0 generates a random id
+ * @param clientId identity used to deduplicate writes, which no other client may ever use or guess; 0 generates a random id
  * @param firstSequence sequence number of the first write; see {@link Builder#firstSequence(long)}
  * @param aeronDirectory directory of a running Aeron media driver, or {@code null} to start an embedded one
  * @param tlsCa PEM file of the CA certificates that nodes are verified against, or {@code null} for plain text

@@ -24,6 +24,10 @@ public interface ClientEgress extends AutoCloseable {
     /** Returns whether the client's subscription is connected. */
     boolean isConnected();
 
+    /** Returns whether the request that is being delivered arrived on this connection. Called on the polling thread. */
+    @HotPath
+    boolean isRequestSource();
+
     /** Closes the response stream. Idempotent. Called on the polling thread. */
     @Override
     void close();

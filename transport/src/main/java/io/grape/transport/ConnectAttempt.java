@@ -54,7 +54,7 @@ final class ConnectAttempt implements AutoCloseable {
         this.channel = channel;
         this.clusterId = clusterId;
         this.clock = clock;
-this.deadlineNs = clock.nanoTime() + Connection.HANDSHAKE_TIMEOUT_NS;
+        this.deadlineNs = clock.nanoTime() + Connection.HANDSHAKE_TIMEOUT_NS;
     }
 
     /**
@@ -142,8 +142,8 @@ this.deadlineNs = clock.nanoTime() + Connection.HANDSHAKE_TIMEOUT_NS;
             return false;
         }
         if (!hasReachedNode && publication.isConnected()) {
-// A node that has only just started gets the full time for its handshakes.
-hasReachedNode = true;
+            // A node that has only just started gets the full time for its handshakes.
+            hasReachedNode = true;
             deadlineNs = clock.nanoTime() + Connection.HANDSHAKE_TIMEOUT_NS;
         }
         return isEstablished || clock.nanoTime() - deadlineNs >= 0;

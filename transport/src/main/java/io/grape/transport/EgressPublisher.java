@@ -2,6 +2,7 @@ package io.grape.transport;
 
 import io.grape.codecs.MessageLimits;
 import io.grape.platform.HotPath;
+import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 
 /**
@@ -13,15 +14,22 @@ import org.agrona.DirectBuffer;
 final class EgressPublisher implements ClientEgress {
     private final Connection connection;
     private final OutcomeCounters counters;
+    private final BooleanSupplier isRequestSource;
     private final Runnable onClosed;
     private final ReplyBudget budget;
     private final SendQueue queue = new SendQueue();
     private volatile boolean isClosed;
 
-    EgressPublisher(Connection connection, OutcomeCounters counters, ReplyBudget budget, Runnable onClosed) {
+    EgressPublisher(
+            Connection connection,
+            OutcomeCounters counters,
+            ReplyBudget budget,
+            BooleanSupplier isRequestSource,
+            Runnable onClosed) {
         this.connection = connection;
         this.counters = counters;
         this.budget = budget;
+        this.isRequestSource = isRequestSource;
         this.onClosed = onClosed;
     }
 
@@ -61,6 +69,12 @@ final class EgressPublisher implements ClientEgress {
     @Override
     public boolean isConnected() {
         return !isClosed && connection.isConnected();
+    }
+
+    @Override
+    @HotPath
+    public boolean isRequestSource() {
+        return isRequestSource.getAsBoolean();
     }
 
     @Override

@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -254,8 +253,6 @@ public final class NodeTransport implements NodeStreams, AutoCloseable {
     public int pollBulk(MessageHandler handler, int fragmentLimit) {
         return bulk.poll(bulkCheck.wrap(handler), fragmentLimit);
     }
-
-    
 
     /**
      * Offers a Raft message to a peer.

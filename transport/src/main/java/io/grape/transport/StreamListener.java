@@ -111,6 +111,7 @@ final class StreamListener implements AutoCloseable {
     int poll(MessageHandler messageHandler, int fragmentLimit) {
         handler = messageHandler;
         int workCount = adapter.poll(spec.isDuplex() ? onMessage : messageHandler, fragmentLimit);
+        current = null;
         for (int i = 0; i < senders.size(); i++) {
             workCount += senders.get(i).doWork();
         }
@@ -158,6 +159,7 @@ final class StreamListener implements AutoCloseable {
                 Objects.requireNonNull(sender.connection),
                 counters,
                 budget,
+                () -> sender.equals(current),
                 isAuthenticated ? sender::release : () -> {});
     }
 

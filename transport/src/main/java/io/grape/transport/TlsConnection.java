@@ -1,12 +1,11 @@
 package io.grape.transport;
 
-import io.grape.platform.HotPath;
 import io.aeron.Publication;
+import io.grape.platform.HotPath;
 import io.grape.transport.tls.TlsStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 import org.agrona.DirectBuffer;
@@ -46,10 +45,10 @@ final class TlsConnection extends Connection {
     private final UnsafeBuffer receivedView = new UnsafeBuffer();
     private final PlaintextQueue accepted;
 
-private ByteBuffer encrypting = allocate(0);
+    private ByteBuffer encrypting = allocate(0);
     private ByteBuffer received = allocate(INITIAL_BUFFER_BYTES);
     private int deliveredBytes;
-private int peakReceivedBytes;
+    private int peakReceivedBytes;
     private boolean isRedelivery;
     private long senderClusterId;
     private long lastTrimNs;
@@ -59,7 +58,9 @@ private int peakReceivedBytes;
         super(publication, () -> 0);
         this.clusterId = clusterId;
         this.tls = tls;
-this.accepted = new PlaintextQueue(publication.termBufferLength() / 2, Math.min(MAX_RECORD_MESSAGE_BYTES, maxMessageLength()) - RECORD_OVERHEAD_BYTES);
+        this.accepted = new PlaintextQueue(
+                publication.termBufferLength() / 2,
+                Math.min(MAX_RECORD_MESSAGE_BYTES, maxMessageLength()) - RECORD_OVERHEAD_BYTES);
         this.maxInboundLength = maxInboundLength;
         this.clock = clock;
         this.lastTrimNs = clock.nanoTime();
@@ -67,25 +68,29 @@ this.accepted = new PlaintextQueue(publication.termBufferLength() / 2, Math.min(
 
     @Override
     @HotPath
-SendOutcome offer(DirectBuffer header, int headerLength, DirectBuffer body, int offset, int length) {
+    SendOutcome offer(DirectBuffer header, int headerLength, DirectBuffer body, int offset, int length) {
         if (!isConnected()) {
             return SendOutcome.NOT_CONNECTED;
         }
-        return accepted.offer(clusterId.getAsLong(), header, headerLength, body, offset, length) ? SendOutcome.SENT : SendOutcome.BACK_PRESSURED;
+        return accepted.offer(clusterId.getAsLong(), header, headerLength, body, offset, length)
+                ? SendOutcome.SENT
+                : SendOutcome.BACK_PRESSURED;
     }
 
     @Override
     @HotPath
-int flush() {
-int records = tls.encrypt(encrypting, sink);
-// The limit keeps continuous senders from occupying the polling thread.
-for (int bytes = accepted.sizeBytes(); bytes > 0 && !encrypting.hasRemaining(); bytes -= encrypting.limit()) {
-ByteBuffer page = accepted.poll();
-if (page == null) { break; }
-encrypting = page;
-records += tls.encrypt(page, sink);
-}
-long nowNs = clock.nanoTime();
+    int flush() {
+        int records = tls.encrypt(encrypting, sink);
+        // The limit keeps continuous senders from occupying the polling thread.
+        for (int bytes = accepted.sizeBytes(); bytes > 0 && !encrypting.hasRemaining(); bytes -= encrypting.limit()) {
+            ByteBuffer page = accepted.poll();
+            if (page == null) {
+                break;
+            }
+            encrypting = page;
+            records += tls.encrypt(page, sink);
+        }
+        long nowNs = clock.nanoTime();
         tls.checkTrust(nowNs);
         if (nowNs - lastTrimNs >= TRIM_INTERVAL_NS) {
             lastTrimNs = nowNs;
@@ -96,13 +101,13 @@ long nowNs = clock.nanoTime();
 
     /** Releases unused space, so that a past burst does not hold memory for as long as the client stays. */
     private void trimBuffers() {
-accepted.trim();
-int neededBytes = peakReceivedBytes + TlsStream.MAX_RECORD_BYTES;
-if (received.position() == 0 && received.capacity() > 2 * neededBytes) {
-received = allocate(neededBytes);
-receivedView.wrap(received);
-}
-peakReceivedBytes = 0;
+        accepted.trim();
+        int neededBytes = peakReceivedBytes + TlsStream.MAX_RECORD_BYTES;
+        if (received.position() == 0 && received.capacity() > 2 * neededBytes) {
+            received = allocate(neededBytes);
+            receivedView.wrap(received);
+        }
+        peakReceivedBytes = 0;
     }
 
     private boolean offerRecord(DirectBuffer record, int length) throws SSLException {
@@ -122,7 +127,7 @@ peakReceivedBytes = 0;
             }
         }
         isRedelivery = false;
-peakReceivedBytes = Math.max(peakReceivedBytes, received.position());
+        peakReceivedBytes = Math.max(peakReceivedBytes, received.position());
         receivedView.wrap(received);
         while (failure() == null && received.position() - deliveredBytes >= FRAME_HEADER_BYTES) {
             int start = deliveredBytes;
@@ -177,8 +182,6 @@ peakReceivedBytes = Math.max(peakReceivedBytes, received.position());
                 : allocate(Math.max(buffer.position() + bytes, buffer.capacity() * 3 / 2))
                         .put(buffer.flip());
     }
-
-    
 
     /** The JDK's AES-GCM works on arrays, and would copy a direct buffer. */
     private static ByteBuffer allocate(int bytes) {

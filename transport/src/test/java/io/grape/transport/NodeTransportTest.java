@@ -1,6 +1,5 @@
 package io.grape.transport;
 
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
 import io.grape.transport.driver.DriverThreadingMode;
 import io.grape.transport.fault.SeededLinkFaults;
+import java.io.IOException;
 import java.net.DatagramSocket;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,29 +46,57 @@ class NodeTransportTest {
     }
 
     @Test
-void batchedRepliesReachOnlyTheirClient() throws IOException {
-String endpoint = Polling.freeEndpoint();
-// This form of the address selects the MTU of a network.
-try (NodeTransport node = NodeTransport.open(config(1, endpoint));
-InterceptingProxy proxy = new InterceptingProxy(endpoint);
-TestClient first = new TestClient(node, proxy.endpoint().replace("localhost", "LOCALHOST"), TERM_LENGTH, null);
-TestClient second = new TestClient(node, endpoint.replace("localhost", "LOCALHOST"), TERM_LENGTH, null)) {
-first.exchange("first", "open");
-second.exchange("second", "open");
-for (int i = 0; i < 500; i++) {
-UnsafeBuffer own = TestClient.text("public".repeat(800 + i));
-UnsafeBuffer other = TestClient.text("secret".repeat(800 - i));
-first.egress.offer(own, 0, own.capacity());
-second.egress.offer(other, 0, other.capacity());
-node.wakeSender();
-first.until("first reply", () -> first.replies.remove(own));
-second.until("second reply", () -> second.replies.remove(other));
-}
-assertThat(proxy.capture()).contains("public").doesNotContain("secret");
-}
-}
+    void egressRecognizesOnlyItsOwnConnection() {
+        String endpoint = Polling.freeEndpoint();
+        try (NodeTransport node = NodeTransport.open(config(1, endpoint));
+                TestClient owner = new TestClient(node, endpoint, TERM_LENGTH, null);
+                TestClient other = new TestClient(node, endpoint, TERM_LENGTH, null)) {
+            owner.exchange("owner", "open");
+            other.exchange("other", "open");
+            List<Boolean> matches = new ArrayList<>();
+            for (TestClient sender : List.of(other, owner)) {
+                sender.send("request");
+                Polling.until(
+                        "request",
+                        () -> node.pollIngress(
+                                        (message, offset, length, session) ->
+                                                matches.add(owner.egress.isRequestSource()),
+                                        1)
+                                > 0);
+            }
+            assertThat(matches).containsExactly(false, true);
+            assertThat(owner.egress.isRequestSource())
+                    .as("while another stream is polled")
+                    .isFalse();
+        }
+    }
 
-@Test
+    @Test
+    void batchedRepliesReachOnlyTheirClient() throws IOException {
+        String endpoint = Polling.freeEndpoint();
+        // This form of the address selects the MTU of a network.
+        try (NodeTransport node = NodeTransport.open(config(1, endpoint));
+                InterceptingProxy proxy = new InterceptingProxy(endpoint);
+                TestClient first =
+                        new TestClient(node, proxy.endpoint().replace("localhost", "LOCALHOST"), TERM_LENGTH, null);
+                TestClient second =
+                        new TestClient(node, endpoint.replace("localhost", "LOCALHOST"), TERM_LENGTH, null)) {
+            first.exchange("first", "open");
+            second.exchange("second", "open");
+            for (int i = 0; i < 500; i++) {
+                UnsafeBuffer own = TestClient.text("public".repeat(800 + i));
+                UnsafeBuffer other = TestClient.text("secret".repeat(800 - i));
+                first.egress.offer(own, 0, own.capacity());
+                second.egress.offer(other, 0, other.capacity());
+                node.wakeSender();
+                first.until("first reply", () -> first.replies.remove(own));
+                second.until("second reply", () -> second.replies.remove(other));
+            }
+            assertThat(proxy.capture()).contains("public").doesNotContain("secret");
+        }
+    }
+
+    @Test
     void peersExchangeRaftAndBulkMessagesOnOneEndpoint() {
         String endpoint1 = Polling.freeEndpoint();
         String endpoint2 = Polling.freeEndpoint();
@@ -163,7 +191,8 @@ assertThat(proxy.capture()).contains("public").doesNotContain("secret");
             assertThat(client.publisher.maxMessageLength()).isEqualTo(BufferSpace.SHORT_TERM_LENGTH / 8);
 
             client.publisher.close();
-            client.until("client disconnected", () -> client.egress.offer(TestClient.text("x"), 0, 1) == SendOutcome.CLOSED);
+            client.until(
+                    "client disconnected", () -> client.egress.offer(TestClient.text("x"), 0, 1) == SendOutcome.CLOSED);
             assertThat(client.egress.isConnected()).isFalse();
         }
     }

@@ -49,19 +49,21 @@ class PeerPublisherTest {
     }
 
     @Test
-void replacesAttemptThatNeverReachesTheNode() {
-var spec = new StreamSpec(Polling.freeEndpoint(), StreamId.INGRESS, TERM_LENGTH, null);
-try (PeerPublisher publisher = new PeerPublisher(driver, spec, () -> 0, () -> nowNs)) {
-Polling.until("second attempt", () -> {
-nowNs += TimeUnit.MILLISECONDS.toNanos(100);
-offer(publisher, 8);
-assertThat(publisher.failure()).as("only the caller's timeout fails a connect").isNull();
-return publisher.openCount() == 2;
-});
-}
-}
+    void replacesAttemptThatNeverReachesTheNode() {
+        var spec = new StreamSpec(Polling.freeEndpoint(), StreamId.INGRESS, TERM_LENGTH, null);
+        try (PeerPublisher publisher = new PeerPublisher(driver, spec, () -> 0, () -> nowNs)) {
+            Polling.until("second attempt", () -> {
+                nowNs += TimeUnit.MILLISECONDS.toNanos(100);
+                offer(publisher, 8);
+                assertThat(publisher.failure())
+                        .as("only the caller's timeout fails a connect")
+                        .isNull();
+                return publisher.openCount() == 2;
+            });
+        }
+    }
 
-@Test
+    @Test
     void offerReturnsNotConnectedUntilPeerSubscribes() {
         String channel = Channels.publicationUri(Polling.freeEndpoint(), TERM_LENGTH);
         try (PeerPublisher publisher = publisher(termLength -> channel, 3, System::nanoTime)) {

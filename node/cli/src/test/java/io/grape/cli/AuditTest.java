@@ -20,6 +20,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,6 +71,15 @@ class AuditTest {
                             GrapeClient.connect(served.node().clientConfig().build()))
                     .isInstanceOf(GrapeException.class);
             assertBackupIsDenied(config, bob);
+            send(http, bob, "PUT", url + "b");
+            send(http, bob, "POST", url + "b/points/count");
+            try (GrapeClient admin = GrapeClient.connect(served.node()
+                    .clientConfig()
+                    .credentials(alice.getBytes(StandardCharsets.US_ASCII))
+                    .build())) {
+                admin.on("b").rename("c");
+            }
+            send(http, bob, "POST", url + "b/points/count");
         } finally {
             logger.detachAppender(appender);
         }
@@ -85,6 +95,7 @@ class AuditTest {
         assertThat(String.join("\n", lines))
                 .contains(
                         line("bob", "DROP_COLLECTION", "a", "SUBMITTED"),
+                        line("bob", "QUERY", "collection id 2", "FORBIDDEN"),
                         "'bob' does not permit access to 'c'",
                         line("(unknown)", "CONNECT", "", "AUTHENTICATION_FAILED"))
                 .doesNotContain("grape_");

@@ -128,6 +128,10 @@ class ScopedKeyTest {
                 () -> tenant.updateAliases(AliasAction.create("other", "mine")),
                 () -> tenant.updateAliases(AliasAction.rename("inward", "mine-now")),
                 () -> tenant.updateAliases(AliasAction.delete("inward")),
+                () -> tenant.updateAliases(AliasAction.delete("mine-outward")),
+                () -> tenant.updateAliases(AliasAction.create("mine-outward", "mine")),
+                () -> tenant.updateAliases(AliasAction.rename("mine-outward", "mine-now")),
+                () -> tenant.createCollection("mine-outward", 1, Metric.DOT),
                 () -> tenant.admin().drain(0),
                 tenant::status);
         assertThat(attempts)

@@ -10,6 +10,7 @@ import io.grape.node.GrapeNode;
 import io.grape.server.security.ApiKey;
 import io.grape.server.security.KeyFile;
 import java.io.IOException;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -148,6 +149,11 @@ class SecuredClusterTest {
         assertThat(cluster.send(gateway, key, "GET", "/collections?timeout=1", "")
                         .statusCode())
                 .isEqualTo(408);
+        HttpResponse<String> probe;
+        while ((probe = cluster.send(gateway, "", "GET", "/readyz", "")).statusCode() == 200) {
+            LockSupport.parkNanos(50_000_000);
+        }
+        assertThat(probe.body()).contains("unavailable", "/cluster/health").doesNotContain("group");
         try (GrapeNode _ = GrapeNode.launch(cluster.node(leader).config())) {
             increment.run();
             assertThat(cluster.send(gateway, key, "GET", POINTS + "/1", "").body())

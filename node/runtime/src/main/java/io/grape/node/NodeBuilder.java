@@ -500,7 +500,9 @@ final class NodeBuilder {
     private SessionPolicy sessionPolicy() {
         SecuritySettings security = config.operation().security();
         Path keysFile = security.keysFile();
-        Authenticator authenticator = keysFile == null ? Authenticator.NONE : register(KeyAuthenticator.open(keysFile));
+        Authenticator authenticator = keysFile == null
+                ? Authenticator.NONE
+                : register(KeyAuthenticator.open(keysFile, AuditLog.create(clock)));
         return new SessionPolicy(new SecureRandom()::nextLong, authenticator, security.failuresPerSecond());
     }
 

@@ -110,6 +110,11 @@ public final class SimStreams implements NodeStreams, PeerSender {
         }
 
         @Override
+        public boolean isRequestSource() {
+            return sender == client;
+        }
+
+        @Override
         public boolean isConnected() {
             return !network.isCut(nodeId, client) && network.stream(nodeId, client) == stream;
         }

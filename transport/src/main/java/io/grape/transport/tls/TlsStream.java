@@ -55,7 +55,7 @@ public final class TlsStream {
     private final ByteBuffer inbound = ByteBuffer.allocate(MAX_RECORD_BYTES).limit(0);
     private final ByteBuffer outbound = ByteBuffer.allocate(MAX_RECORD_BYTES);
     private final ByteBuffer noPlaintext = ByteBuffer.allocate(0);
-private final UnsafeBuffer outboundView = new UnsafeBuffer(outbound);
+    private final UnsafeBuffer outboundView = new UnsafeBuffer(outbound);
     private volatile @Nullable SSLEngine engine;
     private volatile @Nullable Exception failure;
     private volatile boolean isBusy = true;
@@ -135,7 +135,7 @@ private final UnsafeBuffer outboundView = new UnsafeBuffer(outbound);
      * @param plaintext the contents of at most one record
      * @return the number of records sent
      */
-    public int encrypt(ByteBuffer plaintext,  RecordSink sink) {
+    public int encrypt(ByteBuffer plaintext, RecordSink sink) {
         int records = 0;
         try {
             while (true) {
@@ -147,7 +147,7 @@ private final UnsafeBuffer outboundView = new UnsafeBuffer(outbound);
                     records++;
                 }
                 ByteBuffer source = failure == null ? plaintext : noPlaintext;
-if (isBusy || engine == null || (!needsWrap && !source.hasRemaining())) {
+                if (isBusy || engine == null || (!needsWrap && !source.hasRemaining())) {
                     break;
                 }
                 onResult(engine().wrap(source, outbound));

@@ -27,7 +27,7 @@ public final class Backend implements AutoCloseable {
     /** Creates a backend without connecting. */
     public Backend(Host host, GatewaySettings.Limits limits) {
         this.host = host;
-        this.clients = new ClientPool(host, MAX_CLIENTS);
+        this.clients = new ClientPool(host, MAX_CLIENTS, limits.clientTimeout());
         this.admission = new Admission(limits);
     }
 
@@ -89,9 +89,10 @@ public final class Backend implements AutoCloseable {
     }
 
     /**
-     * Reserves the client of a key for one authorized request.
+     * Reserves the client of a key for one authorized request. It may wait for admitted requests, so the caller must
+     * not be admitted yet.
      *
-     * @throws ApiException with 401 if the key has been revoked since, or 503 if too many other keys are in use
+     * @throws ApiException with 401 if the key has been revoked since, or 503 if too many other keys stay in use
      */
     public ClientPool.Lease acquire(String key) {
         if (host.authenticate(key) == null) {

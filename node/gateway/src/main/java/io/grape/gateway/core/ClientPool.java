@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one client per API key, so that the nodes authorize and audit the real caller. Each client holds a session on
- * every node, so their number is limited, and the least recently used idle one is closed. Thread-safe.
+ * every node, so their number is limited, and the least recently used idle one is closed. If none is idle,
+ * requests wait in order of arrival. Thread-safe.
  */
 public final class ClientPool implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
@@ -25,6 +27,11 @@ public final class ClientPool implements AutoCloseable {
 
     private final Host host;
     private final int capacity;
+    private final long timeoutNs;
+
+    /** Held while waiting for an idle client, so that later requests cannot keep all of them busy. */
+    private final ReentrantLock queue = new ReentrantLock(true);
+
     private final Map<String, Lease> byKey = new LinkedHashMap<>(16, 0.75f, true);
     private long lastSweepNs = System.nanoTime();
     private volatile boolean isClosed;
@@ -60,29 +67,47 @@ public final class ClientPool implements AutoCloseable {
 
         @Override
         public void close() {
-            users.decrementAndGet();
+            if (users.decrementAndGet() == 0) {
+                synchronized (ClientPool.this) {
+                    ClientPool.this.notifyAll();
+                }
+            }
         }
     }
 
-    ClientPool(Host host, int capacity) {
+    ClientPool(Host host, int capacity, Duration timeout) {
         this.host = host;
         this.capacity = capacity;
+        this.timeoutNs = timeout.toNanos();
     }
 
     Lease acquire(String key) {
         List<Lease> evicted = new ArrayList<>();
-        Lease lease = reserve(key, evicted);
+        long deadlineNs = System.nanoTime() + timeoutNs;
+        Lease lease;
+        queue.lock();
+        try {
+            lease = reserve(key, evicted, deadlineNs);
+        } catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+            throw ApiException.unavailable("the request was cancelled");
+        } finally {
+            queue.unlock();
+        }
         evicted.forEach(Lease::disconnect);
         return lease;
     }
 
-    private synchronized Lease reserve(String key, List<Lease> evicted) {
+    private synchronized Lease reserve(String key, List<Lease> evicted, long deadlineNs) throws InterruptedException {
         long nowNs = System.nanoTime();
         if (nowNs - lastSweepNs >= SWEEP_INTERVAL_NS) {
             lastSweepNs = nowNs;
             idle().filter(lease -> host.authenticate(lease.key) == null).forEach(evicted::add);
         }
         if (evicted.isEmpty() && byKey.size() >= capacity && !byKey.containsKey(key)) {
+            while (idle().findAny().isEmpty() && deadlineNs - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadlineNs - System.nanoTime());
+            }
             evicted.add(idle().findFirst()
                     .orElseThrow(() -> ApiException.unavailable("requests of " + capacity
                             + " API keys are in progress, which is the limit; retry, or use another node")));

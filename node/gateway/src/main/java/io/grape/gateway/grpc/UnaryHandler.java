@@ -107,7 +107,6 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
         if (rpc.role() != null) {
             // The first estimate already covers decoding an ordinary request.
             permit().charge(Math.max(0, DecodedSize.of(execution.body()) - requestHeapBytes / 4));
-            lease = backend.acquire(key);
             operations(); // The shared client must not be interrupted while it connects.
         }
         if (Context.current().isCancelled()) {
@@ -141,6 +140,7 @@ final class UnaryHandler extends ServerCall.Listener<Supplier<byte[]>> {
             requestHeapBytes = RequestScanner.heapBytes(bytes, type);
             // Health checks are small, and must be answered under load.
             if (rpc.role() != null) {
+                lease = backend.acquire(key);
                 permit = backend.admission().admit(requestHeapBytes);
             }
             return rpc.request().getParserForType().parseFrom(bytes);

@@ -204,6 +204,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
             JsonBody.checkLength(request.getLength(), maxBodyBytes);
             try (JsonBody text = new JsonBody(bufferBytes)) {
                 receive(text);
+                lease = backend.acquire(key);
                 permit = backend.admission().admit(text.treeBytes());
                 body = text.parse();
                 // The estimate of the tree already covers decoding an ordinary request.
@@ -270,10 +271,7 @@ final class Dispatcher extends Handler.Abstract.NonBlocking {
         @Override
         public Operations operations() {
             admit();
-            if (lease == null) {
-                lease = backend.acquire(key);
-            }
-            return lease.operations();
+            return Objects.requireNonNull(lease).operations();
         }
 
         @Override

@@ -59,7 +59,22 @@ public final class RestRoutes {
     private static Route probe(Host host, String path, String pagePath, String success) {
         return new Route("GET", path, null, _ -> {
             Host.Page page = host.page(pagePath, "");
-            return page.status() == 200 ? Reply.text(200, success) : reply(page);
+            if (page.status() == 200) {
+                return Reply.text(200, success);
+            }
+            // The reasons can name files and collections, and a probe needs no key.
+            return host.authenticate("") == null
+                    ? Reply.json(
+                            page.status(),
+                            Trees.object()
+                                    .put("node", host.nodeId())
+                                    .put("status", "unavailable")
+                                    .set(
+                                            "reasons",
+                                            Trees.array(
+                                                    List.of("see /cluster/health, which needs an API key"),
+                                                    Trees::scalar)))
+                    : reply(page);
         });
     }
 

@@ -168,7 +168,7 @@ public final class InboundAgent implements Agent {
             dispatcher.onFrame(message, offset, length, nowNs);
         } else {
             malformedFrames++;
-            dispatcher.onInvalidFrame(message, offset, length, maxMessageLength, code);
+            dispatcher.onInvalidFrame(message, offset, length, maxMessageLength, code, nowNs);
         }
         return true;
     }

@@ -11,7 +11,6 @@ import io.grape.codecs.HandlerRegistry;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
-import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.FragmentDecoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
@@ -163,7 +162,7 @@ final class RequestDispatcher {
      *
      * @param code the validation error
      */
-    void onInvalidFrame(DirectBuffer message, int offset, int length, int maxLength, ErrorCode code) {
+    void onInvalidFrame(DirectBuffer message, int offset, int length, int maxLength, ErrorCode code, long nowNs) {
         int bodyOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         if (length < MessageHeaderDecoder.ENCODED_LENGTH + 2 * Long.BYTES) {
             return;
@@ -171,7 +170,9 @@ final class RequestDispatcher {
         long sessionId = message.getLong(bodyOffset + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         long correlationId = message.getLong(bodyOffset + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         String text = ErrorMessages.invalidFrame(code, header.wrap(message, offset), length, maxLength);
-        replies.rejected(sessionId, correlationId, code, -1, text);
+        if (sessions.onActivity(sessionId, nowNs)) {
+            replies.rejected(sessionId, correlationId, code, -1, text);
+        }
     }
 
     @HotPath
@@ -179,25 +180,38 @@ final class RequestDispatcher {
         long correlationId = message.getLong(
                 offset + MessageHeaderDecoder.ENCODED_LENGTH + CORRELATION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
         requestMetrics.onRequest(templateId, sessionId, correlationId, length, nowNs);
-        boolean isRequest = request.tryWrap(message, offset, length);
-        AdminAction audited = isRequest && request.operation().role() == Role.ADMIN
+        if (!request.tryWrap(message, offset, length)) {
+            ErrorCode code =
+                    sessions.allows(sessionId, templateId) ? ErrorCode.UNSUPPORTED_VERSION : ErrorCode.FORBIDDEN;
+            reject(sessionId, correlationId, groups.metadata(), code, ErrorMessages.unknownRequest(templateId));
+            return;
+        }
+        AdminAction action = AdminAction.covers(request.operation())
                 ? AdminAction.of(request, groups.metadata().state().catalog())
                 : null;
-        if (audited != null) {
-            sessions.audit(sessionId).onReceived(audited);
+        if (action == null) {
+            submit(sessionId, correlationId, nowNs);
+        } else {
+            submitAudited(sessionId, action, nowNs);
         }
+    }
+
+    private void submitAudited(long sessionId, AdminAction action, long nowNs) {
+        sessions.audit(sessionId).submit(action, () -> submit(sessionId, action.correlationId(), nowNs));
+    }
+
+    /** Passes the request on, or rejects it and returns false. */
+    @HotPath
+    private boolean submit(long sessionId, long correlationId, long nowNs) {
+        int templateId = request.operation().templateId();
         if (!sessions.allows(sessionId, templateId)) {
             replies.rejected(sessionId, correlationId, ErrorCode.FORBIDDEN, -1, ErrorMessages.forbidden(templateId));
-            return;
+            return false;
         }
-        if (!isRequest) {
-            String text = ErrorMessages.unknownRequest(templateId);
-            reject(sessionId, correlationId, groups.metadata(), ErrorCode.UNSUPPORTED_VERSION, text);
-            return;
-        }
-        if (FrameValidator.hasUnknownFields(message, offset, length)) {
-            onInvalidFrame(message, offset, length, length, ErrorCode.UNSUPPORTED_VERSION);
-            return;
+        int length = request.length();
+        if (FrameValidator.hasUnknownFields(request.buffer(), request.offset(), length)) {
+            onInvalidFrame(request.buffer(), request.offset(), length, length, ErrorCode.UNSUPPORTED_VERSION, nowNs);
+            return false;
         }
         int groupId = groupResolver.groupOf(request);
         HostedGroup group = groups.get(groupId);
@@ -212,9 +226,8 @@ final class RequestDispatcher {
         }
         if (code != ErrorCode.OK) {
             reject(sessionId, correlationId, group, code, request.rejectionMessage(code, ErrorMessages.text(code)));
-        } else if (audited != null) {
-            sessions.audit(sessionId).onSubmitted(audited);
         }
+        return code == ErrorCode.OK;
     }
 
     private ErrorCode rejectMissingReplica(int groupId) {
@@ -273,6 +286,9 @@ final class RequestDispatcher {
             }
         }
         ErrorCode code = CollectionAuthorizer.authorize(replies.principal(request.sessionId()), request, group);
+        if (code == ErrorCode.STALE_CATALOG) {
+            sessions.audit(request.sessionId()).onConcealedDenial(request);
+        }
         return code == ErrorCode.OK
                         && request.operation().minFeatureVersion()
                                 > group.state().featureVersion()

@@ -3,6 +3,7 @@ package io.grape.server.security;
 import io.grape.codecs.Operation;
 import io.grape.codecs.RequestField;
 import io.grape.codecs.RequestView;
+import io.grape.codecs.Role;
 import io.grape.codecs.sbe.BooleanType;
 import io.grape.codecs.sbe.ChangeNodeDecoder;
 import io.grape.codecs.sbe.ChangePlacementDecoder;
@@ -14,6 +15,7 @@ import io.grape.codecs.sbe.RebalanceOperation;
 import io.grape.codecs.sbe.RebalanceRequestDecoder;
 import io.grape.codecs.sbe.RenameCollectionDecoder;
 import io.grape.codecs.sbe.UpdateAliasesDecoder;
+import io.grape.platform.HotPath;
 import io.grape.store.state.Catalog;
 import io.grape.store.state.Collection;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +28,20 @@ import org.jspecify.annotations.Nullable;
  * @param target what the request acts on
  */
 public record AdminAction(long correlationId, Operation operation, String target) {
-    /** Bounds the text, which comes from the client. */
-    public AdminAction {
-        target = AuditLog.abbreviate(target);
+    /** Returns whether requests of a type are administrative, which includes those of backups and restores. */
+    @HotPath
+    public static boolean covers(Operation operation) {
+        return operation.role() == Role.ADMIN
+                || operation == Operation.EXPORT_ROWS
+                || operation == Operation.IMPORT_ROWS;
     }
 
-    /** Describes a request that needs the admin role, or returns null if it changes nothing. */
+    /** Returns a copy whose text, which comes from the client, is bounded. */
+    public AdminAction abbreviated() {
+        return new AdminAction(correlationId, operation, AuditLog.abbreviate(target));
+    }
+
+    /** Describes an administrative request, or returns null if it only asks for a status or plan. */
     public static @Nullable AdminAction of(RequestView request, Catalog catalog) {
         String target = switch (request.operation()) {
             case PLACEMENT_QUERY -> null;

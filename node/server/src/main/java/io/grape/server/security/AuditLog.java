@@ -26,7 +26,8 @@ public final class AuditLog {
     private final NanoClock clock;
     private final Map<String, Denials> denialsByKey = new ConcurrentHashMap<>();
 
-    AuditLog(Consumer<String> out, NanoClock clock) {
+    /** Creates a log that passes its lines to a thread-safe consumer. */
+    public AuditLog(Consumer<String> out, NanoClock clock) {
         this.out = out;
         this.clock = clock;
     }
@@ -43,7 +44,8 @@ public final class AuditLog {
 
     /** Records that an action was submitted, and may take effect even if its caller disconnects. */
     public void submitted(Principal caller, AdminAction action) {
-        write(caller, action.operation().name(), action.target(), "SUBMITTED");
+        // Not abbreviated, or padding could hide a change of aliases. Validation has limited the length.
+        write(caller, action.operation().name(), ApiKey.redact(action.target()), "SUBMITTED");
     }
 
     /**
@@ -56,7 +58,11 @@ public final class AuditLog {
         boolean isDenial = outcome == ErrorCode.FORBIDDEN || outcome == ErrorCode.AUTHENTICATION_FAILED;
         long denials = isDenial ? countDenial(caller) : 0;
         if (denials <= MAX_DENIALS_PER_SECOND) {
-            write(caller, action, target, outcome + (denials == MAX_DENIALS_PER_SECOND ? " throttled=true" : ""));
+            write(
+                    caller,
+                    action,
+                    abbreviate(target),
+                    outcome + (denials == MAX_DENIALS_PER_SECOND ? " throttled=true" : ""));
         }
     }
 
@@ -71,8 +77,8 @@ public final class AuditLog {
     }
 
     private void write(Principal caller, String action, String target, String outcome) {
-        out.accept("Audit: key=" + caller.name() + " action=" + action + " target=" + Trees.scalar(abbreviate(target))
-                + " outcome=" + outcome);
+        out.accept("Audit: key=" + caller.name() + " action=" + action + " target=" + Trees.scalar(target) + " outcome="
+                + outcome);
     }
 
     /** Hides keys before cutting the text, so that no part of one remains. */

@@ -18,6 +18,7 @@ import io.grape.store.group.HostedGroup;
 import io.grape.store.group.HostedGroups;
 import io.grape.store.state.Catalog;
 import io.grape.store.state.Collection;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -43,7 +44,8 @@ public final class CollectionAuthorizer {
             case ROUTE_QUERY, LIST_COLLECTIONS -> true;
             case READ_CHANGES -> group.groupId() != HostedGroups.METADATA;
             case STATUS -> request.groupId() == RequestView.NO_GROUP; // a ping
-            case CREATE_COLLECTION, RENAME_COLLECTION, UPDATE_ALIASES -> namesAreInScope(principal, request);
+            case CREATE_COLLECTION, RENAME_COLLECTION, UPDATE_ALIASES ->
+                namesAreInScope(principal, request, group.state().catalog());
             default -> request.has(RequestField.COLLECTION_ID);
         };
         if (!isPermitted) {
@@ -78,23 +80,26 @@ public final class CollectionAuthorizer {
         return request.reject(ErrorCode.FORBIDDEN, principal.describeDenial("this " + request.operation() + target));
     }
 
-    private static boolean namesAreInScope(Principal principal, RequestView request) {
+    private static boolean namesAreInScope(Principal principal, RequestView request, Catalog catalog) {
+        // An alias belongs to the collection that it points to, even if its own name is in scope.
+        Predicate<String> isInScope = name -> {
+            Collection owner = catalog.byName(name);
+            return principal.mayAccess(name) && (owner == null || principal.mayAccess(owner.name()));
+        };
         return switch (request.operation()) {
             case CREATE_COLLECTION ->
-                principal.mayAccess(
-                        request.decode(new CreateCollectionDecoder()).name());
+                isInScope.test(request.decode(new CreateCollectionDecoder()).name());
             case RENAME_COLLECTION ->
-                principal.mayAccess(
-                        request.decode(new RenameCollectionDecoder()).name());
+                isInScope.test(request.decode(new RenameCollectionDecoder()).name());
             default ->
                 request.length() <= MAX_ALIAS_REQUEST_BYTES
                         && aliasesAreInScope(
-                                principal,
+                                isInScope,
                                 request.decode(new UpdateAliasesDecoder()).actions());
         };
     }
 
-    private static boolean aliasesAreInScope(Principal principal, String actions) {
+    private static boolean aliasesAreInScope(Predicate<String> isInScope, String actions) {
         try {
             return SchemaCodec.decodeAliasActions(Trees.fromJson(actions)).stream()
                     .flatMap(action -> switch (action) {
@@ -102,7 +107,7 @@ public final class CollectionAuthorizer {
                         case AliasAction.Delete(String alias) -> Stream.of(alias);
                         case AliasAction.Rename(String alias, String newAlias) -> Stream.of(alias, newAlias);
                     })
-                    .allMatch(principal::mayAccess);
+                    .allMatch(isInScope);
         } catch (GrapeException malformed) {
             return false;
         }

@@ -3,11 +3,11 @@ package io.grape.server.security;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.Principal;
 import io.grape.codecs.Role;
+import io.grape.codecs.sbe.ErrorCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -30,6 +30,7 @@ public final class KeyAuthenticator implements Authenticator, AutoCloseable {
     private static final long POLL_INTERVAL_MS = 1_000;
 
     private final Path file;
+    private final AuditLog audit;
     /** Checked when the key name is unknown, so that timing does not reveal which names exist. */
     private final ApiKey dummyKey =
             ApiKey.generate("nobody", Role.READ, new SecureRandom()).key();
@@ -49,9 +50,10 @@ public final class KeyAuthenticator implements Authenticator, AutoCloseable {
         }
     }
 
-    private record Keys(long generation, FileTime lastModified, Map<String, Entry> byName) {}
+    private record Keys(long generation, String contents, Map<String, Entry> byName) {}
 
-    private KeyAuthenticator(Path file, Keys keys) {
+    private KeyAuthenticator(Path file, AuditLog audit, Keys keys) {
+        this.audit = audit;
         this.file = file;
         this.keys = keys;
         this.reloader = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -67,15 +69,19 @@ public final class KeyAuthenticator implements Authenticator, AutoCloseable {
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if the file cannot be read
      */
     public static KeyAuthenticator open(Path file) {
-        KeyAuthenticator authenticator =
-                new KeyAuthenticator(file, read(file, new Keys(0, FileTime.fromMillis(0), Map.of())));
+        return open(file, AuditLog.disabled());
+    }
+
+    /** Like {@link #open(Path)}, and audits the keys that a reload adds, changes or removes. */
+    public static KeyAuthenticator open(Path file, AuditLog audit) {
+        KeyAuthenticator authenticator = new KeyAuthenticator(file, audit, read(file, new Keys(0, "", Map.of())));
         var _ = authenticator.reloader.scheduleWithFixedDelay(
                 authenticator::reloadIfModified, POLL_INTERVAL_MS, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
         return authenticator;
     }
 
     private static Keys read(Path file, Keys previous) {
-        FileTime lastModified = lastModified(file);
+        String contents = contents(file);
         Map<String, Entry> byName = new HashMap<>();
         for (ApiKey key : KeyFile.read(file)) {
             Entry existing = previous.byName().get(key.name());
@@ -83,24 +89,44 @@ public final class KeyAuthenticator implements Authenticator, AutoCloseable {
                     key.name(),
                     existing != null && existing.hasSameKey(key) ? existing : new Entry(key, key.principal()));
         }
-        return new Keys(previous.generation() + 1, lastModified, byName);
+        return new Keys(previous.generation() + 1, contents, byName);
     }
 
-    private static FileTime lastModified(Path file) {
+    private static String contents(Path file) {
         try {
-            return Files.getLastModifiedTime(file);
+            return Files.readString(file);
         } catch (IOException e) {
-            return FileTime.fromMillis(0);
+            // Counts as a change, so that the reload reports the error.
+            return "";
         }
     }
 
-    /** Reloads the file if its modification time has changed. */
-    void reloadIfModified() {
+    private void auditChanges(Map<String, Entry> before, Map<String, Entry> after) {
+        before.forEach((name, entry) -> {
+            if (!after.containsKey(name)) {
+                auditChange("REMOVE_KEY", entry.key());
+            }
+        });
+        after.forEach((name, entry) -> {
+            Entry previous = before.get(name);
+            if (previous == null || !previous.hasSameKey(entry.key())) {
+                auditChange(previous == null ? "ADD_KEY" : "CHANGE_KEY", entry.key());
+            }
+        });
+    }
+
+    private void auditChange(String action, ApiKey key) {
+        audit.record(Principal.UNKNOWN, action, key.name() + " " + key.role() + " " + key.collections(), ErrorCode.OK);
+    }
+
+    /** Compares the contents, because deployment tools may give every version the same modification time. */
+    synchronized void reloadIfModified() {
         Keys current = keys;
         try {
-            if (!lastModified(file).equals(current.lastModified())) {
+            if (!contents(file).equals(current.contents())) {
                 Keys next = read(file, current);
                 keys = next;
+                auditChanges(current.byName(), next.byName());
                 LOG.info(
                         "API keys reloaded: file={} keys={}",
                         file,

@@ -25,6 +25,7 @@ public final class ErrorMessages {
             case MIGRATING -> "the shard is migrating to another group; retry after retryAfterMs";
             case BACK_PRESSURE -> "the node has too many requests in flight; retry after retryAfterMs";
             case QUARANTINED -> "this replica has found corruption; retry on another node";
+            case DATA_CORRUPT -> "stored data is corrupt; ask the cluster administrator to run grape status";
             case NODE_STOPPING -> "the node is shutting down; retry on another node";
             case POSITION_NOT_REACHED ->
                 "this replica has not yet applied the requested log position; retry or read from the leader";

@@ -161,6 +161,9 @@ public final class ReplyPublisher implements ResponseSender {
         }
         recorder.rejected(sessionId, correlationId, code);
         session.audit().onReply(correlationId, code, text);
+        // The details of corruption can describe other collections and the host.
+        boolean hidesDetails = (code == ErrorCode.QUARANTINED || code == ErrorCode.DATA_CORRUPT)
+                && principal(sessionId).isScoped();
         errorReply
                 .wrapAndApplyHeader(buffer, 0, header)
                 .sessionId(sessionId)
@@ -171,7 +174,7 @@ public final class ReplyPublisher implements ResponseSender {
                 .tableEpoch(code == ErrorCode.NOT_OWNER ? tableEpoch.getAsLong() : 0)
                 .point(point)
                 .currentVersion(currentVersion)
-                .text(text);
+                .text(hidesDetails ? ErrorMessages.text(code) : text);
         offer(session, buffer, MessageHeaderEncoder.ENCODED_LENGTH + errorReply.encodedLength());
     }
 

@@ -1,11 +1,13 @@
 package io.grape.server.session;
 
 import io.grape.codecs.Principal;
+import io.grape.codecs.RequestView;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.platform.HotPath;
 import io.grape.server.security.AdminAction;
 import io.grape.server.security.AuditLog;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,21 +29,29 @@ public final class SessionAudit {
         this.caller = caller;
     }
 
-    /** Registers a request before it is authorized. */
-    public synchronized void onReceived(AdminAction action) {
-        if (!action.continues(lastSubmitted)) {
-            pending = Stream.concat(Stream.of(action), without(action.correlationId()))
+    /**
+     * Records a request that {@code dispatch} passes on, unless it has replied itself. Replies from other threads wait
+     * meanwhile, because one with the same correlation id would suppress the record.
+     */
+    public synchronized void submit(AdminAction action, BooleanSupplier dispatch) {
+        AdminAction summary = action.abbreviated();
+        boolean isNew = !action.continues(lastSubmitted);
+        if (isNew) {
+            pending = Stream.concat(Stream.of(summary), without(action.correlationId()))
                     .limit(MAX_PENDING)
                     .toList();
         }
+        if (dispatch.getAsBoolean()) {
+            lastSubmitted = summary;
+            if (isNew && pending.contains(summary)) {
+                log.submitted(caller, action);
+            }
+        }
     }
 
-    /** Records that a request has passed all checks, unless its outcome is already recorded. */
-    public synchronized void onSubmitted(AdminAction action) {
-        lastSubmitted = action;
-        if (pending.contains(action)) {
-            log.submitted(caller, action);
-        }
+    /** Records a request outside the caller's scope whose reply is not {@code FORBIDDEN}. */
+    public void onConcealedDenial(RequestView request) {
+        log.record(caller, request.operation().name(), "collection id " + request.collectionId(), ErrorCode.FORBIDDEN);
     }
 
     @HotPath

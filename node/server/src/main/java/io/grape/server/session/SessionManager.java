@@ -109,7 +109,9 @@ public final class SessionManager implements AutoCloseable {
         long correlationId = connect.correlationId();
         long clientId = connect.clientId();
         for (Session session : sessions) {
-            if (session.clientId() == clientId && session.connectCorrelationId() == correlationId) {
+            if (session.clientId() == clientId
+                    && session.connectCorrelationId() == correlationId
+                    && session.egress().isRequestSource()) {
                 // Retransmissions must not extend the deadline of a session that never connected.
                 if (session.isEstablished()) {
                     session.deadlineNs(nowNs + IDLE_TIMEOUT_NS);
@@ -165,7 +167,6 @@ public final class SessionManager implements AutoCloseable {
         LOG.warn("Session rejected: client={} reason=SESSION_LIMIT open={}", clientId, sessions.size());
     }
 
-    /** A session id acts as a bearer token, so it must not match that of an open session. */
     private long newId() {
         long id = policy.sessionIds().getAsLong();
         while (registry.find(id) != null) {
@@ -206,11 +207,11 @@ public final class SessionManager implements AutoCloseable {
     /**
      * Resets a session's idle timeout.
      *
-     * @return false if the session is not open
+     * @return false if the session is not open, or belongs to another connection than the current request
      */
     public boolean onActivity(long sessionId, long nowNs) {
         Session session = registry.find(sessionId);
-        if (session == null) {
+        if (session == null || !session.egress().isRequestSource()) {
             return false;
         }
         session.deadlineNs(nowNs + IDLE_TIMEOUT_NS);

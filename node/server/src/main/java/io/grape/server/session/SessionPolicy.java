@@ -6,8 +6,7 @@ import java.util.function.LongSupplier;
 /**
  * Controls client authentication and session id generation.
  *
- * @param sessionIds generates session ids. An id acts as a bearer token, so it must be unpredictable and must not
- *     repeat across restarts
+ * @param sessionIds generates session ids, which must not repeat across nodes or restarts
  * @param authenticator verifies client credentials
  * @param failuresPerSecond maximum rate of responses to failed authentications. Further attempts are ignored, so that
  *     an attacker cannot make the node open unlimited streams

@@ -14,6 +14,7 @@ import io.grape.codecs.sbe.FragmentEncoder;
 import io.grape.codecs.sbe.ListCollectionsEncoder;
 import io.grape.codecs.sbe.MessageHeaderDecoder;
 import io.grape.codecs.sbe.MessageHeaderEncoder;
+import io.grape.codecs.sbe.SessionCloseEncoder;
 import io.grape.codecs.sbe.SessionConnectEncoder;
 import io.grape.codecs.sbe.StatusEncoder;
 import io.grape.raft.pipeline.GroupStatus;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.Test;
 class RequestDispatcherTest {
     private static final long SESSION = 7;
 
+    private boolean isSameConnection = true;
     private final List<ErrorCode> errors = new ArrayList<>();
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[256]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -106,6 +108,11 @@ class RequestDispatcherTest {
                         .code());
             }
             return SendOutcome.SENT;
+        }
+
+        @Override
+        public boolean isRequestSource() {
+            return isSameConnection;
         }
 
         @Override
@@ -193,6 +200,22 @@ class RequestDispatcherTest {
         header.blockLength(StatusEncoder.BLOCK_LENGTH + 1);
         dispatch(StatusEncoder.BLOCK_LENGTH + 1);
         assertThat(errors).containsExactly(ErrorCode.UNSUPPORTED_VERSION);
+    }
+
+    @Test
+    void sessionIdIsUselessOnAnotherConnection() {
+        connect(1);
+        isSameConnection = false;
+
+        sendFirstFragment(SESSION, 1);
+        dispatcher.onInvalidFrame(frame, 0, 64, 64, ErrorCode.MALFORMED_MESSAGE, 0);
+        dispatch(new SessionCloseEncoder()
+                .wrapAndApplyHeader(frame, 0, header)
+                .sessionId(SESSION)
+                .encodedLength());
+
+        assertThat(errors).isEmpty();
+        assertThat(registry.isOpen(SESSION)).isTrue();
     }
 
     private void sendFirstFragment(long sessionId, int totalLength) {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,35 @@ class ApiKeyTest {
 
     @TempDir
     private Path directory;
+
+    @Test
+    void reloadIsAuditedAndIgnoresTheModificationTime() throws Exception {
+        Path file = directory.resolve("keys.yaml");
+        ApiKey kept = ApiKey.generate("kept", Role.READ, RANDOM).key();
+        KeyFile.write(
+                file,
+                List.of(
+                        kept,
+                        ApiKey.generate("a", Role.READ, RANDOM).key(),
+                        ApiKey.generate("b", Role.READ, RANDOM).key()));
+        FileTime modified = Files.getLastModifiedTime(file);
+        List<String> lines = new ArrayList<>();
+        try (KeyAuthenticator authenticator = KeyAuthenticator.open(file, new AuditLog(lines::add, () -> 0))) {
+            KeyFile.write(
+                    file,
+                    List.of(
+                            kept,
+                            ApiKey.generate("b", Role.ADMIN, RANDOM).key(),
+                            ApiKey.generate("c", Role.READ, RANDOM).key()));
+            Files.setLastModifiedTime(file, modified);
+            authenticator.reloadIfModified();
+        }
+        assertThat(lines)
+                .containsExactlyInAnyOrder(
+                        "Audit: key=(unknown) action=REMOVE_KEY target=\"a READ [*]\" outcome=OK",
+                        "Audit: key=(unknown) action=CHANGE_KEY target=\"b ADMIN [*]\" outcome=OK",
+                        "Audit: key=(unknown) action=ADD_KEY target=\"c READ [*]\" outcome=OK");
+    }
 
     @Test
     void authenticatesOnlyExactToken() throws Exception {

@@ -3,6 +3,7 @@ package io.grape.server.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.Principal;
+import io.grape.codecs.Role;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.codecs.sbe.ErrorReplyDecoder;
 import io.grape.codecs.sbe.GetReplyEncoder;
@@ -44,6 +45,26 @@ class ReplyPublisherTest {
         SessionRegistry registry = new SessionRegistry();
         registry.add(new Session(5, 1, 1, egress, Principal.ANONYMOUS, AuditLog.disabled(), 0));
         return new ReplyPublisher(registry, 1);
+    }
+
+    @Test
+    void scopedKeyReceivesNoDetailsOfCorruption() {
+        List<String> texts = new ArrayList<>();
+        var recording = new ConnectedEgress() {
+            @Override
+            public SendOutcome offer(DirectBuffer buffer, int offset, int length) {
+                texts.add(new ErrorReplyDecoder()
+                        .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder())
+                        .text());
+                return SendOutcome.SENT;
+            }
+        };
+        for (Principal caller : List.of(Principal.ANONYMOUS, new Principal("shop", Role.READ, List.of("mine")))) {
+            var sessions = new SessionRegistry();
+            sessions.add(new Session(5, 1, 1, recording, caller, AuditLog.disabled(), 0));
+            new ReplyPublisher(sessions, 1).rejected(5, 1, ErrorCode.DATA_CORRUPT, -1, "/data/theirs");
+        }
+        assertThat(texts).containsExactly("/data/theirs", ErrorMessages.text(ErrorCode.DATA_CORRUPT));
     }
 
     @Test

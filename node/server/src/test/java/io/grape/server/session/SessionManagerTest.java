@@ -65,6 +65,11 @@ class SessionManagerTest {
         }
 
         @Override
+        public boolean isRequestSource() {
+            return isSameConnection;
+        }
+
+        @Override
         public boolean isConnected() {
             return clientsConnected && !closed;
         }
@@ -104,6 +109,7 @@ class SessionManagerTest {
     }
 
     private boolean clientsConnected = true;
+    private boolean isSameConnection = true;
     private List<MemberConfig> members = List.of(new MemberConfig(0, "a:1"), new MemberConfig(1, "b:1"));
     private final List<RecordingEgress> egresses = new ArrayList<>();
     private final FakeAuthenticator authenticator = new FakeAuthenticator();
@@ -149,6 +155,14 @@ class SessionManagerTest {
                 4,
                 new ClusterState(router));
         return new HostedGroups(List.of(new HostedGroup(HostedGroups.METADATA, state, () -> 0, status)), router);
+    }
+
+    @Test
+    void repeatedConnectOnAnotherConnectionIsAuthenticatedAgain() {
+        connect(1, 10, "admin", 0);
+        isSameConnection = false;
+        connect(1, 10, "invalid", MS);
+        assertThat(egresses.getLast().statuses).containsExactly(SessionStatus.REJECTED);
     }
 
     @Test
