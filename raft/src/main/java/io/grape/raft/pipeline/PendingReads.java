@@ -20,6 +20,9 @@ final class PendingReads {
 
     private static final int MAX_REUSED_BYTES = 32 << 10;
 
+    /** Limits a group's share, so that one whose apply is paused, as in a cutover, leaves slots for the others. */
+    private static final int MAX_HELD_PER_FREE_SLOT = 8;
+
     private final MemoryBudget largeBodies = new MemoryBudget(MessageLimits.MAX_REQUEST_BYTES);
     private final PendingRead[] reads;
     private final int[] free;
@@ -60,7 +63,7 @@ final class PendingReads {
     @HotPath
     long add(InboundSlot slot, ReadGate gate, DirectBuffer body, int offset, long requiredIndex, long deadlineNs) {
         boolean isLarge = slot.length > MAX_REUSED_BYTES;
-        if (freeCount == 0 || (isLarge && !largeBodies.tryAcquire(slot.length))) {
+        if (!hasSlotFor(gate) || (isLarge && !largeBodies.tryAcquire(slot.length))) {
             return -1;
         }
         int slotIndex = free[--freeCount];
@@ -80,6 +83,20 @@ final class PendingReads {
         read.gate = gate;
         waiting[waitingCount++] = slotIndex;
         return ((long) read.generation << 32) | slotIndex;
+    }
+
+    @HotPath
+    private boolean hasSlotFor(ReadGate gate) {
+        int limit = MAX_HELD_PER_FREE_SLOT * freeCount;
+        if (waitingCount < limit) {
+            return true;
+        }
+        int held = 0;
+        for (int i = 0; i < waitingCount && held < limit; i++) {
+            ReadGate other = reads[waiting[i]].gate;
+            held += other != null && other.groupId() == gate.groupId() ? 1 : 0;
+        }
+        return held < limit;
     }
 
     /** Sets the index that a read must observe. Tokens of expired reads are ignored. */

@@ -57,6 +57,20 @@ class PendingReadsTest {
     }
 
     @Test
+    void pausedGroupLeavesSlotsForOthers() {
+        record Group(int groupId, long appliedIndex, int leaderNodeId) implements ReadGate {}
+        PendingReads shared = new PendingReads(18);
+        InboundSlot slot = new InboundSlot();
+        UnsafeBuffer body = new UnsafeBuffer(new byte[0]);
+        for (int i = 0; i < 18; i++) {
+            shared.add(slot, gate, body, 0, 10, 100);
+        }
+
+        assertThat(shared.size()).isEqualTo(16);
+        assertThat(shared.add(slot, new Group(8, 0, 2), body, 0, 10, 100)).isNotNegative();
+    }
+
+    @Test
     void readWithoutIndexWaitsForConfirmation() {
         long token = add(1, "q", -1, 100);
         assertThat(poll(1_000, 0)).isZero();
