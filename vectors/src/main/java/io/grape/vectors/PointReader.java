@@ -23,6 +23,7 @@ public final class PointReader implements AutoCloseable {
     private final Row current = new Row();
     private long snapshotSequence = NO_SNAPSHOT;
 
+    private boolean readsValues = true;
     private int nextRow;
     private @Nullable ShardRowIndex rowIndex;
     private BitSet selectedLists = new BitSet();
@@ -59,6 +60,12 @@ public final class PointReader implements AutoCloseable {
         } finally {
             view.end();
         }
+    }
+
+    /** Makes {@link #next} read only the id and version of each point, and returns this reader. */
+    public PointReader skipValues() {
+        readsValues = false;
+        return this;
     }
 
     /** Starts an iteration over all points. */
@@ -164,7 +171,11 @@ public final class PointReader implements AutoCloseable {
                     return IterationResult.END;
                 }
                 if (view.isLive(row) && filter.accepts(view.idHigh(row), view.idLow(row))) {
-                    view.read(row, current);
+                    if (readsValues) {
+                        view.read(row, current);
+                    } else {
+                        current.reset(view.idHigh(row), view.idLow(row), view.version(row));
+                    }
                     return IterationResult.POINT;
                 }
             }

@@ -3,6 +3,7 @@ package io.grape.store.migration;
 import io.grape.shards.ShardHash;
 import io.grape.store.state.Catalog;
 import io.grape.store.state.Collection;
+import io.grape.store.state.CollectionStore;
 import io.grape.store.state.EntryTask;
 import io.grape.vectors.PointReader;
 import io.grape.vectors.PointReader.IdFilter;
@@ -30,7 +31,7 @@ public final class ShardRows {
 
     /** Returns a task that adds the published rows of each shard in the map to that shard's digest. */
     public EntryTask digest(Catalog catalog, Map<Integer, ShardDigest> digests) {
-        return scan(catalog, digests.keySet(), collection -> reader -> {
+        return scan(catalog, digests.keySet(), CollectionStore::newReader, collection -> reader -> {
             Row row = reader.row();
             Objects.requireNonNull(digests.get(shardOf(collection.id(), row.idHigh(), row.idLow())))
                     .add(collection.id(), row);
@@ -40,26 +41,30 @@ public final class ShardRows {
 
     /** Returns a task that deletes the rows of the given shards. The caller publishes the stores. */
     public EntryTask delete(Catalog catalog, Set<Integer> shards) {
-        return scan(catalog, shards, collection -> reader -> {
+        return scan(catalog, shards, store -> store.newReader().skipValues(), collection -> reader -> {
             collection.store().delete(reader.idHigh(), reader.idLow());
-            return reader.row().encodedLength();
+            return 0;
         });
     }
 
     private EntryTask scan(
-            Catalog catalog, Set<Integer> shardIds, Function<Collection, ToIntFunction<PointReader>> visitors) {
+            Catalog catalog,
+            Set<Integer> shardIds,
+            Function<CollectionStore, PointReader> readers,
+            Function<Collection, ToIntFunction<PointReader>> visitors) {
         BitSet shards = new BitSet();
         shardIds.forEach(shards::set);
         List<StoreScan.Source> sources = new ArrayList<>();
         for (Collection collection : shards.isEmpty() ? List.<Collection>of() : catalog.all()) {
             sources.add(new StoreScan.Source(
-                    () -> open(collection, shards), filter(shards, collection.id()), visitors.apply(collection)));
+                    () -> rewind(readers.apply(collection.store()), shards),
+                    filter(shards, collection.id()),
+                    visitors.apply(collection)));
         }
         return new StoreScan(sources);
     }
 
-    private static PointReader open(Collection collection, BitSet shards) {
-        PointReader reader = collection.store().newReader();
+    private static PointReader rewind(PointReader reader, BitSet shards) {
         reader.rewindTo(shards);
         return reader;
     }
