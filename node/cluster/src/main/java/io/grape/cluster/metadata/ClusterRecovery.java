@@ -1,7 +1,6 @@
 package io.grape.cluster.metadata;
 
 import io.grape.codecs.GrapeException;
-import io.grape.shards.ShardRouter;
 import io.grape.store.checkpoint.CheckpointCopier;
 import io.grape.store.checkpoint.CheckpointManifest;
 import io.grape.store.checkpoint.ClusterIdentity;
@@ -28,8 +27,7 @@ public final class ClusterRecovery {
 
     private static CheckpointCopier.RecoveryPlan plan(List<CheckpointManifest> manifests, int nodeId) {
         byte[] saved = StateCodec.commands(manifests.getFirst().state());
-        ClusterState cluster = new ClusterState(new ShardRouter(ClusterState.decodeShardTable(saved)));
-        cluster.load(saved);
+        ClusterState cluster = ClusterState.recover(saved);
         cluster.retainOnly(nodeId);
         Map<Integer, Long> checkpointIndexes = new TreeMap<>();
         manifests.forEach(manifest -> checkpointIndexes.put(manifest.groupId(), manifest.index()));

@@ -42,7 +42,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Format version 6, little-endian.
  * offset  size  field         meaning
  *      0     4  version       6
- *      4     4  bootstrapped  1 once the bootstrap entry is applied
+ *      4     2  bootstrapped  1 once the bootstrap entry is applied
+ *      6     2  initialGroups data groups at bootstrap, or 0 if a node may be configured with any number
  *      8     8  epoch         shard table epoch
  *     16     4  shardCount    S, a power of two
  *     20     *  nodes         see NodeRegistry
@@ -59,6 +60,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class ClusterState implements GroupCommands {
     private static final int VERSION = 6;
+    private static final int INITIAL_GROUPS_OFFSET = 6;
 
     private final ShardRouter router;
     private final ShardTable initialTable;
@@ -73,6 +75,7 @@ public final class ClusterState implements GroupCommands {
     private volatile long migrationsHash;
     private volatile long rebalanceHash = Arrays.hashCode(rebalance.encode());
     private volatile boolean bootstrapped;
+    private int initialGroups;
     private volatile int commonFeatureVersion = FeatureVersion.UNKNOWN;
     private volatile NodeRegistry registry = NodeRegistry.EMPTY;
     /**
@@ -397,6 +400,7 @@ public final class ClusterState implements GroupCommands {
                             + ": use a release that matches the cluster",
                     null);
         }
+        initialGroups = groups;
         bootstrapped = true;
     }
 
@@ -411,7 +415,7 @@ public final class ClusterState implements GroupCommands {
         ShardTable saved = table;
         ExpandableArrayBuffer out = new ExpandableArrayBuffer(1024);
         int position = putInt(out, 0, VERSION);
-        position = putInt(out, position, bootstrapped ? 1 : 0);
+        position = putInt(out, position, initialGroups << Short.SIZE | (bootstrapped ? 1 : 0));
         out.putLong(position, saved.epoch(), ByteOrder.LITTLE_ENDIAN);
         position = putInt(out, position + Long.BYTES, saved.shardCount());
         position = registry.encode(out, position);
@@ -473,6 +477,18 @@ public final class ClusterState implements GroupCommands {
         return new ShardTable(epoch, owners, epochs, groups);
     }
 
+    /**
+     * Decodes the output of {@link #save} for a recovery. The recovered groups never start from an empty log, so the
+     * nodes of the new cluster need not know the initial number of groups.
+     */
+    static ClusterState recover(byte[] saved) {
+        ClusterState cluster = new ClusterState(new ShardRouter(decodeShardTable(saved)));
+        cluster.load(ByteBuffer.wrap(saved.clone())
+                .putShort(INITIAL_GROUPS_OFFSET, (short) 0)
+                .array());
+        return cluster;
+    }
+
     /** Extracts the shard table from state produced by {@link #save}. */
     public static ShardTable decodeShardTable(byte[] state) {
         ByteBuffer in = ByteBuffer.wrap(state).order(ByteOrder.LITTLE_ENDIAN);
@@ -491,10 +507,12 @@ public final class ClusterState implements GroupCommands {
             throw new IllegalArgumentException(
                     "unsupported cluster state version " + version + ", expected " + VERSION);
         }
-        boolean wasBootstrapped = in.getInt() == 1;
+        boolean wasBootstrapped = in.getShort() == 1;
+        int savedInitialGroups = in.getShort();
         long epoch = in.getLong();
         int shardCount = in.getInt();
-        checkShardCount(shardCount);
+        checkInitialTable(shardCount, savedInitialGroups);
+        initialGroups = savedInitialGroups;
         NodeRegistry savedRegistry = NodeRegistry.decode(in);
         install(readTable(in, epoch, shardCount));
         int rebalanceLength = in.getInt();
@@ -510,11 +528,20 @@ public final class ClusterState implements GroupCommands {
     }
 
     /**
-     * A node that starts from a snapshot or recovery never applies the bootstrap entry, so the shard count is checked
-     * here too. The group count is not: a node restored as the only member must be configured to include the groups
-     * created since bootstrap.
+     * A node that starts from a snapshot never applies the bootstrap entry, but may still replay a data group's log
+     * from the initial table.
      */
-    private void checkShardCount(int shardCount) {
+    private void checkInitialTable(int shardCount, int groups) {
+        int configuredGroups = initialTable.groupCount() - 1;
+        if (groups != 0 && groups != configuredGroups) {
+            throw new FaultException(
+                    FaultException.Severity.FAIL_NODE,
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "the cluster was bootstrapped with " + groups + " groups, but this node was started with "
+                            + configuredGroups
+                            + ": correct cluster.groups or cluster.initial-groups, then join with an empty directory",
+                    null);
+        }
         if (shardCount != table.shardCount()) {
             throw new FaultException(
                     FaultException.Severity.FAIL_NODE,

@@ -118,12 +118,14 @@ class CatalogPropagatorTest {
     }
 
     @Test
-    void restoredNodeMayHaveMoreGroupsThanAtBootstrap() {
+    void onlyRestoredNodeMayHaveMoreGroupsThanAtBootstrap() {
         Statuses.lead(statuses.get(0), true, 1);
         propagate();
         ClusterState restored = new ClusterState(new ShardRouter(InitialShardTable.of(16, 3, List.of(0))));
 
-        restored.load(cluster.save());
+        assertThatThrownBy(() -> restored.load(cluster.save()))
+                .hasMessageContaining("bootstrapped with 2 groups, but this node was started with 3");
+        restored.load(ClusterState.recover(cluster.save()).save());
 
         assertThat(restored.isBootstrapped()).isTrue();
     }
