@@ -302,11 +302,15 @@ public record ReplicaPlanner(
         return targets;
     }
 
-    /** A parked group keeps all its eligible voters, because with one replica a single failure would lose the group. */
-    private static List<Integer> parkedGroupTargets(GroupReplicas group, List<Integer> eligible) {
-        List<Integer> retained =
-                group.voters().stream().filter(eligible::contains).toList();
-        return retained.isEmpty() ? List.of(eligible.getFirst()) : retained;
+    /** A parked group keeps its number of voters, because its nodes are not ready while it has no quorum. */
+    private List<Integer> parkedGroupTargets(GroupReplicas group, List<Integer> eligible) {
+        List<Integer> selected = new ArrayList<>(group.voters());
+        selected.retainAll(eligible);
+        List<Integer> candidates = new ArrayList<>(eligible);
+        candidates.removeAll(unreachable);
+        candidates.removeAll(selected);
+        fill(selected, candidates, group.voters().size(), group.desiredVoters());
+        return selected.stream().sorted().toList();
     }
 
     private List<Integer> fullReplicationTargets(GroupReplicas group, List<Integer> eligible) {

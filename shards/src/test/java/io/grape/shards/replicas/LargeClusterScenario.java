@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,11 +27,11 @@ class LargeClusterScenario {
     private static final int SHARDS = 4096;
     private static final int POINTS = 200_000;
 
-    private final List<Integer> nodes = new ArrayList<>(List.of(1, 2, 3));
+    private final List<Integer> nodes = new ArrayList<>(List.of(1));
     private final List<Integer> unreachable = new ArrayList<>();
     private final Map<Integer, NodeSpec> specs = new HashMap<>();
     private final long[] points = new long[SHARDS];
-    private ShardTable table = InitialShardTable.of(SHARDS, 3, nodes);
+    private ShardTable table = InitialShardTable.of(SHARDS, 1, nodes);
     private final ReplicaTable replicas = new ReplicaTable(table);
     private long index;
 
@@ -44,7 +45,7 @@ class LargeClusterScenario {
 
     @Test
     void staysBalancedThroughJoinsFailuresAndRemovals() {
-        for (int nodeId = 4; nodeId <= 50; nodeId++) {
+        for (int nodeId = 2; nodeId <= 50; nodeId++) {
             join(nodeId);
             assertThat(moveShards()).as("only the new group's share moves").isEqualTo(SHARDS / nodeId);
             assertThat(deviation(points)).as("%d nodes", nodeId).isLessThan(0.03);
@@ -96,8 +97,41 @@ class LargeClusterScenario {
                 .isEmpty();
     }
 
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+    void staysBalancedAtEverySizeWhileNodesJoinAndFail(int zones) {
+        for (int nodeId = 1; nodeId <= 50 && zones > 0; nodeId++) {
+            specs.put(nodeId, new NodeSpec(nodeId, 1, "zone-" + nodeId % zones));
+        }
+        for (int nodeId = 2; nodeId <= 50; nodeId++) {
+            join(nodeId);
+            moveShards();
+            assertBalanced(zones);
+        }
+        while (nodes.size() > 3) {
+            int failed = nodes.getFirst();
+            unreachable.add(failed);
+            replicas.drain(new Drain(failed, ReplicaMove.NO_NODE, true));
+            replicas.retire(failed);
+            moveReplicas();
+            nodes.removeFirst();
+            moveShards();
+            replicas.park(failed);
+            moveReplicas();
+            assertBalanced(zones);
+        }
+    }
+
+    /** Skips sizes at which a zone, which holds at most one of three copies, has more than a third of the nodes. */
+    private void assertBalanced(int zones) {
+        if (zones < 3 || 3 * Math.ceilDiv(nodes.size(), zones) <= nodes.size()) {
+            assertThat(deviation(points)).as("%d nodes", nodes.size()).isLessThan(0.03);
+        }
+    }
+
     private void growToFifty() {
-        IntStream.rangeClosed(4, 50).forEach(this::join);
+        IntStream.rangeClosed(2, 50).forEach(this::join);
         moveShards();
     }
 

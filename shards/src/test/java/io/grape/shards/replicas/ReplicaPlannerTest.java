@@ -130,7 +130,7 @@ class ReplicaPlannerTest {
     }
 
     @Test
-    void parkedGroupKeepsItsEligibleVoters() {
+    void parkedGroupReplacesOnlyIneligibleVoters() {
         ReplicaTable table = table(2, 1, 2, 3);
         table.retire(2);
         table.park(2);
@@ -140,7 +140,7 @@ class ReplicaPlannerTest {
         assertThat(table.get(2).desiredVoters()).containsExactly(1, 2, 3);
         table.drain(new Drain(1, ReplicaMove.NO_NODE, false));
         converge(table, ALL_NODES, 1, 2, 3, 4);
-        assertThat(table.get(2).desiredVoters()).containsExactly(2, 3);
+        assertThat(table.get(2).desiredVoters()).containsExactly(2, 3, 4);
         converge(table, ALL_NODES, 1, 4);
         assertThat(table.get(2).desiredVoters()).as("no eligible voter remains").containsExactly(4);
     }

@@ -163,7 +163,7 @@ public final class PlacementController implements Agent {
         return work;
     }
 
-    /** Retires groups whose home node was removed or manually drained, and parks them once they own no shards. */
+    /** Retires groups whose home node was removed or drained, and parks them once they own no shards. */
     private int retireGroups(ReplicaView view, List<Integer> nodes) {
         ShardTable table = cluster.table();
         long serving = view.groups().stream()
@@ -171,7 +171,7 @@ public final class PlacementController implements Agent {
                 .count();
         int work = 0;
         for (GroupReplicas group : view.groups()) {
-            boolean isHomeLeaving = !nodes.contains(group.homeNodeId()) || isManuallyDrained(view, group.homeNodeId());
+            boolean isHomeLeaving = !nodes.contains(group.homeNodeId()) || view.isDraining(group.homeNodeId());
             PlacementAction action = nextAction(group, isHomeLeaving, serving, table);
             if (action != null) {
                 serving -= action == PlacementAction.RETIRE_GROUP ? 1 : 0;
@@ -208,7 +208,7 @@ public final class PlacementController implements Agent {
             boolean ownsNothing = group.phase() == GroupPhase.FORMING || group.phase() == GroupPhase.PARKED;
             List<Integer> voters = group.isReported() ? group.voters() : List.of(group.homeNodeId());
             List<Integer> leaving = voters.stream()
-                    .filter(node -> !nodes.contains(node) || isManuallyDrained(view, node))
+                    .filter(node -> !nodes.contains(node) || view.isDraining(node))
                     .toList();
             int remaining = voters.size()
                     - policy.unreachableNodes(metadata, leaving, nowNs).size();
@@ -228,11 +228,6 @@ public final class PlacementController implements Agent {
             }
         }
         return false;
-    }
-
-    /** An automatically drained node keeps its home group, because it may recover. */
-    private static boolean isManuallyDrained(ReplicaView view, int nodeId) {
-        return view.drains().stream().anyMatch(drain -> drain.nodeId() == nodeId && !drain.isAutomatic());
     }
 
     /** Gives one node at a time a home group. The node must be reachable and have caught up with the metadata. */

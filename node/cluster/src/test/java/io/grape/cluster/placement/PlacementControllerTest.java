@@ -14,6 +14,7 @@ import io.grape.shards.replicas.GroupPhase;
 import io.grape.shards.replicas.GroupReplicas;
 import io.grape.shards.replicas.ReplicaPlanner;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
@@ -289,6 +290,41 @@ class PlacementControllerTest {
                     "the recovered node to receive replicas",
                     () -> replicaCount(cluster, failedNode) > 0 && cluster.isSettled());
         }
+    }
+
+    /** The later failures hit voters of the group that was parked after the first one. */
+    @Test
+    void survivorsOfPermanentFailuresHoldEqualShares() throws Exception {
+        PlacementPolicy policy = new PlacementPolicy(3, true, 12, 2_000_000_000L, TIMEOUT_NS);
+        try (PlacementCluster cluster = new PlacementCluster(directory, 7, 7, policy, true)) {
+            List<Integer> running = new ArrayList<>(List.of(1, 2, 3, 4, 5, 6, 7));
+            awaitEqualShares(cluster, running);
+            for (int failures = 0; failures < 3; failures++) {
+                int failed = failures == 0 ? 7 : cluster.placement(7).voters().getFirst();
+                cluster.kill(failed);
+                running.remove(Integer.valueOf(failed));
+                cluster.runUntil("node " + failed + " to be empty", () -> replicaCount(cluster, failed) == 0);
+                awaitEqualShares(cluster, running);
+            }
+            assertThat(cluster.voters(7)).hasSize(3);
+
+            cluster.start(7);
+            running.add(7);
+            awaitEqualShares(cluster, running);
+        }
+    }
+
+    private static void awaitEqualShares(PlacementCluster cluster, List<Integer> nodes) throws Exception {
+        cluster.runUntil(
+                "one group and three replicas with shards for each of " + nodes,
+                () -> hasServingGroups(cluster, nodes.size())
+                        && cluster.isSettled()
+                        && nodes.stream()
+                                .allMatch(node -> groups(cluster).stream()
+                                                .filter(group -> group.voters().contains(node)
+                                                        && shardCount(cluster, group.groupId()) > 0)
+                                                .count()
+                                        == 3));
     }
 
     /** With one node down, three voters still have a quorum, but the two left after the drain would not. */
