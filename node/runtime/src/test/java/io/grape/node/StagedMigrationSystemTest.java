@@ -43,10 +43,7 @@ class StagedMigrationSystemTest {
                 CollectionInfo points = client.createCollection("points", 1, Metric.DOT);
                 ShardTable table = client.shards().table();
                 int destination = 3 - table.groupOf(0);
-                long[] ids = LongStream.iterate(0, id -> id + 1)
-                        .filter(id -> table.shardOf(points.id(), 0, id) == 0)
-                        .limit(POINTS)
-                        .toArray();
+                long[] ids = firstShardIds(table, points, 0, POINTS);
                 for (long id : ids) {
                     client.upsert(points, new PointBatch(1).add(id, new float[] {id}, PAYLOAD));
                 }
@@ -62,14 +59,21 @@ class StagedMigrationSystemTest {
                                             .appliedIndex()
                                     > 64);
                 }
+                // The deletions of absent points make the source spill the first one.
+                client.delete(points, ids[0]);
+                client.delete(points, firstShardIds(table, points, 1 << 20, 5_000));
                 nodes.start(3);
                 Wait.until(
                         "a snapshot",
                         TIMEOUT,
                         () -> nodes.node(3).checkpointCounters(destination).installed() > 0);
                 assertThat(stagingStores(nodes, 3, destination)).anyMatch(name -> name.contains("@"));
-                client.delete(points, ids[0]);
+                Wait.until(
+                        "spilled changes",
+                        TIMEOUT,
+                        () -> !stagingStores(nodes, 3, table.groupOf(0)).isEmpty());
 
+                client.delete(points, ids[3]);
                 List.of(1, 2, 3).forEach(nodes::stop);
                 nodes.setOperation(OperationSettings.embedded());
                 nodes.startAll();
@@ -81,16 +85,13 @@ class StagedMigrationSystemTest {
                             "the last write",
                             TIMEOUT,
                             () -> node.statusAsync(destination).join().appliedIndex() >= index);
-                    assertThat(node.statusAsync(destination).join().points()).isEqualTo(POINTS - 2);
+                    assertThat(node.statusAsync(destination).join().points()).isEqualTo(POINTS - 3);
                     assertThat(node.get(points, new long[] {ids[2]}, true)
                                     .points()
                                     .getFirst()
                                     .payload())
                             .isEqualTo(PAYLOAD);
-                    Wait.until(
-                            "the removal of the staged files",
-                            TIMEOUT,
-                            () -> stagingStores(nodes, nodeId, destination).isEmpty());
+                    awaitNoStagingStores(nodes, nodeId);
                 }
             }
         }
@@ -101,5 +102,21 @@ class StagedMigrationSystemTest {
                 .resolve("collections/" + groupId)
                 .toFile()
                 .list((parent, name) -> name.startsWith("-")));
+    }
+
+    private static void awaitNoStagingStores(TestNodes nodes, int nodeId) {
+        for (int groupId : List.of(1, 2)) {
+            Wait.until(
+                    "the removal of the staged files",
+                    TIMEOUT,
+                    () -> stagingStores(nodes, nodeId, groupId).isEmpty());
+        }
+    }
+
+    private static long[] firstShardIds(ShardTable table, CollectionInfo points, long from, int count) {
+        return LongStream.iterate(from, id -> id + 1)
+                .filter(id -> table.shardOf(points.id(), 0, id) == 0)
+                .limit(count)
+                .toArray();
     }
 }

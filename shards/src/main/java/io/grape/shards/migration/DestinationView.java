@@ -4,7 +4,7 @@ package io.grape.shards.migration;
  * The destination group's durable state for a shard, as seen by the migration coordinator.
  *
  * @param ownership ownership and staging state
- * @param rounds number of copy rounds whose end marker has been applied
+ * @param rounds completed copy rounds, except those with less than three quarters of the previous round's rows
  * @param lastRoundRows rows and deletions in the last completed round
  * @param verification result of comparing the copy with the sealed source
  */

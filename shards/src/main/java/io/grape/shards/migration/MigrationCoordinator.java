@@ -56,7 +56,7 @@ public final class MigrationCoordinator {
             boolean cannotStart = !sourceState.owner() || sourceState.closedThrough() >= id;
             return cannotStart ? MigrationStep.ABORT : MigrationStep.EXPORT_BEGIN;
         }
-        if (source.hasOverflowed() || destination.verification() == Verification.DIFFERENT) {
+        if (destination.verification() == Verification.DIFFERENT) {
             return MigrationStep.ABORT;
         }
         if (sourceState.sealedFor() == id) {

@@ -4,19 +4,21 @@ package io.grape.shards.migration;
  * Thresholds at which the coordinator seals a shard or aborts its migration.
  *
  * @param sealBelowRows the shard is sealed after a copy round of at most this many rows
- * @param maxRounds maximum number of copy rounds before sealing or aborting
+ * @param maxRounds maximum number of {@linkplain DestinationView#rounds rounds that do not converge} before sealing or aborting
  * @param maxSealRows the migration is aborted if the last allowed round exceeds this many rows
  * @param chunkBytes size in bytes at which a chunk is sent
+ * @param maxHeapChanges changed points that an export keeps on the heap; must be equal on all replicas
  */
-public record MigrationLimits(long sealBelowRows, int maxRounds, long maxSealRows, int chunkBytes) {
+public record MigrationLimits(long sealBelowRows, int maxRounds, long maxSealRows, int chunkBytes, int maxHeapChanges) {
     /** Defaults suited to shards of a few thousand points. */
     public static final MigrationLimits DEFAULT = new MigrationLimits(64, 8, 4096);
 
     private static final int DEFAULT_CHUNK_BYTES = 32 * 1024;
+    private static final int DEFAULT_HEAP_CHANGES = 4096;
 
-    /** Creates limits with 32 KiB chunks. */
+    /** Creates limits with 32 KiB chunks and up to 4,096 changes on the heap. */
     public MigrationLimits(long sealBelowRows, int maxRounds, long maxSealRows) {
-        this(sealBelowRows, maxRounds, maxSealRows, DEFAULT_CHUNK_BYTES);
+        this(sealBelowRows, maxRounds, maxSealRows, DEFAULT_CHUNK_BYTES, DEFAULT_HEAP_CHANGES);
     }
 
     public MigrationLimits {

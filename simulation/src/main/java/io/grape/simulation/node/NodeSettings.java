@@ -52,8 +52,8 @@ public record NodeSettings(
 
     private static final int LARGE_CLUSTER_SCALE = 64;
 
-    /** Uses small chunks so that even a few rows need several, and a second copy round even if nothing changed. */
-    static final MigrationLimits MIGRATION_LIMITS = new MigrationLimits(1, 4, 64, 120);
+    /** Small enough that even a few rows need several chunks and a second copy round, and that changes are spilled. */
+    static final MigrationLimits MIGRATION_LIMITS = new MigrationLimits(1, 4, 64, 120, 1);
 
     /** Journal directory on a node's virtual disk. */
     public static final Path JOURNAL = Path.of("journal");

@@ -1,10 +1,11 @@
 package io.grape.cluster.migration;
 
-import io.grape.shards.migration.group.ChangeConsumer;
+import io.grape.shards.migration.group.ShardChanges;
 import io.grape.store.group.HostedGroup;
 import io.grape.store.group.OwnedShards;
 import io.grape.store.migration.ShardSource;
 import io.grape.store.state.Catalog;
+import io.grape.store.state.CollectionStore;
 import org.jspecify.annotations.Nullable;
 
 /** Exposes a local replica as the source of a shard migration. */
@@ -15,8 +16,13 @@ record GroupSource(HostedGroup group, OwnedShards shards) implements ShardSource
     }
 
     @Override
-    public void forEachChangeAfter(int shard, long index, ChangeConsumer consumer) {
-        shards.forEachChangeAfter(shard, index, consumer);
+    public ShardChanges changesAfter(int shard, long index) {
+        return shards.changesAfter(shard, index);
+    }
+
+    @Override
+    public @Nullable CollectionStore spillStore(int spillId) {
+        return shards.spillStore(spillId);
     }
 
     @Override

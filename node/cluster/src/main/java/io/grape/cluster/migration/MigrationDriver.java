@@ -401,7 +401,7 @@ public final class MigrationDriver implements PeriodicTask {
                     entry.migration().source(),
                     entry.migration().destination());
         }
-        return new SourceView(view.ownership(), view.hasOverflowed(), ContentDigest.UNMATCHABLE, view.isPurgePending());
+        return new SourceView(view.ownership(), ContentDigest.UNMATCHABLE, view.isPurgePending());
     }
 
     private static boolean isOutOfCapacity(ShardObservation destination) {

@@ -38,10 +38,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -260,6 +262,54 @@ class MigrationDriverTest {
         assertThat(view.read(view.find(0, large.idLow()), new Row()).digest())
                 .isEqualTo(large.remove(schema.column("").id()).digest());
         machines.forEach(StateMachine::close);
+    }
+
+    @Test
+    void hundredsOfThousandsOfPointsChangeDuringMigration(@TempDir Path directory) {
+        fill(directory, List.of(SHARD), 2_000, 64L << 20);
+        driver.request(SHARD, 2, MigrationRequester.Callback.NO_OP);
+        for (int points : List.of(270_000, 20_000, 9_000)) {
+            awaitCopyRound();
+            change(points);
+            assertThat(machines.get(1).commands().save())
+                    .as("state on the heap")
+                    .hasSizeLessThan(128 << 10);
+        }
+        long hash = store(1).stateHash();
+        run();
+
+        assertThat(router.table().groupOf(SHARD)).isEqualTo(2);
+        assertThat(store(2).stateHash()).isEqualTo(hash);
+        assertThat(machines.get(1).storesById()).containsOnlyKeys(1);
+        machines.forEach(StateMachine::close);
+    }
+
+    private void awaitCopyRound() {
+        OwnedShards destination = (OwnedShards) machines.get(2).commands();
+        long before = destination.views(SHARD).cursor().stagedIndex();
+        for (int i = 0; destination.views(SHARD).cursor().stagedIndex() == before; i++) {
+            assertThat(i).as("commits in one round").isLessThan(COMMITS);
+            driver.doWork(nowNs += TimeUnit.MILLISECONDS.toNanos(10));
+            commit();
+        }
+    }
+
+    /** Upserts a random tenth of the shard's first ids in the source, and deletes the others. */
+    private void change(int points) {
+        Random random = new Random(points);
+        LongStream.iterate(0, id -> id + 1)
+                .filter(id -> router.table().shardOf(1, 0, id) == SHARD)
+                .limit(points)
+                .forEach(id -> {
+                    long index = ++appliedIndexes[1];
+                    if (random.nextInt(10) == 0) {
+                        store(1).put(new Row().reset(0, id, index));
+                    } else {
+                        store(1).delete(0, id);
+                    }
+                    machines.get(1).commands().onPointChanged(1, 0, id, index);
+                });
+        store(1).publish();
     }
 
     private void setSchema(long revision, CollectionSchema schema) {

@@ -187,7 +187,8 @@ public final class LocalReplicas {
     }
 
     private OwnedShards newOwnedShards(GroupDigests digests) {
-        OwnedShards owned = new OwnedShards(digests.groupId(), settings.initialTable(), settings.migrationGuards());
+        OwnedShards owned = new OwnedShards(
+                digests.groupId(), settings.initialTable(), settings.migrationLimits(), settings.migrationGuards());
         owned.setCheckListener(digests);
         return owned;
     }

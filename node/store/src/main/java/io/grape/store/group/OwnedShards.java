@@ -13,16 +13,18 @@ import io.grape.shards.ShardHash;
 import io.grape.shards.ShardTable;
 import io.grape.shards.load.ShardCounters;
 import io.grape.shards.migration.MigrationGuards;
-import io.grape.shards.migration.group.ChangeConsumer;
+import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.migration.group.ChunkHeader;
 import io.grape.shards.migration.group.GroupShards;
 import io.grape.shards.migration.group.ShardAccess;
+import io.grape.shards.migration.group.ShardChanges;
 import io.grape.shards.migration.group.ShardViews;
 import io.grape.store.digest.ConsistencyCheckListener;
 import io.grape.store.migration.SealedState;
 import io.grape.store.migration.ShardDigest;
 import io.grape.store.migration.ShardRows;
 import io.grape.store.migration.StagedShards;
+import io.grape.store.state.CollectionStore;
 import io.grape.store.state.EntryTask;
 import io.grape.store.state.GroupCommands;
 import io.grape.store.state.GroupRows;
@@ -50,9 +52,6 @@ import org.jspecify.annotations.Nullable;
 public final class OwnedShards implements GroupCommands {
     /** Maximum number of migration commands per log entry, which keeps an entry within 2 KiB. */
     public static final int MAX_COMMANDS_PER_ENTRY = 30;
-
-    /** Maximum number of changed points tracked during an export. Exceeding it aborts the migration. */
-    private static final int MAX_CHANGES = 1 << 18;
 
     /**
      * Low bits of a point version that hold the log index (about 17 trillion entries). The high bits hold the shard
@@ -86,16 +85,16 @@ public final class OwnedShards implements GroupCommands {
 
     /** Creates the state with the shards that the initial table assigns to the group. */
     public OwnedShards(int groupId, ShardTable initialTable) {
-        this(groupId, initialTable, MigrationGuards.ALL);
+        this(groupId, initialTable, MigrationLimits.DEFAULT, MigrationGuards.ALL);
     }
 
-    /** Creates the state with the given safety guards. Only simulations disable any. */
-    public OwnedShards(int groupId, ShardTable initialTable, MigrationGuards guards) {
+    /** Creates the state with the given limits and safety guards. Only simulations change them. */
+    public OwnedShards(int groupId, ShardTable initialTable, MigrationLimits limits, MigrationGuards guards) {
         int shardCount = initialTable.shardCount();
         shardBits = Integer.numberOfTrailingZeros(shardCount);
         shardRows = new ShardRows(shardBits);
         staged = new StagedShards(shardRows);
-        shards = new GroupShards(shardCount, MAX_CHANGES, staged, guards);
+        shards = new GroupShards(shardCount, limits.maxHeapChanges(), staged, guards);
         views = new AtomicReferenceArray<>(shardCount);
         stagedBytes = new AtomicLongArray(shardCount);
         counters = new ShardCounters(shardCount);
@@ -156,9 +155,14 @@ public final class OwnedShards implements GroupCommands {
         return views.get(shard);
     }
 
-    /** Visits the points of an exporting shard that changed after the given index. Thread-safe. */
-    public void forEachChangeAfter(int shard, long index, ChangeConsumer consumer) {
-        shards.forEachChangeAfter(shard, index, consumer);
+    /** Returns the points of an exporting shard that changed after the given index. Thread-safe. */
+    public ShardChanges changesAfter(int shard, long index) {
+        return shards.changesAfter(shard, index);
+    }
+
+    /** Returns the store of a {@link ShardChanges#spillId}, or null if it has been discarded. Thread-safe. */
+    public @Nullable CollectionStore spillStore(int spillId) {
+        return rows().staging().all().get(spillId);
     }
 
     /** Returns the encoded {@link SealedState} of a shard, or null if it is not sealed. Thread-safe. */

@@ -2,8 +2,12 @@ package io.grape.store.migration;
 
 import io.grape.shards.migration.group.ChunkCursor;
 import io.grape.shards.migration.group.ChunkHeader;
+import io.grape.shards.migration.group.ShardChanges;
+import io.grape.shards.migration.group.ShardChanges.Change;
 import io.grape.store.state.Collection;
+import io.grape.store.state.CollectionStore;
 import io.grape.vectors.PointReader;
+import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.model.VectorsException;
 import java.util.ArrayDeque;
@@ -12,6 +16,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one attempt of a migration copy round. Reads a shard's rows and sends them in chunks, with a bounded number in
@@ -41,8 +46,9 @@ public final class CopyRoundSender implements AutoCloseable {
     private final ChunkRows chunk = new ChunkRows();
     private final Map<Integer, PointReader> readers = new HashMap<>();
     private final ArrayDeque<Collection> pendingCollections = new ArrayDeque<>();
-    private final ArrayDeque<ChangedPoint> changedPoints = new ArrayDeque<>();
+    private final ArrayDeque<Change> changedPoints = new ArrayDeque<>();
 
+    private @Nullable SpilledChanges spilled;
     private boolean changesRead;
     private boolean exhausted;
     private boolean finished;
@@ -59,8 +65,6 @@ public final class CopyRoundSender implements AutoCloseable {
      * @param isSealed whether {@code to} is the seal index
      */
     public record Plan(long migrationId, int shard, long from, long to, long attempt, boolean isSealed) {}
-
-    private record ChangedPoint(int collectionId, long idHigh, long idLow) {}
 
     /**
      * @param source replica to read from
@@ -94,7 +98,7 @@ public final class CopyRoundSender implements AutoCloseable {
      *
      * @param cursor the destination's progress
      * @return the work count
-     * @throws VectorsException with {@code STORE_CLOSED} if a collection was dropped; the caller must restart the
+     * @throws VectorsException with {@code STORE_CLOSED} if a store was discarded; the caller must restart the
      *     round
      */
     public int step(ChunkCursor cursor, ChunkTarget target) {
@@ -139,14 +143,12 @@ public final class CopyRoundSender implements AutoCloseable {
             budget--;
             if (!changesRead) {
                 changesRead = true;
-                source.forEachChangeAfter(
-                        plan.shard(),
-                        plan.from(),
-                        (collectionId, idHigh, idLow) ->
-                                changedPoints.add(new ChangedPoint(collectionId, idHigh, idLow)));
-
+                readChanges();
             } else if (!changedPoints.isEmpty()) {
                 putChanged(changedPoints.remove());
+            } else if (spilled != null && !spilled.isFinished()) {
+                spilled.poll(ROWS_PER_POLL, changedPoints::add);
+                budget -= ROWS_PER_POLL;
             } else {
                 byte[] sealedState = plan.isSealed() ? source.sealedState(plan.shard()) : null;
                 if (sealedState != null) {
@@ -155,6 +157,19 @@ public final class CopyRoundSender implements AutoCloseable {
                 exhausted = true;
                 return;
             }
+        }
+    }
+
+    private void readChanges() {
+        ShardChanges changes = source.changesAfter(plan.shard(), plan.from());
+        changedPoints.addAll(changes.recent());
+        if (changes.spillId() != ShardChanges.NO_SPILL) {
+            CollectionStore store = source.spillStore(changes.spillId());
+            if (store == null) {
+                throw new VectorsException(
+                        Reason.STORE_CLOSED, "staging store " + changes.spillId() + " was discarded");
+            }
+            spilled = new SpilledChanges(store, plan.from());
         }
     }
 
@@ -177,7 +192,7 @@ public final class CopyRoundSender implements AutoCloseable {
         return ROWS_PER_POLL;
     }
 
-    private void putChanged(ChangedPoint point) {
+    private void putChanged(Change point) {
         Collection collection = source.catalog().byId(point.collectionId());
         if (collection == null) {
             return;
@@ -196,5 +211,8 @@ public final class CopyRoundSender implements AutoCloseable {
         List<PointReader> openReaders = new ArrayList<>(readers.values());
         readers.clear();
         openReaders.forEach(PointReader::close);
+        if (spilled != null) {
+            spilled.close();
+        }
     }
 }

@@ -1,7 +1,8 @@
 package io.grape.store.migration;
 
-import io.grape.shards.migration.group.ChangeConsumer;
+import io.grape.shards.migration.group.ShardChanges;
 import io.grape.store.state.Catalog;
+import io.grape.store.state.CollectionStore;
 import org.jspecify.annotations.Nullable;
 
 /** Gives copy rounds read access to the local replica of the source group. Thread-safe. */
@@ -9,8 +10,12 @@ public interface ShardSource {
     /** Returns the collections. */
     Catalog catalog();
 
-    /** Visits the shard's points that changed after the given index. */
-    void forEachChangeAfter(int shard, long index, ChangeConsumer consumer);
+    /** Returns the shard's points that changed after the given index. */
+    ShardChanges changesAfter(int shard, long index);
+
+    /** Returns the store of a {@link ShardChanges#spillId}, or null if it has been discarded. */
+    @Nullable
+    CollectionStore spillStore(int spillId);
 
     /** Returns the encoded {@link SealedState} of a shard, or null if it is not sealed. */
     byte @Nullable [] sealedState(int shard);

@@ -3,6 +3,7 @@ package io.grape.store.migration;
 import io.grape.platform.HotPath;
 import io.grape.shards.migration.ByteCursor;
 import io.grape.shards.migration.ContentDigest;
+import io.grape.shards.migration.group.ShardChanges;
 import io.grape.shards.migration.group.StagingArea;
 import io.grape.store.state.Collection;
 import io.grape.store.state.CollectionStore;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Stages incoming shards in files, where reads cannot see them, and installs them in the collections.
  *
  * <p>Concurrent migrations share a staging store, because creating one costs more than copying a small shard. A store
- * is discarded with its last copy.
+ * is discarded with its last copy. An outgoing shard has a store of its own if it needs {@link SpilledChanges}.
  *
  * <pre>
  * Staged shards v2, little-endian
@@ -196,6 +197,18 @@ public final class StagedShards implements StagingArea {
             sharedStoreId = sharedStoreId == storeId ? StagedCopy.NO_STORE : sharedStoreId;
         }
         updateTotals();
+    }
+
+    @Override
+    public int spill(int spillId, List<ShardChanges.Change> changes) {
+        int storeId = spillId == ShardChanges.NO_SPILL ? rows().staging().create() : spillId;
+        SpilledChanges.append(rows().staging().get(storeId), changes);
+        return storeId;
+    }
+
+    @Override
+    public void discardSpill(int spillId) {
+        rows().staging().discard(spillId);
     }
 
     /** Serializes the state that is not in the staging stores, deterministically. */

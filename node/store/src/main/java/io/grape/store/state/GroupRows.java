@@ -8,7 +8,7 @@ public interface GroupRows {
     /** Returns the collections as of the last applied entry. */
     Catalog catalog();
 
-    /** Returns the stores for incoming shards. */
+    /** Returns the stores for migrations in progress. */
     StagingStores staging();
 
     /** Visits each client's encoded deduplication window, by ascending client id. */

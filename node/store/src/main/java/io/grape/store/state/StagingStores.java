@@ -11,7 +11,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * The stores in which a group stages incoming shards. They are ordinary stores without vector columns, so checkpoints,
+ * The stores for the data of migrations in progress. They are ordinary stores without vector columns, so checkpoints,
  * snapshots and recoveries include them. Their ids count down from -1, to differ from those of collections.
  *
  * <pre>

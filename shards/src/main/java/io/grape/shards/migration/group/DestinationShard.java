@@ -94,7 +94,8 @@ final class DestinationShard {
         roundRows += chunk.rows();
         if (result == ChunkResult.ROUND_COMPLETE) {
             ownership = ownership.stage(chunk.migrationId(), ownership.stagedIndex(), chunk.toIndex(), guards);
-            rounds++;
+            // A larger shard needs more rounds at the same write rate, so those that converge are not limited.
+            rounds += 4 * roundRows < 3 * lastRoundRows ? 0 : 1;
             lastRoundRows = roundRows;
         }
         return result;

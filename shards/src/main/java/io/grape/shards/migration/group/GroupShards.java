@@ -8,6 +8,7 @@ import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.ShardOwnershipState;
 import io.grape.shards.migration.SourceView;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -27,11 +28,11 @@ import org.agrona.collections.Hashing;
  *      0     4  version       1
  *      4     4  shardCount    S
  *      8   16S  shard         long closedThrough, int owned, int movedTo (-1 if never moved)
- *      +     *  sources       int count, each: int shard, ownership, int overflowed, int purgePending, digest, changes
+ *      +     *  sources       int count, each: int shard, ownership, int spillId, int purgePending, digest, changes
  *      +     *  destinations  int count, each: int shard, ownership, cursor, int verification, digest
  * </pre>
  *
- * <p>Confined to the apply thread, except for {@link #access}, {@link #movedTo} and {@link #forEachChangeAfter},
+ * <p>Confined to the apply thread, except for {@link #access}, {@link #movedTo} and {@link #changesAfter},
  * which are thread-safe and reflect the last applied command.
  */
 public final class GroupShards {
@@ -43,7 +44,7 @@ public final class GroupShards {
 
     private final MigrationGuards guards;
     private final StagingArea staging;
-    private final int maxChanges;
+    private final int maxHeapChanges;
     private final boolean[] owned;
     private final long[] closedThrough;
     private final ConcurrentSkipListMap<Integer, SourceShard> sources = new ConcurrentSkipListMap<>();
@@ -57,18 +58,18 @@ public final class GroupShards {
      * Creates the state of a group that owns no shards.
      *
      * @param shardCount number of shards in the cluster
-     * @param maxChanges maximum changed points tracked per export; exceeding it aborts the migration
-     * @param staging storage for the rows of incoming shards
+     * @param maxHeapChanges changed points that an export keeps on the heap; must be equal on all replicas
+     * @param staging storage for the rows of incoming shards and the changes of outgoing ones
      */
-    public GroupShards(int shardCount, int maxChanges, StagingArea staging) {
-        this(shardCount, maxChanges, staging, MigrationGuards.ALL);
+    public GroupShards(int shardCount, int maxHeapChanges, StagingArea staging) {
+        this(shardCount, maxHeapChanges, staging, MigrationGuards.ALL);
     }
 
     /** Creates the state with custom guards, for tests. */
-    public GroupShards(int shardCount, int maxChanges, StagingArea staging, MigrationGuards guards) {
+    public GroupShards(int shardCount, int maxHeapChanges, StagingArea staging, MigrationGuards guards) {
         this.guards = guards;
         this.staging = staging;
-        this.maxChanges = maxChanges;
+        this.maxHeapChanges = maxHeapChanges;
         this.owned = new boolean[shardCount];
         this.closedThrough = new long[shardCount];
         this.access = new byte[shardCount];
@@ -117,7 +118,7 @@ public final class GroupShards {
     /** Returns the shard's source-side state. */
     public SourceView source(int shard) {
         SourceShard source = sources.get(shard);
-        return source != null ? source.view() : new SourceView(ownership(shard), false, ContentDigest.EMPTY, false);
+        return source != null ? source.view() : new SourceView(ownership(shard), ContentDigest.EMPTY, false);
     }
 
     /** Returns the shard's destination-side state. */
@@ -135,7 +136,7 @@ public final class GroupShards {
         boolean applies = !after.equals(before) && !hasPendingMigration(shard);
         if (applies) {
             destinations.remove(shard);
-            sources.put(shard, new SourceShard(after, maxChanges));
+            sources.put(shard, new SourceShard(after, maxHeapChanges));
         }
         return applies;
     }
@@ -144,19 +145,17 @@ public final class GroupShards {
     public void recordChange(int shard, int collectionId, long idHigh, long idLow, long index) {
         SourceShard source = sources.get(shard);
         if (source != null) {
-            source.recordChange(collectionId, idHigh, idLow, index);
+            source.recordChange(collectionId, idHigh, idLow, index, staging);
         }
     }
 
     /**
-     * Visits the points of an exported shard that changed after {@code index}. Includes at least all changes recorded
+     * Returns the points of an exported shard that changed after {@code index}. Includes at least all changes recorded
      * before this call. Thread-safe.
      */
-    public void forEachChangeAfter(int shard, long index, ChangeConsumer consumer) {
+    public ShardChanges changesAfter(int shard, long index) {
         SourceShard source = sources.get(shard);
-        if (source != null) {
-            source.forEachChangeAfter(index, consumer);
-        }
+        return source == null ? new ShardChanges(List.of(), ShardChanges.NO_SPILL) : source.changesAfter(index);
     }
 
     /**
@@ -176,6 +175,7 @@ public final class GroupShards {
         if (source == null || !source.drop(migrationId, guards)) {
             return false;
         }
+        source.discardChanges(staging);
         int[] newOwners = movedTo.clone();
         newOwners[shard] = newOwner;
         movedTo = newOwners;
@@ -336,7 +336,10 @@ public final class GroupShards {
     }
 
     private boolean clearMigration(int shard, ShardOwnershipState state) {
-        sources.remove(shard);
+        SourceShard source = sources.remove(shard);
+        if (source != null) {
+            source.discardChanges(staging);
+        }
         destinations.remove(shard);
         return updateOwnership(shard, state);
     }
@@ -416,7 +419,7 @@ public final class GroupShards {
         }
         sources.clear();
         for (int remaining = in.getCount(Integer.BYTES); remaining > 0; remaining--) {
-            sources.put(in.getIntBelow(count), SourceShard.decode(in, maxChanges));
+            sources.put(in.getIntBelow(count), SourceShard.decode(in, maxHeapChanges));
         }
         destinations.clear();
         for (int remaining = in.getCount(Integer.BYTES); remaining > 0; remaining--) {

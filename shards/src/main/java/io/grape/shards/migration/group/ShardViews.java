@@ -19,14 +19,13 @@ import org.agrona.ExpandableArrayBuffer;
  * offset  size  field           meaning
  *      0     4  version         1
  *      4    52  source          ownership state
- *     56     4  hasOverflowed   1 if the change set exceeded its limit
- *     60    24  sealedDigest    long rows, long high, long low
- *     84     4  isPurgePending  1 if the rows of a released shard are not yet deleted
- *     88    52  destination     ownership state
- *    140     4  rounds          completed copy rounds
- *    144     8  lastRoundRows   rows in the last completed round
- *    152     4  verification    0 pending, 1 equal, 2 different
- *    156    20  cursor          long stagedIndex, long attempt, int nextSequence
+ *     56    24  sealedDigest    long rows, long high, long low
+ *     80     4  isPurgePending  1 if the rows of a released shard are not yet deleted
+ *     84    52  destination     ownership state
+ *    136     4  rounds          see DestinationView
+ *    140     8  lastRoundRows   rows in the last completed round
+ *    148     4  verification    0 pending, 1 equal, 2 different
+ *    152    20  cursor          long stagedIndex, long attempt, int nextSequence
  *
  * ownership state: int owner, then longs exporting, sealedFor, sealedIndex, staging, stagedIndex, closedThrough
  * </pre>
@@ -37,10 +36,10 @@ import org.agrona.ExpandableArrayBuffer;
  */
 public record ShardViews(SourceView source, DestinationView destination, ChunkCursor cursor) {
     /** Encoded size in bytes. */
-    public static final int ENCODED_BYTES = 176;
+    public static final int ENCODED_BYTES = 172;
 
     private static final int VERSION = 1;
-    private static final int VERIFICATION_OFFSET = 152;
+    private static final int VERIFICATION_OFFSET = 148;
     private static final List<Verification> VERIFICATION_BY_CODE =
             List.of(Verification.PENDING, Verification.EQUAL, Verification.DIFFERENT);
 
@@ -48,7 +47,6 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
     public byte[] encode() {
         ByteCursor out = new ByteCursor(new ExpandableArrayBuffer(ENCODED_BYTES)).putInt(VERSION);
         source.ownership().encode(out);
-        out.putInt(source.hasOverflowed() ? 1 : 0);
         source.sealedDigest().encode(out);
         out.putInt(source.isPurgePending() ? 1 : 0);
         destination.ownership().encode(out);
@@ -78,8 +76,7 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
     public static ShardViews decode(DirectBuffer buffer, int offset, int length) {
         ByteCursor in = new ByteCursor(buffer, offset, length);
         in.requireVersion(VERSION, "shard views");
-        SourceView source = new SourceView(
-                ShardOwnershipState.decode(in), in.getInt() != 0, ContentDigest.decode(in), in.getInt() != 0);
+        SourceView source = new SourceView(ShardOwnershipState.decode(in), ContentDigest.decode(in), in.getInt() != 0);
         DestinationView destination = new DestinationView(
                 ShardOwnershipState.decode(in),
                 in.getInt(),

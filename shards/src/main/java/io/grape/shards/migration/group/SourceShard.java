@@ -5,6 +5,10 @@ import io.grape.shards.migration.ContentDigest;
 import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.ShardOwnershipState;
 import io.grape.shards.migration.SourceView;
+import io.grape.shards.migration.group.ShardChanges.Change;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -13,19 +17,24 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>The first copy round sends all points, followed by the changes. Each later round sends the current value of
  * every point changed since the previous round, or a deletion if the point no longer exists. No snapshot is pinned:
- * changes made during a round are sent in the next one. The change set is bounded, and the migration must be aborted
- * if it overflows.
+ * changes made during a round are sent in the next one. When too many changes are on the heap, they are
+ * {@linkplain StagingArea#spill spilled}, which happens at the same change on every replica.
  *
- * <p>Confined to the apply thread, except for {@link #forEachChangeAfter}, which is thread-safe and visits at least
- * the changes recorded before the call.
+ * <p>Confined to the apply thread, except for {@link #changesAfter}, which is thread-safe and includes at least the
+ * changes recorded before the call.
  */
 final class SourceShard {
-    /** Log index of the latest change to each point. */
+    private static final Comparator<Change> LOG_ORDER = Comparator.comparingLong(Change::index)
+            .thenComparingInt(Change::collectionId)
+            .thenComparingLong(Change::idHigh)
+            .thenComparingLong(Change::idLow);
+
+    /** Log index of the latest change to each point since the last spill. */
     private final ConcurrentHashMap<PointKey, Long> changes = new ConcurrentHashMap<>();
 
-    private final int maxChanges;
+    private final int maxHeapChanges;
     private ShardOwnershipState ownership;
-    private boolean overflowed;
+    private volatile int spillId = ShardChanges.NO_SPILL;
     private ContentDigest sealedDigest = ContentDigest.EMPTY;
     private boolean purgePending;
 
@@ -40,9 +49,9 @@ final class SourceShard {
         }
     }
 
-    SourceShard(ShardOwnershipState ownership, int maxChanges) {
+    SourceShard(ShardOwnershipState ownership, int maxHeapChanges) {
         this.ownership = ownership;
-        this.maxChanges = maxChanges;
+        this.maxHeapChanges = maxHeapChanges;
     }
 
     ShardOwnershipState ownership() {
@@ -50,34 +59,50 @@ final class SourceShard {
     }
 
     SourceView view() {
-        return new SourceView(ownership, overflowed, sealedDigest, purgePending);
+        return new SourceView(ownership, sealedDigest, purgePending);
     }
 
     boolean isPurgePending() {
         return purgePending;
     }
 
-    void recordChange(int collectionId, long idHigh, long idLow, long index) {
-        if (overflowed) {
-            return;
-        }
+    void recordChange(int collectionId, long idHigh, long idLow, long index, StagingArea staging) {
         changes.put(new PointKey(collectionId, idHigh, idLow), index);
-        if (changes.size() > maxChanges) {
-            overflowed = true;
+        if (changes.size() > maxHeapChanges) {
+            List<Change> spilled = heapChangesAfter(0);
+            spilled.sort(LOG_ORDER);
+            int previousId = spillId;
+            spillId = staging.spill(previousId, spilled);
             changes.clear();
         }
     }
 
-    void forEachChangeAfter(long index, ChangeConsumer consumer) {
+    ShardChanges changesAfter(long index) {
+        // Read the heap first. A change that leaves it meanwhile has been spilled by then.
+        List<Change> recent = heapChangesAfter(index);
+        return new ShardChanges(recent, spillId);
+    }
+
+    private List<Change> heapChangesAfter(long index) {
+        List<Change> result = new ArrayList<>();
         changes.forEach((key, changedAt) -> {
             if (changedAt > index) {
-                consumer.onChange(key.collectionId(), key.idHigh(), key.idLow());
+                result.add(new Change(key.collectionId(), key.idHigh(), key.idLow(), changedAt));
             }
         });
+        return result;
+    }
+
+    void discardChanges(StagingArea staging) {
+        changes.clear();
+        if (spillId != ShardChanges.NO_SPILL) {
+            staging.discardSpill(spillId);
+            spillId = ShardChanges.NO_SPILL;
+        }
     }
 
     boolean seal(long migrationId, long index, ContentDigest digest) {
-        ShardOwnershipState next = overflowed ? ownership : ownership.seal(migrationId, index);
+        ShardOwnershipState next = ownership.seal(migrationId, index);
         boolean applies = !next.equals(ownership);
         if (applies) {
             ownership = next;
@@ -92,7 +117,6 @@ final class SourceShard {
         if (applies) {
             ownership = next;
             purgePending = true;
-            changes.clear();
         }
         return applies;
     }
@@ -107,11 +131,11 @@ final class SourceShard {
     /**
      * Serializes this state.
      *
-     * @param includeChanges whether to include the change set and overflow flag, which ordinary writes modify
+     * @param includeChanges whether to include the change set and spill id, which ordinary writes modify
      */
     void encode(ByteCursor out, boolean includeChanges) {
         ownership.encode(out);
-        out.putInt(includeChanges && overflowed ? 1 : 0).putInt(purgePending ? 1 : 0);
+        out.putInt(includeChanges ? spillId : 0).putInt(purgePending ? 1 : 0);
         sealedDigest.encode(out);
         if (!includeChanges) {
             return;
@@ -124,9 +148,9 @@ final class SourceShard {
                         .putLong(index));
     }
 
-    static SourceShard decode(ByteCursor in, int maxChanges) {
-        SourceShard shard = new SourceShard(ShardOwnershipState.decode(in), maxChanges);
-        shard.overflowed = in.getInt() != 0;
+    static SourceShard decode(ByteCursor in, int maxHeapChanges) {
+        SourceShard shard = new SourceShard(ShardOwnershipState.decode(in), maxHeapChanges);
+        shard.spillId = in.getInt();
         shard.purgePending = in.getInt() != 0;
         shard.sealedDigest = ContentDigest.decode(in);
         int count = in.getCount(28);

@@ -1,12 +1,13 @@
 package io.grape.shards.migration.group;
 
 import io.grape.shards.migration.ContentDigest;
+import java.util.List;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 
 /**
- * Stores the rows of incoming shards, invisible to searches, lookups and counts until published. Staged rows are
- * replicated state, so every replica has its own copy. Confined to the apply thread.
+ * Stores the data of migrations in progress: the rows of incoming shards, which are invisible until published, and the
+ * changes of outgoing shards. Both are replicated state, so every replica has its own copy. Confined to the apply thread.
  */
 public interface StagingArea {
     /** Prepares empty storage for a shard, discarding rows left by an earlier migration. */
@@ -31,4 +32,16 @@ public interface StagingArea {
 
     /** Discards the staged rows. */
     void discard(int shard, long migrationId);
+
+    /**
+     * Stores changes of an outgoing shard outside the heap, and makes them visible to other threads.
+     *
+     * @param spillId result of the export's previous call, or {@link ShardChanges#NO_SPILL}
+     * @param changes changes in log order
+     * @return an id for all changes that the export has spilled
+     */
+    int spill(int spillId, List<ShardChanges.Change> changes);
+
+    /** Discards spilled changes. */
+    void discardSpill(int spillId);
 }

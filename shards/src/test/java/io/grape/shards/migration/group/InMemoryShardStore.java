@@ -18,6 +18,7 @@ final class InMemoryShardStore implements StagingArea {
 
     final TreeMap<Long, Row> data = new TreeMap<>();
     final TreeMap<Long, TreeMap<Long, Row>> staged = new TreeMap<>();
+    final List<ShardChanges.Change> spilled = new ArrayList<>();
     long index;
     private int publishedShard;
 
@@ -117,5 +118,16 @@ final class InMemoryShardStore implements StagingArea {
 
     boolean hasStagedCopyOf(Map<Long, Long> other) {
         return staged.values().stream().anyMatch(rows -> contents(rows).equals(other));
+    }
+
+    @Override
+    public int spill(int spillId, List<ShardChanges.Change> changes) {
+        spilled.addAll(changes);
+        return 1;
+    }
+
+    @Override
+    public void discardSpill(int spillId) {
+        spilled.clear();
     }
 }

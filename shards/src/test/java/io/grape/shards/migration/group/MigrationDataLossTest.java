@@ -165,14 +165,36 @@ class MigrationDataLossTest {
     }
 
     @Test
-    void changeSetOverflowAbortsMigration() {
+    void changesBeyondHeapLimitAreSpilledInLogOrder() {
         begin();
         for (int i = 0; i <= 100; i++) {
-            source.recordChange(SHARD, 1, 0, i, i + 1L);
+            source.recordChange(SHARD, 1, 0, -i, i + 1L);
         }
-        assertThat(source.source(SHARD).hasOverflowed()).isTrue();
+        assertThat(source.changesAfter(SHARD, 0)).isEqualTo(new ShardChanges(List.of(), 7));
+        assertThat(sourceStaging.spilled)
+                .extracting(ShardChanges.Change::index)
+                .hasSize(101)
+                .isSorted();
+        assertThat(nextStep()).isEqualTo(MigrationStep.COPY);
+    }
+
+    @Test
+    void onlyRoundsThatDoNotConvergeAreLimited() {
+        begin();
+        int round = 0;
+        for (int rows = 1 << 30; rows >= 1 << 13; rows /= 2) {
+            completeRound(++round, rows);
+        }
+        for (int i = 1; i < MigrationLimits.DEFAULT.maxRounds(); i++) {
+            completeRound(++round, 1 << 13);
+        }
         assertThat(nextStep()).isEqualTo(MigrationStep.ABORT);
-        assertThat(source.seal(SHARD, 1, 200, ContentDigest.EMPTY)).isFalse();
+    }
+
+    private void completeRound(int round, int rows) {
+        assertThat(nextStep()).as("round %d", round).isEqualTo(MigrationStep.COPY);
+        int crc = DestinationShard.crc(NO_ROWS, 0, 0);
+        destination.importChunk(new ChunkHeader(1, SHARD, round - 1, round, round, 0, rows, true, crc), NO_ROWS, 0, 0);
     }
 
     private MigrationStep nextStep() {
@@ -193,6 +215,16 @@ class MigrationDataLossTest {
         private ContentDigest published = ContentDigest.EMPTY;
         private boolean discarded;
         private int digestCalls;
+        private List<ShardChanges.Change> spilled = List.of();
+
+        @Override
+        public int spill(int spillId, List<ShardChanges.Change> changes) {
+            spilled = changes;
+            return 7;
+        }
+
+        @Override
+        public void discardSpill(int spillId) {}
 
         @Override
         public void begin(int shard, long migrationId) {}

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -56,7 +57,7 @@ final class MigrationSimulation {
         this.stores =
                 new InMemoryShardStore[] {new InMemoryShardStore(verifyDigests), new InMemoryShardStore(verifyDigests)};
         for (int i = 0; i < 2; i++) {
-            groups[i] = new GroupShards(1, 3, stores[i], guards);
+            groups[i] = new GroupShards(1, 1, stores[i], guards);
         }
         groups[0].assignInitialShard(SHARD);
         migrations = new MigrationTable(guards);
@@ -124,7 +125,7 @@ final class MigrationSimulation {
     /** Restarts a group and the metadata group from their serialized state. Live and staged rows survive. */
     private void crash(int groupId) {
         byte[] state = groups[groupId].encode();
-        groups[groupId] = new GroupShards(1, 3, stores[groupId], guards);
+        groups[groupId] = new GroupShards(1, 1, stores[groupId], guards);
         groups[groupId].decode(new UnsafeBuffer(state), 0, state.length);
         byte[] records = migrations.encode();
         migrations = new MigrationTable(guards);
@@ -275,7 +276,15 @@ final class MigrationSimulation {
             boolean isLast = nextPoint >= POINTS || fromIndex > 0;
             InMemoryShardStore.Chunk chunk = new InMemoryShardStore.Chunk();
             if (isLast) {
-                groups[from].forEachChangeAfter(SHARD, fromIndex, (collection, idHigh, idLow) -> copy(idLow, chunk));
+                ShardChanges changes = groups[from].changesAfter(SHARD, fromIndex);
+                Stream.concat(
+                                changes.recent().stream(),
+                                stores[from].spilled.stream()
+                                        .filter(change -> changes.spillId() != ShardChanges.NO_SPILL
+                                                && change.index() > fromIndex))
+                        .map(ShardChanges.Change::idLow)
+                        .distinct()
+                        .forEach(point -> copy(point, chunk));
             } else {
                 copy(nextPoint++, chunk);
             }
@@ -371,6 +380,9 @@ final class MigrationSimulation {
         }
         if (!stores[1 - owner].data.isEmpty()) {
             return "rows remain on the non-owner";
+        }
+        if (!stores[0].spilled.isEmpty() || !stores[1].spilled.isEmpty()) {
+            return "spilled changes were not discarded";
         }
         return stores[0].staged.isEmpty() && stores[1].staged.isEmpty() ? "" : "staged rows were not discarded";
     }

@@ -30,9 +30,9 @@ class ShardViewsTest {
         byte[] bytes = randomViews(new Random(1)).encode();
         UnsafeBuffer buffer = new UnsafeBuffer(bytes);
         assertThat(ShardViews.canDecode(buffer, 0, bytes.length - 1)).isFalse();
-        buffer.putInt(152, 3);
+        buffer.putInt(148, 3);
         assertThat(ShardViews.canDecode(buffer, 0, bytes.length)).isFalse();
-        buffer.putInt(152, 0);
+        buffer.putInt(148, 0);
         buffer.putInt(0, 2);
         assertThat(ShardViews.canDecode(buffer, 0, bytes.length)).isFalse();
     }
@@ -40,7 +40,6 @@ class ShardViewsTest {
     private static ShardViews randomViews(Random random) {
         SourceView source = new SourceView(
                 randomOwnership(random),
-                random.nextBoolean(),
                 new ContentDigest(random.nextLong(), random.nextLong(), random.nextLong()),
                 random.nextBoolean());
         Verification verification = Verification.values()[random.nextInt(3)];
