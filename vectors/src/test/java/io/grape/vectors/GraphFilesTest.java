@@ -129,6 +129,31 @@ class GraphFilesTest {
     }
 
     @Test
+    void indexingSurvivesCorruptionOfOpenGraph() throws IOException {
+        for (int seed = 0; seed < 4; seed++) {
+            copyIntactStore();
+            try (PointStore store = PointStore.open(config(corruptDir, DIMENSION, Metric.EUCLIDEAN));
+                    GraphIndexer indexer = store.newIndexer(GraphSearchTest.graphConfig(DIMENSION));
+                    Searcher searcher = store.newSearcher();
+                    FileChannel file =
+                            FileChannel.open(corruptDir.resolve("graph-" + seed % 2), StandardOpenOption.WRITE)) {
+                GraphSearchTest.drain(indexer);
+                Random random = new Random(seed);
+                for (int i = 0; i < 1_000; i++) {
+                    file.write(ByteBuffer.wrap(new byte[] {(byte) random.nextInt()}), random.nextLong(file.size()));
+                }
+                assertValidResults(searcher);
+                for (int id = 0; id < POINTS; id++) {
+                    put(store, id, 2, vector(id));
+                }
+                GraphSearchTest.drain(indexer);
+                assertThat(indexer.backlog()).isZero();
+                assertValidResults(searcher);
+            }
+        }
+    }
+
+    @Test
     @EnabledOnOs(OS.LINUX)
     void unreadableManifestIsTreatedAsMissing() throws IOException {
         copyIntactStore();

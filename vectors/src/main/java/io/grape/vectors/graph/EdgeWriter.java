@@ -84,7 +84,7 @@ final class EdgeWriter {
         long links = nodes.linksOffset(from);
         int freeSlot = -1;
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = NodeFiles.neighbor(memory, links, slot);
+            int neighbor = nodes.neighbor(memory, links, slot);
             if (neighbor == to) {
                 return true;
             }
@@ -110,7 +110,7 @@ final class EdgeWriter {
     @HotPath
     private boolean tryEvict(MemorySegment memory, long links, int slot) {
         return NodeFiles.isEvictable(memory, links, slot)
-                && nodes.removeInEdgeUnlessLast(NodeFiles.neighbor(memory, links, slot));
+                && nodes.removeInEdgeUnlessLast(nodes.neighbor(memory, links, slot));
     }
 
     @HotPath
@@ -119,18 +119,18 @@ final class EdgeWriter {
         long links = nodes.linksOffset(from);
         distances.prefetch(from);
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            distances.prefetch(NodeFiles.neighbor(memory, links, slot));
+            distances.prefetch(nodes.neighbor(memory, links, slot));
         }
 
         selector.reset(from);
         selector.add(to);
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            selector.add(NodeFiles.neighbor(memory, links, slot));
+            selector.add(nodes.neighbor(memory, links, slot));
         }
         selector.select(Integer.toUnsignedLong(nodes.diverseSlots(from)) << 1);
         int diverseSlots = -1;
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = NodeFiles.neighbor(memory, links, slot);
+            int neighbor = nodes.neighbor(memory, links, slot);
             if (!selector.isSelected(neighbor)) {
                 NodeFiles.setEvictableRelease(memory, links, slot, neighbor);
                 diverseSlots &= ~(1 << slot);
@@ -164,9 +164,9 @@ final class EdgeWriter {
     }
 
     @HotPath
-    private static int slotOf(MemorySegment memory, long links, int neighbor) {
+    private int slotOf(MemorySegment memory, long links, int neighbor) {
         int slot = 0;
-        while (NodeFiles.neighbor(memory, links, slot) != neighbor) {
+        while (nodes.neighbor(memory, links, slot) != neighbor) {
             slot++;
         }
         return slot;
@@ -208,7 +208,7 @@ final class EdgeWriter {
                 nodes.addInEdge(edges.selected(i));
             }
             for (int slot = 0; slot < MAX_DEGREE; slot++) {
-                int neighbor = NodeFiles.neighbor(memory, links, slot);
+                int neighbor = nodes.neighbor(memory, links, slot);
                 if (neighbor < 0) {
                     continue;
                 }
@@ -238,7 +238,7 @@ final class EdgeWriter {
             MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
             long links = nodes.linksOffset(node);
             for (int slot = 0; slot < MAX_DEGREE; slot++) {
-                int neighbor = NodeFiles.neighbor(memory, links, slot);
+                int neighbor = nodes.neighbor(memory, links, slot);
                 if (neighbor >= 0 && !rows.isLiveAt(neighbor, sequence)) {
                     nodes.removeInEdge(neighbor);
                     NodeFiles.setNeighborRelease(memory, links, slot, -1);

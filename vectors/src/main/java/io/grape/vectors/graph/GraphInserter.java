@@ -186,7 +186,7 @@ public final class GraphInserter implements AutoCloseable {
         boolean evictableDeleted = false;
         boolean diverseDeleted = false;
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = NodeFiles.neighbor(memory, links, slot);
+            int neighbor = nodes.neighbor(memory, links, slot);
             if (neighbor >= 0 && !rows.isLiveAt(neighbor, sequence)) {
                 boolean evictable = NodeFiles.isEvictable(memory, links, slot);
                 evictableDeleted |= evictable;
@@ -209,7 +209,7 @@ public final class GraphInserter implements AutoCloseable {
         long links = nodes.linksOffset(node);
         selector.reset(node);
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = NodeFiles.neighbor(memory, links, slot);
+            int neighbor = nodes.neighbor(memory, links, slot);
             if (neighbor >= 0 && rows.isLiveAt(neighbor, sequence)) {
                 addIfAbsent(node, neighbor);
             } else if (neighbor >= 0 && !NodeFiles.isEvictable(memory, links, slot)) {
@@ -229,7 +229,7 @@ public final class GraphInserter implements AutoCloseable {
     private void addNeighborsOf(int deletedNode, int node, MemorySegment memory, long sequence) {
         long links = nodes.linksOffset(deletedNode);
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int next = NodeFiles.neighbor(memory, links, slot);
+            int next = nodes.neighbor(memory, links, slot);
             if (next >= 0 && rows.isLiveAt(next, sequence)) {
                 addIfAbsent(node, next);
             }
@@ -253,7 +253,7 @@ public final class GraphInserter implements AutoCloseable {
         MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
         long links = nodes.linksOffset(node);
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = NodeFiles.neighbor(memory, links, slot);
+            int neighbor = nodes.neighbor(memory, links, slot);
             if (neighbor >= 0) {
                 NodeFiles.setNeighborRelease(memory, links, slot, -1);
                 nodes.removeInEdge(neighbor);

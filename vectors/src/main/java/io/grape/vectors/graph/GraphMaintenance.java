@@ -180,7 +180,7 @@ public final class GraphMaintenance {
     private int findLiveReplacement(int deletedNode) {
         MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(deletedNode)];
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = NodeFiles.neighbor(memory, nodes.linksOffset(deletedNode), slot);
+            int neighbor = nodes.neighbor(memory, nodes.linksOffset(deletedNode), slot);
             if (neighbor >= 0 && rows.isLiveAt(neighbor, sequence)) {
                 return neighbor;
             }
@@ -193,7 +193,7 @@ public final class GraphMaintenance {
         MemorySegment memory = nodes.mappingsAcquire()[nodes.fileIndex(node)];
         long links = nodes.linksOffset(node);
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            if (NodeFiles.neighbor(memory, links, slot) >= 0) {
+            if (nodes.neighbor(memory, links, slot) >= 0) {
                 return true;
             }
         }
@@ -285,7 +285,7 @@ public final class GraphMaintenance {
         long links = nodes.linksOffset(node);
         boolean connected = false;
         for (int slot = 0; slot < MAX_DEGREE; slot++) {
-            int neighbor = NodeFiles.neighbor(memory, links, slot);
+            int neighbor = NodeFiles.uncheckedNeighbor(memory, links, slot);
             connected |= neighbor >= 0;
             if (neighbor >= 0 && neighbor < end) {
                 nodes.addInEdge(neighbor);

@@ -55,6 +55,7 @@ final class NodeFiles implements AutoCloseable {
     private volatile long[] baseAddresses = {};
 
     private Runnable releasePreloaded = () -> {};
+    private volatile int nodeLimit;
     private int allocatedNodes;
     private int allocatedCodes;
     /** Offset in the last file up to which space for codes is allocated. */
@@ -140,10 +141,17 @@ final class NodeFiles implements AutoCloseable {
         RaBitQEncoder.encode(vector, distanceOffset, mappings[fileIndex(node)], codeOffset(node), layout);
     }
 
-    /** Returns the neighbor in a slot, or -1 if the slot is empty. */
+    /** Returns the neighbor in a slot, or -1 if there is none. Lists have no checksum, so an invalid id counts as none. */
     @HotPath
-    static int neighbor(MemorySegment memory, long links, int slot) {
-        return ((int) SLOT.getOpaque(memory, links + ((long) slot << 2)) & ~EVICTABLE) - 1;
+    int neighbor(MemorySegment memory, long links, int slot) {
+        int neighbor = uncheckedNeighbor(memory, links, slot);
+        return neighbor < nodeLimit ? neighbor : -1;
+    }
+
+    /** Returns the id in a slot, which may be corrupt, or -1 if the slot is empty. */
+    @HotPath
+    static int uncheckedNeighbor(MemorySegment memory, long links, int slot) {
+        return ((int) SLOT.getAcquire(memory, links + ((long) slot << 2)) & ~EVICTABLE) - 1;
     }
 
     /** Returns whether a slot holds an edge that any new edge may replace. */
@@ -250,6 +258,7 @@ final class NodeFiles implements AutoCloseable {
             files[fileIndex(node)].zeroFillInPages(links, links + (long) (end - node) * NodeLayout.NEIGHBOR_LIST_BYTES);
             markAllocated(end);
         }
+        nodeLimit = node + 1;
     }
 
     /**
@@ -334,6 +343,7 @@ final class NodeFiles implements AutoCloseable {
             add(file);
         }
         markAllocated(count);
+        nodeLimit = count;
         allocatedCodes = count;
         codeLimitOffset = codeOffset(count);
     }
