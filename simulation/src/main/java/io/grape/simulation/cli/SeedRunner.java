@@ -15,11 +15,12 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Runs seeds sequentially until one fails, and prints progress and results. */
+/** Runs seeds sequentially, and prints progress and results. */
 final class SeedRunner {
     private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int MAX_MINIMIZATION_RUNS = 200;
     private static final int TRACE_LINES = 80;
+    private static final String PASSED = "All checks passed";
 
     private final SimulationConfig config;
     private final Simulation simulation;
@@ -43,18 +44,25 @@ final class SeedRunner {
      * Runs a range of seeds and returns whether all passed.
      *
      * @param isVaried whether each seed chooses its own cluster
+     * @param keepsGoing whether to continue after a failure instead of minimizing it
      */
-    boolean run(long firstSeed, int seeds, boolean isVaried) {
+    boolean run(long firstSeed, int seeds, boolean isVaried, boolean keepsGoing) {
         long startNs = nanoClock.getAsLong();
         long lastReportNs = startNs;
         RunStats total = RunStats.ZERO;
+        List<Long> failed = new ArrayList<>();
         for (int completed = 1; completed <= seeds; completed++) {
             long seed = firstSeed + completed - 1;
             SeedRunner runner = isVaried ? new SeedRunner(config.variedBy(seed), out, nanoClock) : this;
             RunResult result = runner.simulation.run(seed);
             total = total.plus(result.stats());
             long nowNs = nanoClock.getAsLong();
-            if (!result.passed()) {
+            Violation violation = result.violation();
+            if (violation != null && keepsGoing) {
+                failed.add(seed);
+                out.println("Seed " + seed + " failed: " + violation.getMessage());
+                out.println("To minimize: ./grape simulate --seeds 1 --from " + seed + runner.options());
+            } else if (violation != null) {
                 printProgress(completed, seeds, total, nowNs - startNs);
                 runner.printFailure(result);
                 return false;
@@ -64,8 +72,8 @@ final class SeedRunner {
                 printProgress(completed, seeds, total, nowNs - startNs);
             }
         }
-        printSummary(total);
-        return true;
+        printSummary(failed.isEmpty() ? PASSED : failed.size() + " of " + seeds + " seeds failed " + failed, total);
+        return failed.isEmpty();
     }
 
     /**
@@ -101,7 +109,7 @@ final class SeedRunner {
         if (!missed.isEmpty()) {
             out.println("Runs that did not reach their step (use --crash-each-step to wait for every step): " + missed);
         }
-        printSummary(total);
+        printSummary(PASSED, total);
         return true;
     }
 
@@ -122,7 +130,7 @@ final class SeedRunner {
                 return false;
             }
         }
-        printSummary(total);
+        printSummary(PASSED, total);
         return true;
     }
 
@@ -152,12 +160,13 @@ final class SeedRunner {
         }
     }
 
-    private void printSummary(RunStats total) {
+    private void printSummary(String verdict, RunStats total) {
         out.printf(
                 Locale.ROOT,
-                "All checks passed: %,d log entries, %,d acknowledged writes, %,d responses, %,d elections, "
+                "%s: %,d log entries, %,d acknowledged writes, %,d responses, %,d elections, "
                         + "%,d node starts, %,d snapshots installed, %,d migrations committed, "
                         + "%,d migrations aborted, %,d replica moves, %,d step-triggered faults, %,d edits verified%n",
+                verdict,
                 total.committed(),
                 total.acknowledged(),
                 total.operations(),
@@ -227,7 +236,7 @@ final class SeedRunner {
         out.println("Most recent events:");
         trace.subList(Math.max(0, trace.size() - TRACE_LINES), trace.size()).forEach(out::println);
         Violation violation = result.violation();
-        out.println(violation == null ? "All checks passed" : violation.getMessage());
+        out.println(violation == null ? PASSED : violation.getMessage());
         out.println("Seed " + result.seed() + ", event hash " + Long.toHexString(result.eventHash()) + ", "
                 + result.stats().steps() + " steps");
         out.flush();

@@ -56,6 +56,9 @@ final class SimulateCommand implements Callable<Integer> {
             description = "First seed, or first run number with --each-step (default: 1)")
     private long firstSeed;
 
+    @Option(names = "--keep-going", description = "Report a failed seed without minimizing it, and run the others")
+    private boolean keepsGoing;
+
     @Option(names = "--seed", paramLabel = "SEED", description = "Run a single seed and print its event trace")
     private @Nullable Long seed;
 
@@ -177,6 +180,7 @@ final class SimulateCommand implements Callable<Integer> {
                 .excludes("--each-step", "--crash-each-step", "--seed", "--seeds", "--script")
                 .excludes("--crash-each-step", "--script")
                 .excludes("--seed", "--seeds", "--from")
+                .excludes("--keep-going", "--seed", "--each-step", "--crash-each-step")
                 .requires("--script", "--seed")
                 .positive("--seeds");
         SimulationConfig config = config();
@@ -191,7 +195,7 @@ final class SimulateCommand implements Callable<Integer> {
         } else if (crashEachStep) {
             passed = sweepCrashPoints(config, runner);
         } else if (seed == null) {
-            passed = runner.run(firstSeed, seeds, isVaried);
+            passed = runner.run(firstSeed, seeds, isVaried, keepsGoing);
         } else {
             Simulation simulation = new Simulation(isVaried ? config.variedBy(seed) : config);
             FaultScript faults = script == null ? simulation.generateScript(seed) : readScript(script);

@@ -62,6 +62,15 @@ class SimulateCommandTest {
     }
 
     @Test
+    void keepGoingReportsEveryFailedSeed() {
+        assertThat(run("--defect", "SYNC_REPORTED_EARLY", "--seeds", "2", "--groups", "1", "--keep-going"))
+                .isEqualTo(ExitCode.CHECK_FAILED);
+        assertThat(out.toString())
+                .contains("Seed 2 failed: ", "--seeds 1 --from 2", "2 of 2 seeds failed [1, 2]")
+                .doesNotContain("All checks passed");
+    }
+
+    @Test
     void singleSeedPrintsOutcomeAndEventHash() {
         assertThat(run("--seed", "3", "--fault-ms", "300")).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains("All checks passed", "Seed 3, event hash ");
