@@ -70,8 +70,6 @@ final class ChaosClient implements Runnable {
     /** Highest log index acknowledged to this client, by group id. */
     private final Map<Integer, Long> highestIndexByGroup = new HashMap<>();
 
-    private final Map<Long, Integer> groupByKey = new HashMap<>();
-
     /**
      * An acknowledged write of a point that is never overwritten.
      *
@@ -92,8 +90,7 @@ final class ChaosClient implements Runnable {
 
         /**
          * Selects the shards for ledger points. There are few, so each receives a steady stream of writes. Ledger
-         * shards are migrated during the run, so they must not hold contended points: versions are ordered only
-         * within one group's log.
+         * shards migrate back and forth faster than {@link ShardOwner} can follow, so they hold no contended points.
          */
         SharedState(ShardTable table, int collectionId) {
             this.table = table;
@@ -107,6 +104,11 @@ final class ChaosClient implements Runnable {
                     ledgerShards.add(shard);
                 }
             }
+        }
+
+        /** Returns a value that no other write stores. */
+        int nextValue() {
+            return valueSequence.incrementAndGet();
         }
 
         Set<Integer> ledgerShards() {
@@ -128,7 +130,7 @@ final class ChaosClient implements Runnable {
 
         /** Allocates an id and a value for a new point in the given shard. */
         Map.Entry<Long, Integer> newPoint(int shard) {
-            int value = valueSequence.incrementAndGet();
+            int value = nextValue();
             return Map.entry(findIdInShards(value, Set.of(shard)), value);
         }
 
@@ -206,7 +208,7 @@ final class ChaosClient implements Runnable {
     }
 
     private void upsert(long key, long expectedVersion) {
-        int value = shared.valueSequence.incrementAndGet();
+        int value = shared.nextValue();
         PointBatch batch = new PointBatch(DIMENSION);
         batch.add(key, vector(value));
         if (expectedVersion != Call.ANY_VERSION) {
@@ -223,11 +225,13 @@ final class ChaosClient implements Runnable {
 
     private void write(int id, long key, Supplier<WriteResult> request, boolean isUpsert) {
         try {
+            ShardOwner owner = ShardOwner.of(client, collection, key);
             WriteResult result = request.get();
             long nowNs = System.nanoTime();
-            history.written(id, result.position().index(), result.changed(), nowNs);
-            versions.put(key, isUpsert ? result.position().index() : Call.ABSENT_VERSION);
-            onWriteAcknowledged(key, result, nowNs);
+            long version = owner.versionAt(result.position());
+            history.written(id, version, result.changed(), nowNs);
+            versions.put(key, isUpsert && version != Outcome.NOT_REPORTED ? version : Call.ABSENT_VERSION);
+            onWriteAcknowledged(result, nowNs);
         } catch (GrapeException e) {
             if (e.code() == ErrorCode.VERSION_MISMATCH) {
                 history.mismatch(id, Outcome.NOT_REPORTED, System.nanoTime());
@@ -245,54 +249,54 @@ final class ChaosClient implements Runnable {
                 .toList();
     }
 
-    private void onWriteAcknowledged(long key, WriteResult result, long nowNs) {
+    private void onWriteAcknowledged(WriteResult result, long nowNs) {
         Position position = result.position();
         highestIndexByGroup.merge(position.groupId(), position.index(), Math::max);
-        groupByKey.put(key, position.groupId());
         shared.lastWriteNs.accumulateAndGet(nowNs, Math::max);
         shared.responseCount.incrementAndGet();
     }
 
     /** Writes a new ledger point. If acknowledged, it must be on every replica at the end of the run. */
     private void writeLedgerPoint() {
-        int value = shared.valueSequence.incrementAndGet();
+        int value = shared.nextValue();
         long id = shared.ledgerId(value);
         WriteResult result = client.upsert(collection, new PointBatch(DIMENSION).add(id, vector(value)));
         ledger.put(id, new LedgerEntry(result.position().index(), value));
-        onWriteAcknowledged(id, result, System.nanoTime());
+        onWriteAcknowledged(result, System.nanoTime());
     }
 
     /** Reads a contended point and records the result in the history. */
     void read(long key, Consistency consistency) {
         boolean isLinearizable = consistency.kind() == Consistency.Kind.LINEARIZABLE;
+        ShardOwner owner = ShardOwner.of(client, collection, key);
         int id = isLinearizable
                 ? history.read(clientId, 0, key, System.nanoTime())
-                : history.readAt(clientId, 0, key, requiredIndex(key, consistency), System.nanoTime());
+                : history.readAt(
+                        clientId, 0, key, owner.versionAt(consistency.minPosition(owner.groupId())), System.nanoTime());
         GetResult result = isLinearizable
                 ? client.get(collection, new long[] {key}, true, consistency)
-                : readFromRandomNode(key, consistency);
+                : readFromRandomReplica(owner.groupId(), key, consistency);
         StoredPoint point = result.points().getFirst();
-        recordRead(history, id, point, result.position());
+        recordRead(history, id, point, owner.versionAt(result.position()));
         versions.put(key, point.isPresent() ? point.version() : Call.ABSENT_VERSION);
         shared.responseCount.incrementAndGet();
     }
 
-    static void recordRead(HistoryRecorder history, int id, StoredPoint point, Position position) {
+    static void recordRead(HistoryRecorder history, int id, StoredPoint point, long position) {
         if (point.isPresent() && point.vector() != null) {
-            history.found(id, point.version(), (long) point.vector()[0], position.index(), System.nanoTime());
+            history.found(id, point.version(), (long) point.vector()[0], position, System.nanoTime());
         } else {
-            history.missing(id, position.index(), System.nanoTime());
+            history.missing(id, position, System.nanoTime());
         }
     }
 
-    /** Returns the minimum log index that the read requires, or 0 if the key's group is not yet known. */
-    private long requiredIndex(long key, Consistency consistency) {
-        Integer group = groupByKey.get(key);
-        return group == null ? 0 : consistency.minPosition(group);
-    }
-
-    private GetResult readFromRandomNode(long key, Consistency consistency) {
-        List<Integer> members = client.memberIds();
+    private GetResult readFromRandomReplica(int groupId, long key, Consistency consistency) {
+        List<Integer> members = client.memberIds().stream()
+                .filter(node -> client.shards().table().isMember(groupId, node))
+                .toList();
+        if (members.isEmpty()) {
+            throw new GrapeException(ErrorCode.NOT_OWNER, "group " + groupId + " has no known member");
+        }
         return client.node(members.get(random.nextInt(members.size())))
                 .getAsync(collection, new long[] {key}, true, consistency)
                 .join();

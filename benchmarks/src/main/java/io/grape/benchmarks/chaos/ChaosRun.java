@@ -7,13 +7,16 @@ import io.grape.benchmarks.chaos.nodes.Mutant;
 import io.grape.benchmarks.cluster.Directories;
 import io.grape.benchmarks.cluster.NodeYaml;
 import io.grape.cli.demo.ClusterMonitor;
+import io.grape.cli.demo.cluster.Await;
 import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
+import io.grape.client.ReplicaPlacement;
 import io.grape.client.StoredPoint;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
+import io.grape.node.config.PlacementSettings;
 import io.grape.simulation.linearizability.CheckReport;
 import io.grape.simulation.linearizability.LinearizabilityChecker;
 import io.grape.simulation.linearizability.history.History.Positions;
@@ -27,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,7 +40,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +76,7 @@ public final class ChaosRun {
     private final GrapeClient monitorClient;
     private final ClusterMonitor monitor;
     private final List<ChaosClient> clients = new ArrayList<>();
+    private final Map<String, GatewayClient> gatewayClients = new LinkedHashMap<>();
     private final ClientThreads threads = new ClientThreads();
     private final List<String> faultLog = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
@@ -117,7 +123,7 @@ public final class ChaosRun {
                     + (groups == 0 ? "" : " --groups " + groups)
                     + (faults.isEmpty() ? "" : " --faults " + String.join(",", faults))
                     + (defect == null ? "" : " --defect " + defect)
-                    + (threading == Threading.AUTO ? "" : " --threading " + threading)
+                    + " --threading " + threading
                     + (disks == DiskMode.SHARED ? " --shared-disk" : "");
         }
 
@@ -185,7 +191,7 @@ public final class ChaosRun {
                 settings.hasTls(),
                 defect);
         ChaosResult result;
-        try (ChaosCluster cluster = ChaosCluster.start(directory, settings.nodes(), options)) {
+        try (ChaosCluster cluster = ChaosCluster.start(directory, settings.nodes(), options.withGateways())) {
             ChaosRun run = new ChaosRun(settings, progress, cluster);
             try {
                 result = run.run();
@@ -201,10 +207,7 @@ public final class ChaosRun {
 
     private ChaosResult run() throws IOException {
         startClients();
-        long endNs = System.nanoTime() + settings.duration().toNanos();
-        while (System.nanoTime() < endNs && violations.isEmpty()) {
-            runFault(schedule.next());
-        }
+        injectFaults();
         boolean isHealed = awaitHealed();
         violations.addAll(stopClients());
         if (isHealed) {
@@ -227,21 +230,41 @@ public final class ChaosRun {
                                 + (cluster.hasNetwork()
                                         ? "one namespace per node; " + traffic.summary()
                                         : "loopback; only Raft messages are dropped"),
+                        "gateways: "
+                                + gatewayClients.entrySet().stream()
+                                        .map(entry -> entry.getKey() + " "
+                                                + entry.getValue().summary())
+                                        .collect(Collectors.joining(", ")),
+                        "damage: " + nemesis.damage().summary(),
                         "backups: " + backups.summary(),
                         "outages: " + recoveryCheck.summary(),
-                        (settings.hasTls() ? "nodes (TLS): " : "nodes: ") + logs.summary(),
+                        "nodes (" + settings.threading() + (settings.hasTls() ? ", TLS): " : "): ") + logs.summary(),
                         "history: " + report.toString().lines().findFirst().orElse("")),
                 violations);
+    }
+
+    private void injectFaults() throws IOException {
+        long endNs = System.nanoTime() + settings.duration().toNanos();
+        try {
+            while (System.nanoTime() < endNs && violations.isEmpty()) {
+                runFault(schedule.next());
+            }
+            if (violations.isEmpty()) {
+                for (FaultEvent event : schedule.remainingDamage()) {
+                    runFault(event);
+                }
+                nemesis.damage().awaitRepaired();
+            }
+        } catch (GrapeException e) {
+            violations.add(e.toString());
+        }
     }
 
     private NodeLogChecker readLogs() throws IOException {
         NodeLogChecker logs = new NodeLogChecker();
         for (int node = 1; node <= cluster.processes().size(); node++) {
-            Path log = cluster.processes().log(node);
-            if (Files.exists(log)) {
-                try (Stream<String> lines = Files.lines(log)) {
-                    logs.scan(node, lines);
-                }
+            if (Files.exists(cluster.processes().log(node))) {
+                logs.scan(node, nemesis.damage().logWithoutInjectedCorruption(node).stream());
             }
         }
         return logs;
@@ -263,19 +286,29 @@ public final class ChaosRun {
 
     private void startClients() {
         for (int i = 0; i < CLIENTS; i++) {
-            RandomGenerator clientRandom =
-                    RandomGeneratorFactory.of("L64X128MixRandom").create(settings.seed() * 31 + i);
             ChaosClient client =
-                    new ChaosClient(i, cluster.processes(), COLLECTION, shared, clientRandom, OPERATIONS_PER_SECOND);
+                    new ChaosClient(i, cluster.processes(), COLLECTION, shared, clientRandom(i), OPERATIONS_PER_SECOND);
             clients.add(client);
             threads.start("chaos-client-" + i, client);
         }
-        RandomGenerator clientRandom =
-                RandomGeneratorFactory.of("L64X128MixRandom").create(settings.seed() * 31 + CLIENTS);
-        PinnedReader reader = new PinnedReader(CLIENTS, cluster.processes(), COLLECTION, shared, clientRandom);
+        PinnedReader reader = new PinnedReader(CLIENTS, cluster.processes(), COLLECTION, shared, clientRandom(CLIENTS));
         threads.start("chaos-backups", backups);
         pinnedReader = reader;
         threads.start("chaos-pinned-reader", reader);
+        startGatewayClient("REST", CLIENTS + 1, node -> new RestApi(cluster.httpUrl(node), COLLECTION));
+        startGatewayClient("gRPC", CLIENTS + 2, node -> new GrpcApi(cluster.grpcUrl(node), COLLECTION));
+    }
+
+    private void startGatewayClient(String protocol, int clientId, IntFunction<GatewayApi> connect) {
+        List<GatewayApi> gateways =
+                IntStream.rangeClosed(1, cluster.size()).mapToObj(connect).toList();
+        GatewayClient client = new GatewayClient(clientId, gateways, shared, clientRandom(clientId));
+        gatewayClients.put(protocol, client);
+        threads.start("chaos-" + protocol, client);
+    }
+
+    private RandomGenerator clientRandom(int clientId) {
+        return RandomGeneratorFactory.of("L64X128MixRandom").create(settings.seed() * 31 + clientId);
     }
 
     private List<String> stopClients() {
@@ -283,6 +316,7 @@ public final class ChaosRun {
         if (pinnedReader != null) {
             pinnedReader.stop();
         }
+        gatewayClients.values().forEach(GatewayClient::stop);
         backups.stop();
         return threads.join();
     }
@@ -338,6 +372,7 @@ public final class ChaosRun {
                 // Keep the clients running briefly, so that verification covers writes made after the last fault.
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
                 stopClients();
+                Await.until("replicas and shards to stop moving", ATTEMPT_TIMEOUT, this::isSettled);
                 monitor.awaitConvergence(ATTEMPT_TIMEOUT);
                 return true;
             } catch (GrapeException e) {
@@ -349,6 +384,20 @@ public final class ChaosRun {
                 }
             }
         }
+    }
+
+    private boolean isSettled() {
+        ReplicaPlacement placement = monitorClient.admin().placement();
+        return !monitorClient.shards().rebalance().isRunning()
+                && placement.isSettled()
+                && placement.groups().stream()
+                        .allMatch(group -> group.shards() == 0
+                                || (group.phase() == ReplicaPlacement.Phase.SERVING
+                                        && group.replicas().size()
+                                                == Math.min(
+                                                        cluster.size(),
+                                                        PlacementSettings.defaults()
+                                                                .replicas())));
     }
 
     private void verifyLedger() {
@@ -363,10 +412,18 @@ public final class ChaosRun {
     }
 
     private void verifyLedger(Map<Long, ChaosClient.LedgerEntry> ledger, int batchSize) {
-        long[] ids =
-                ledger.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
         CollectionInfo collection = monitorClient.collection(COLLECTION);
+        ReplicaPlacement placement = monitorClient.admin().placement();
         for (int node = 1; node <= cluster.size(); node++) {
+            List<Integer> groups = placement.groupsOf(node).stream()
+                    .map(ReplicaPlacement.Group::groupId)
+                    .toList();
+            long[] ids = ledger.keySet().stream()
+                    .mapToLong(Long::longValue)
+                    .filter(id -> groups.contains(
+                            ShardOwner.of(monitorClient, collection, id).groupId()))
+                    .sorted()
+                    .toArray();
             for (int from = 0; from < ids.length; from += batchSize) {
                 long[] batch = Arrays.copyOfRange(ids, from, Math.min(ids.length, from + batchSize));
                 for (StoredPoint point :
@@ -391,6 +448,7 @@ public final class ChaosRun {
     private CheckReport checkLinearizability() {
         List<HistoryRecorder> recorders =
                 new ArrayList<>(clients.stream().map(ChaosClient::history).toList());
+        gatewayClients.values().forEach(client -> recorders.add(client.history()));
         clients.forEach(ChaosClient::close);
         if (pinnedReader != null) {
             recorders.add(pinnedReader.history());

@@ -40,7 +40,11 @@ record FaultEvent(Kind kind, boolean targetsLeader, int randomBits, int duration
         PARTITION(1, 0),
         FIREWALL(1, 0),
         NO_ROUTE(1, 0),
-        BAD_LINK(1, 0);
+        BAD_LINK(1, 0),
+        WIPE(1, 0),
+        STORE_BIT_FLIP(1, 0),
+        JOURNAL_BIT_FLIP(1, 0),
+        MANIFEST_BIT_FLIP(1, 0);
 
         private final int weight;
         private final int minDurationMs;
@@ -58,6 +62,11 @@ record FaultEvent(Kind kind, boolean targetsLeader, int randomBits, int duration
         /** Returns whether this fault uses {@link NetworkFaults}, which is unavailable on loopback. */
         boolean needsNetwork() {
             return this == PARTITION || this == FIREWALL || this == NO_ROUTE || this == BAD_LINK;
+        }
+
+        /** Returns whether this fault destroys durable data; see {@link DiskDamage}. */
+        boolean destroysData() {
+            return this == WIPE || this == STORE_BIT_FLIP || this == JOURNAL_BIT_FLIP || this == MANIFEST_BIT_FLIP;
         }
 
         /** Returns whether this fault can time out streams between running processes. */

@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -18,6 +20,7 @@ final class FaultSchedule {
     private final RandomGenerator random;
     private final List<Kind> round = new ArrayList<>();
     private final Deque<Kind> remaining = new ArrayDeque<>();
+    private final Set<Kind> scheduled = EnumSet.noneOf(Kind.class);
 
     /**
      * @param names fault kinds to include, or empty for all available kinds
@@ -61,6 +64,15 @@ final class FaultSchedule {
             }
             remaining.addAll(shuffled);
         }
+        scheduled.add(remaining.element());
         return FaultEvent.generate(remaining.remove(), random);
+    }
+
+    /** Returns the selected faults that destroy data and have not occurred yet, so that a short run also tests repair. */
+    List<FaultEvent> remainingDamage() {
+        return round.stream()
+                .filter(kind -> kind.destroysData() && !scheduled.contains(kind))
+                .map(kind -> FaultEvent.generate(kind, random))
+                .toList();
     }
 }

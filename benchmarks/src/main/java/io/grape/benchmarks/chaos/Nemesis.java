@@ -40,6 +40,7 @@ final class Nemesis {
     private final LargePointWriter largePoints;
     private final FigureEight figureEight;
     private final NetworkFaults networkFaults;
+    private final DiskDamage damage;
 
     Nemesis(
             ChaosCluster cluster,
@@ -55,6 +56,11 @@ final class Nemesis {
         this.largePoints = new LargePointWriter(collection);
         this.figureEight = new FigureEight(cluster, client, largePoints, shared);
         this.networkFaults = new NetworkFaults(cluster);
+        this.damage = new DiskDamage(cluster, client, collection.id(), random);
+    }
+
+    DiskDamage damage() {
+        return damage;
     }
 
     /** Returns the large points written during fault injection that are known to be committed. */
@@ -109,9 +115,12 @@ final class Nemesis {
                 yield "slow disk on node " + victim;
             }
             case SWAPPED_DISK -> {
+                damage.awaitRepaired();
                 cluster.swapDisk(victim);
                 yield "node " + victim + " restarted on a temporary empty disk";
             }
+            case WIPE -> damage.wipe(victim);
+            case STORE_BIT_FLIP, JOURNAL_BIT_FLIP, MANIFEST_BIT_FLIP -> damage.flipBit(event.kind(), victim);
             case SLOW_CLOCK -> {
                 cluster.faults(victim).clockRatePerMille(SLOW_CLOCK_PER_MILLE);
                 cluster.isolate(victim, true, true);

@@ -6,30 +6,35 @@ import java.util.stream.Stream;
 
 /**
  * Scans node logs for crashes and corruption. Clients observe neither, because healing restarts nodes and peers
- * repair corrupt replicas. No scheduled fault may corrupt data, and only a full disk may cause a node to exit. Not
+ * repair corrupt replicas. Only a bit flip may corrupt data, and only a full disk may cause a node to exit. Not
  * thread-safe.
  */
 final class NodeLogChecker {
     private static final List<String> DISK_FULL_CODES = List.of("code=STORAGE_FULL", "code=DISK_SPACE");
     static final String CHECKPOINT_LOADED = "Checkpoint loaded";
     static final String SNAPSHOT_INSTALLED = "Snapshot installed";
-    static final List<String> FORBIDDEN_MESSAGES = List.of(
-            "Fatal error, stopping node",
-            "Node exited",
-            "Exception in thread",
-            "A fatal error has been detected",
-            "conflict with committed entries",
-            "Journal corruption detected",
-            "Checkpoint corrupt",
-            "Checkpoint discarded",
-            "Replica diverged from the leader",
-            "Replica quarantined",
-            "Migration halted");
+    private static final List<String> CORRUPTION_MESSAGES =
+            List.of("Journal corruption detected", "Checkpoint corrupt", "Checkpoint discarded", "Replica quarantined");
+    static final List<String> FORBIDDEN_MESSAGES = Stream.concat(
+                    CORRUPTION_MESSAGES.stream(),
+                    Stream.of(
+                            "Fatal error, stopping node",
+                            "Node exited",
+                            "Exception in thread",
+                            "A fatal error has been detected",
+                            "conflict with committed entries",
+                            "Replica diverged from the leader",
+                            "Migration halted"))
+            .toList();
 
     private final List<String> violations = new ArrayList<>();
     private int checkpointsLoaded;
     private int snapshotsInstalled;
     private int diskFullExits;
+
+    static boolean reportsCorruption(String line) {
+        return CORRUPTION_MESSAGES.stream().anyMatch(line::contains);
+    }
 
     /** Scans a node's log, which covers all of its restarts. */
     void scan(int node, Stream<String> lines) {

@@ -59,11 +59,12 @@ final class PinnedReader implements Runnable {
             int node = members.get(random.nextInt(members.size()));
             long key = shared.randomKey(random);
             int id = history.read(clientId, 0, key, System.nanoTime());
+            ShardOwner owner = ShardOwner.of(client, collection, key);
             try {
                 GetResult result = client.node(node)
                         .getAsync(collection, new long[] {key}, true, Consistency.LINEARIZABLE)
                         .join();
-                ChaosClient.recordRead(history, id, result.points().getFirst(), result.position());
+                ChaosClient.recordRead(history, id, result.points().getFirst(), owner.versionAt(result.position()));
             } catch (GrapeException | CompletionException e) {
                 // The read remains incomplete in the history, where it imposes no constraint.
                 LockSupport.parkNanos(PAUSE_NS);

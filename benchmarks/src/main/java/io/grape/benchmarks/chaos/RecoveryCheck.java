@@ -7,6 +7,7 @@ import io.grape.client.GetResult;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
 import io.grape.client.Position;
+import io.grape.client.ReplicaPlacement;
 import io.grape.codecs.GrapeException;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,9 +20,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Verifies that streams reconnect after an outage: every client must be able to write a point and read it from every
- * node. Without this check, the remaining quorum would mask a broken stream until the next restart repaired it. Not
- * thread-safe.
+ * Verifies that streams reconnect after an outage: every client must be able to write a point, read it from every
+ * replica, and find that the other nodes follow a leader. Without this check, the remaining quorum would mask a broken
+ * stream until the next restart repaired it. Not thread-safe.
  */
 final class RecoveryCheck {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -67,7 +68,16 @@ final class RecoveryCheck {
             PointBatch batch =
                     new PointBatch(ChaosClient.DIMENSION).add(point.getKey(), ChaosClient.vector(point.getValue()));
             Position position = client.upsert(collection, batch).position();
+            step = "read the placement";
+            ReplicaPlacement placement = client.admin().placement();
             for (int node = 1; node <= cluster.size(); node++) {
+                if (placement.groupsOf(node).stream().noneMatch(group -> group.groupId() == position.groupId())) {
+                    step = "reach node " + node;
+                    if (client.node(node).status().leaderNodeId() < 0) {
+                        return Optional.of("finds node " + node + " without a leader");
+                    }
+                    continue;
+                }
                 step = "read its write from node " + node;
                 GetResult result = client.node(node)
                         .getAsync(

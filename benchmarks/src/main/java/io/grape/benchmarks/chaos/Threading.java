@@ -16,6 +16,11 @@ public enum Threading {
     /** Nodes are shared, or dedicated with one or two pipelines, depending on their id. */
     MIXED;
 
+    /** Returns the mode of a seed. Any six consecutive seeds combine each explicit mode with TLS and with plain text. */
+    public static Threading ofSeed(long seed) {
+        return List.of(DEDICATED, SHARED, MIXED).get(Math.floorMod(seed, 3));
+    }
+
     String configuration(int nodeId) {
         if (this != MIXED) {
             return "threading: " + this + "\n";

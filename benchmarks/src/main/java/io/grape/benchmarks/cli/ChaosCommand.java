@@ -89,9 +89,10 @@ final class ChaosCommand implements Callable<Integer> {
     @Option(
             names = "--threading",
             paramLabel = "MODE",
-            description =
-                    "Threading of the nodes: auto, shared, dedicated (as on 16 processors) or mixed (default: auto).")
-    private Threading threading = Threading.AUTO;
+            description = "Threading of the nodes: auto, shared, dedicated (as on 16 processors) or mixed"
+                    + " (default: chosen by the seed).")
+    @Nullable
+    private Threading threading;
 
     @Override
     public Integer call() throws IOException {
@@ -113,7 +114,15 @@ final class ChaosCommand implements Callable<Integer> {
             Duration duration = Duration.ofMillis(Math.round(minutes * 60_000));
             out.println("seed " + (firstSeed + run) + (defect == null ? "" : ", injected defect " + defect));
             ChaosRun.Settings settings = new ChaosRun.Settings(
-                    firstSeed + run, nodes, groups, duration, directory, diskMode, defect, faults, threading);
+                    firstSeed + run,
+                    nodes,
+                    groups,
+                    duration,
+                    directory,
+                    diskMode,
+                    defect,
+                    faults,
+                    threading == null ? Threading.ofSeed(firstSeed + run) : threading);
             ChaosResult result = ChaosRun.run(settings, out);
             result.print(out, settings.command());
             failedRuns += result.violations().isEmpty() ? 0 : 1;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A short {@code ./grape chaos} run with three nodes and 12 seconds of faults. */
+/** A short {@code ./grape chaos} run with three nodes and 12 seconds of faults, followed by disk damage. */
 class ChaosScenario {
     private static final long SEED = 2;
 
@@ -28,17 +28,23 @@ class ChaosScenario {
 
     @Test
     void acknowledgedWritesSurviveAndHistoryIsLinearizable(@TempDir Path directory) throws IOException {
-        run(Threading.MIXED, directory);
+        // Each bit flip waits for its repair, so the quick suite has only one kind.
+        run(
+                Threading.MIXED,
+                FAULTS.stream()
+                        .filter(name -> !name.matches("(STORE|MANIFEST)_BIT_FLIP"))
+                        .toList(),
+                directory);
     }
 
     @Tag("slow")
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "DEDICATED"})
     void holdsWithEveryNodeInTheSameMode(Threading threading, @TempDir Path directory) throws IOException {
-        run(threading, directory);
+        run(threading, FAULTS, directory);
     }
 
-    private static void run(Threading threading, Path directory) throws IOException {
+    private static void run(Threading threading, List<String> faults, Path directory) throws IOException {
         StringWriter output = new StringWriter();
 
         ChaosRun.Settings settings = new ChaosRun.Settings(
@@ -49,7 +55,7 @@ class ChaosScenario {
                 directory,
                 DiskMode.detect(directory, output::write),
                 null,
-                FAULTS,
+                faults,
                 threading);
 
         ChaosResult result = ChaosRun.run(settings, new PrintWriter(output));
@@ -57,7 +63,7 @@ class ChaosScenario {
         assertThat(result.violations())
                 .as("rerun with: GRAPE_NETWORK=loopback %s%n%s", settings.command(), output)
                 .isEmpty();
-        assertThat(result.faults()).isNotEmpty();
+        assertThat(result.faults()).anyMatch(fault -> fault.contains("wiped"));
         assertThat(result.responses()).isPositive();
     }
 }

@@ -41,6 +41,15 @@ class FaultScheduleTest {
     }
 
     @Test
+    void remainingDamageHasTheSelectedKindsThatDidNotOccur() {
+        FaultSchedule schedule = new FaultSchedule(new SplittableRandom(1), List.of("pause", "wipe"), false);
+        assertThat(schedule.remainingDamage()).extracting(FaultEvent::kind).containsExactly(Kind.WIPE);
+        schedule.next();
+        schedule.next();
+        assertThat(schedule.remainingDamage()).isEmpty();
+    }
+
+    @Test
     void seedDeterminesSchedule() {
         assertThat(events(3, 40)).isEqualTo(events(3, 40));
         assertThat(events(3, 40)).isNotEqualTo(events(4, 40));
@@ -61,7 +70,7 @@ class FaultScheduleTest {
 
         assertThat(settings.command())
                 .isEqualTo("./grape chaos --seed 7 --nodes 5 --minutes 0.2 --groups 64 --faults kill-majority,migration"
-                        + " --defect dedupe-off --shared-disk");
+                        + " --defect dedupe-off --threading auto --shared-disk");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.grape.gateway.Gateway;
 import io.grape.gateway.core.GatewaySettings;
 import io.grape.gateway.core.Host;
 import io.grape.node.GrapeNode;
+import io.grape.node.NodeEnvironment;
 import io.grape.node.config.HttpSettings;
 import io.grape.node.config.NodeConfig;
 import io.grape.raft.core.BootstrapPolicy;
@@ -31,7 +32,7 @@ import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
 /** A node together with its gateway, unless that is disabled. Thread-safe. */
-final class ServedNode implements Host, AutoCloseable {
+public final class ServedNode implements Host, AutoCloseable {
     private static final int HTTP_PORT = 6333;
     private static final int GRPC_PORT = 6334;
 
@@ -48,8 +49,12 @@ final class ServedNode implements Host, AutoCloseable {
         this.pages = StatusPages.starting(nodeId);
     }
 
-    /** Starts the node. The gateway starts beside it, so that probes answer during recovery and Raft does not wait. */
     static ServedNode launch(NodeConfig config, BootstrapPolicy bootstrapPolicy) {
+        return launch(config, bootstrapPolicy, NodeEnvironment.DEFAULT);
+    }
+
+    /** Starts the node. The gateway starts beside it, so that probes answer during recovery and Raft does not wait. */
+    public static ServedNode launch(NodeConfig config, BootstrapPolicy bootstrapPolicy, NodeEnvironment environment) {
         Path keysFile = config.operation().security().keysFile();
         ServedNode served = new ServedNode(config.nodeId(), keysFile == null ? null : KeyAuthenticator.open(keysFile));
         try {
@@ -60,7 +65,7 @@ final class ServedNode implements Host, AutoCloseable {
                         () -> Optional.of(Gateway.start(settings, served)),
                         task -> Thread.ofPlatform().name("grape-gateway-start").start(task));
             }
-            GrapeNode node = GrapeNode.launch(config, bootstrapPolicy);
+            GrapeNode node = GrapeNode.launch(config, bootstrapPolicy, environment);
             served.node = node;
             served.pages = node.statusPages();
             return served;
@@ -104,12 +109,13 @@ final class ServedNode implements Host, AutoCloseable {
         }
     }
 
-    GrapeNode node() {
+    /** Returns the running node. */
+    public GrapeNode node() {
         return Objects.requireNonNull(node);
     }
 
     /** Waits until the gateway listens, and throws the reason if it cannot. */
-    Optional<Gateway> awaitGateway() {
+    public Optional<Gateway> awaitGateway() {
         try {
             return gateway.join();
         } catch (CompletionException ex) {

@@ -8,9 +8,9 @@ import io.grape.benchmarks.process.Subprocess;
 import io.grape.cli.demo.cluster.ClusterSpec;
 import io.grape.cli.demo.cluster.Hosts;
 import io.grape.cli.demo.cluster.LocalCluster;
-import io.grape.node.config.PlacementSettings;
 import io.grape.platform.JavaCommand;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -69,6 +69,13 @@ public final class ChaosCluster implements AutoCloseable {
                     jvmOptions, groups, _ -> NodeYaml.limitsFor(groups), DiskMode.SHARED, false, false, null);
         }
 
+        /** Returns a copy whose nodes serve REST and gRPC, on loopback or within the private {@link Network}. */
+        public Options withGateways() {
+            List<String> options = new ArrayList<>(jvmOptions);
+            options.add("-D" + ChaosNode.HTTP_HOST_PROPERTY + "=" + (hasNetwork ? "0.0.0.0" : "127.0.0.1"));
+            return new Options(options, groups, configuration, disks, hasNetwork, hasTls, defect);
+        }
+
         /** Mutants bypass the launcher, whose AOT cache would load classes before they could be transformed. */
         private List<String> launchCommand() {
             if (defect == null) {
@@ -104,8 +111,6 @@ public final class ChaosCluster implements AutoCloseable {
             for (int node = 1; node <= nodes; node++) {
                 Path file = chaos.nodeDirectory(node).resolve("node.yaml");
                 NodeYaml.setClusterKey(file, "groups", options.groups());
-                // The checks compare every group on every node.
-                NodeYaml.setClusterKey(file, "replicas", PlacementSettings.EVERY_NODE);
                 Files.writeString(file, options.configuration().apply(node), StandardOpenOption.APPEND);
                 chaos.provision(node);
             }
@@ -167,6 +172,20 @@ public final class ChaosCluster implements AutoCloseable {
         return Objects.requireNonNull(network, "no virtual network: the cluster runs on loopback");
     }
 
+    /** Returns the URL at which this process reaches a node's REST API. */
+    public URI httpUrl(int node) {
+        return onHostOf(node, URI.create(cluster.httpUrl(node)));
+    }
+
+    /** Returns the URL at which this process reaches a node's gRPC API. */
+    public URI grpcUrl(int node) {
+        return onHostOf(node, URI.create(cluster.grpcUrl(node)));
+    }
+
+    private URI onHostOf(int node, URI url) {
+        return network == null ? url : URI.create("http://" + network.address(node) + ":" + url.getPort());
+    }
+
     /** Returns the fault controls of a node. */
     public NodeFaults faults(int node) {
         return faults.get(node - 1);
@@ -206,6 +225,16 @@ public final class ChaosCluster implements AutoCloseable {
         cluster.kill(node);
         disk(node).eject();
         Directories.deleteRecursively(nodeDirectory(node).resolve(ChaosNode.UNSYNCED_DIRECTORY));
+        cluster.start(node);
+    }
+
+    /** Kills a node, replaces its disk permanently with an empty one, and restarts it. */
+    public void wipeDisk(int node) throws IOException {
+        cluster.kill(node);
+        disk(node).close();
+        Directories.deleteRecursively(cluster.dataDirectory(node));
+        Directories.deleteRecursively(nodeDirectory(node).resolve(ChaosNode.UNSYNCED_DIRECTORY));
+        disks.set(node - 1, diskMode.createDisk(cluster.dataDirectory(node), faults(node)));
         cluster.start(node);
     }
 

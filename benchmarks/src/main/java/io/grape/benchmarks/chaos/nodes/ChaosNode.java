@@ -1,20 +1,24 @@
 package io.grape.benchmarks.chaos.nodes;
 
+import io.grape.cli.ServedNode;
 import io.grape.codecs.GrapeException;
-import io.grape.node.GrapeNode;
 import io.grape.node.NodeEnvironment;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
 import io.grape.raft.core.BootstrapPolicy;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Main class of a node process with injectable network, disk and clock faults. Accepts the arguments and environment
- * of {@code grape serve}. The system property {@code grape.chaos.defect} selects a {@link Mutant}.
+ * of {@code grape serve}. The system property {@code grape.chaos.defect} selects a {@link Mutant}, and
+ * {@code grape.chaos.http-host} enables the gateway on an address.
  */
 final class ChaosNode {
     static final String DEFECT_PROPERTY = "grape.chaos.defect";
+    static final String HTTP_HOST_PROPERTY = "grape.chaos.http-host";
     static final String UNSYNCED_DIRECTORY = "unforced";
     private static final int EXIT_FAILURE = 74;
 
@@ -27,21 +31,32 @@ final class ChaosNode {
         }
         Path configFile = Path.of(optionValue("--config", arguments)).toAbsolutePath();
         exitWithParent(Long.parseLong(optionValue("--parent-pid", arguments)));
-        NodeConfig config = NodeConfigFile.load(configFile, System.getenv());
+        NodeConfig config = NodeConfigFile.load(configFile, variables());
         Path directory = configFile.resolveSibling("");
         NodeFaults faults = NodeFaults.open(directory);
         NodeEnvironment environment = new NodeEnvironment(
                 new FaultyLinks(faults, ProcessHandle.current().pid()),
                 new FaultyFiles(faults, directory.resolve(UNSYNCED_DIRECTORY)),
                 new FaultyClock(faults, System::nanoTime));
-        try (GrapeNode node = GrapeNode.launch(config, BootstrapPolicy.ALL_MEMBERS, environment)) {
-            Runtime.getRuntime().addShutdownHook(new Thread(node::close, "stop-node"));
+        try (ServedNode served = ServedNode.launch(config, BootstrapPolicy.ALL_MEMBERS, environment)) {
+            Runtime.getRuntime().addShutdownHook(new Thread(served::close, "stop-node"));
             System.out.println("Node started: node=" + config.nodeId());
-            node.awaitShutdown();
+            served.awaitGateway();
+            served.node().awaitShutdown();
         } catch (GrapeException e) {
             System.out.println("Node exited: code=" + e.code() + " text=" + e.getMessage());
             System.exit(EXIT_FAILURE);
         }
+    }
+
+    private static Map<String, String> variables() {
+        Map<String, String> variables = new HashMap<>(System.getenv());
+        String host = System.getProperty(HTTP_HOST_PROPERTY);
+        variables.putAll(
+                host == null
+                        ? Map.of("GRAPE_HTTP_ENABLED", "false")
+                        : Map.of("GRAPE_HTTP_HOST", host, "GRAPE_HTTP_INSECURE", "true"));
+        return variables;
     }
 
     private static String optionValue(String option, String[] arguments) {

@@ -47,6 +47,7 @@ final class LoopDeviceDisk implements Disk {
     LoopDeviceDisk(Path directory) throws IOException {
         this.directory = Files.createDirectory(directory);
         this.image = directory.resolveSibling("data.ext4");
+        Files.deleteIfExists(image);
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(SIZE_BYTES);
         }
