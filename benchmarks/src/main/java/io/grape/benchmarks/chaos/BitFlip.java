@@ -5,6 +5,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,8 +21,12 @@ import java.util.stream.Stream;
 /**
  * A flipped bit in a data directory. The factories choose a non-zero byte that is in use, so the node must detect the
  * change. They return empty if there is no such byte yet. The layouts are in {@code docs/reference/storage-formats.md}.
+ * The node must be paused or stopped.
+ *
+ * @param value the damaged byte
+ * @param header the start of the file, which changes when a journal segment is recycled
  */
-record BitFlip(Path file, int offset) {
+record BitFlip(Path file, int offset, byte value, ByteBuffer header) {
     private static final int HEADER_BYTES = 64;
     private static final int SEGMENT_SEQUENCE_OFFSET = 16;
     private static final int SEGMENT_BASE_OFFSET = 40;
@@ -31,7 +36,19 @@ record BitFlip(Path file, int offset) {
     private static final int FRAME_SYNCED_OFFSET = 40;
     private static final int MAX_BYTES = 1 << 20;
 
-    /** Damages the rows or vectors of a collection in one group. The node must be paused. */
+    /** Returns whether the file still has the damage, and has been neither deleted nor recycled. */
+    boolean isPresent() throws IOException {
+        try {
+            ByteBuffer bytes = read(file);
+            return offset < bytes.limit()
+                    && bytes.get(offset) == value
+                    && bytes.limit(HEADER_BYTES).equals(header);
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    /** Damages the rows or vectors of a collection in one group. */
     static Optional<BitFlip> inStore(Path data, int collectionId, RandomGenerator random) throws IOException {
         String pattern = "collections/\\d+/" + collectionId + "([@~]\\d+)?/(rows|segment-0)-0+";
         for (Path file : shuffled(find(data, pattern), random)) {
@@ -43,7 +60,7 @@ record BitFlip(Path file, int offset) {
         return Optional.empty();
     }
 
-    /** Damages the latest manifest of one group. The node must be stopped. */
+    /** Damages the latest manifest of one group. */
     static Optional<BitFlip> inManifest(Path data, RandomGenerator random) throws IOException {
         Map<Path, Long> indexes = new HashMap<>();
         for (Path file : find(data, "checkpoints/\\d+/\\d+\\.checkpoint")) {
@@ -52,7 +69,7 @@ record BitFlip(Path file, int offset) {
         return indexes.isEmpty() ? Optional.empty() : flip(latest(indexes, random), 0, MAX_BYTES, random);
     }
 
-    /** Damages the latest segment of one journal. The node must be stopped. */
+    /** Damages the latest segment of one journal. */
     static Optional<BitFlip> inJournal(Path data, RandomGenerator random) throws IOException {
         Map<Path, Long> sequences = new HashMap<>();
         for (Path file : find(data, "journal/.*\\.journal")) {
@@ -61,7 +78,8 @@ record BitFlip(Path file, int offset) {
             }
         }
         Path file = latest(sequences, random);
-        return flip(file, HEADER_BYTES, syncedBytes(read(file)), random);
+        // The newest entries may not be applied yet, and damage to those may stop a running node.
+        return flip(file, HEADER_BYTES, syncedBytes(read(file)) / 2, random);
     }
 
     /** Returns the length that a complete frame shows as synced. Damage beyond it would look like a torn write. */
@@ -117,10 +135,12 @@ record BitFlip(Path file, int offset) {
             return Optional.empty();
         }
         int offset = offsets[random.nextInt(offsets.length)];
+        byte value = (byte) (bytes.get(offset) ^ (1 << random.nextInt(Byte.SIZE)));
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rwd")) {
             out.seek(offset);
-            out.write(bytes.get(offset) ^ (1 << random.nextInt(Byte.SIZE)));
+            out.write(value);
         }
-        return Optional.of(new BitFlip(file, offset));
+        return Optional.of(
+                new BitFlip(file, offset, value, bytes.put(offset, value).limit(HEADER_BYTES)));
     }
 }

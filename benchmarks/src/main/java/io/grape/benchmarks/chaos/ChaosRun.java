@@ -95,7 +95,7 @@ public final class ChaosRun {
      * @param seed seed for the fault schedule and the clients
      * @param nodes number of node processes
      * @param groups number of data groups, or 0 for one per node
-     * @param duration how long to inject faults
+     * @param duration how long to inject faults, excluding the time spent waiting for repairs
      * @param directory parent directory for data and logs, which are deleted if the run passes
      * @param disks how node storage is provided
      * @param defect name of a {@link Mutant}, or null to run unmodified code
@@ -246,7 +246,7 @@ public final class ChaosRun {
     private void injectFaults() throws IOException {
         long endNs = System.nanoTime() + settings.duration().toNanos();
         try {
-            while (System.nanoTime() < endNs && violations.isEmpty()) {
+            while (System.nanoTime() - nemesis.damage().waitedNs() < endNs && violations.isEmpty()) {
                 runFault(schedule.next());
             }
             if (violations.isEmpty()) {

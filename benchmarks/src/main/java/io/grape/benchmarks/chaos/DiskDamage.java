@@ -40,6 +40,7 @@ final class DiskDamage {
     /** By node, the numbers of the log lines between a bit flip and its repair. */
     private final Map<Integer, BitSet> repairLines = new HashMap<>();
 
+    private long waitedNs;
     private int wipes;
     private int flips;
     private int detectedFlips;
@@ -66,31 +67,40 @@ final class DiskDamage {
     }
 
     /** Flips a bit and waits for the repair, so that the log check can reject any later report of corruption. */
-    String flipBit(Kind kind, int node) throws IOException {
+    String flipBit(FaultEvent event, int node) throws IOException {
         awaitRepaired();
         Path data = cluster.processes().dataDirectory(node);
         int firstLine = readLog(node).size();
-        Optional<BitFlip> flip;
-        if (kind == Kind.STORE_BIT_FLIP) {
+        Kind kind = event.kind();
+        // A restart discards the rows after the checkpoint, and any damage to them.
+        boolean isRunning = kind == Kind.STORE_BIT_FLIP || !event.killsProcess();
+        if (isRunning) {
             cluster.pause(node);
-            flip = BitFlip.inStore(data, collectionId, random);
-            cluster.resume(node);
         } else {
             cluster.processes().kill(node);
-            flip = kind == Kind.JOURNAL_BIT_FLIP ? BitFlip.inJournal(data, random) : BitFlip.inManifest(data, random);
         }
+        Optional<BitFlip> flip = switch (kind) {
+            case STORE_BIT_FLIP -> BitFlip.inStore(data, collectionId, random);
+            case JOURNAL_BIT_FLIP -> BitFlip.inJournal(data, random);
+            default -> BitFlip.inManifest(data, random);
+        };
+        cluster.resume(node);
         if (flip.isEmpty()) {
             return "node " + node + " has no data yet for " + kind;
         }
         flips++;
         Path file = flip.get().file();
-        String description =
-                "bit flipped on node " + node + " in byte " + flip.get().offset() + " of " + data.relativize(file);
+        String description = "bit flipped on " + (isRunning ? "running" : "stopped") + " node " + node + " in byte "
+                + flip.get().offset() + " of " + data.relativize(file);
         try {
-            // Compaction or a snapshot may replace a store before anything reads the damaged byte.
-            await(() -> isDetected(node, firstLine) || (kind == Kind.STORE_BIT_FLIP && !Files.exists(file))
+            // A running node may replace the file before anything reads the damaged byte.
+            await(() -> isDetected(node, firstLine) || (isRunning && !flip.get().isPresent())
                     ? Optional.empty()
                     : Optional.of(description + " is not detected"));
+            // A discarded store stays on disk until a later checkpoint.
+            await(() -> kind != Kind.STORE_BIT_FLIP && flip.get().isPresent()
+                    ? Optional.of(description + " is still on disk")
+                    : Optional.empty());
             await(() -> unrepaired().map(problem -> description + ": " + problem));
         } finally {
             repairLines
@@ -168,9 +178,16 @@ final class DiskDamage {
             cluster.processes().startAll();
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
+        waitedNs += System.nanoTime() - startNs;
+    }
+
+    /** Returns the total time spent waiting for detection and repair. */
+    long waitedNs() {
+        return waitedNs;
     }
 
     String summary() {
-        return wipes + " disks wiped, " + flips + " bits flipped, " + detectedFlips + " detected and repaired";
+        return wipes + " disks wiped, " + flips + " bits flipped, " + detectedFlips
+                + " of them detected before the file was replaced";
     }
 }

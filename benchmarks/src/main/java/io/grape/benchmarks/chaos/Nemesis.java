@@ -120,7 +120,7 @@ final class Nemesis {
                 yield "node " + victim + " restarted on a temporary empty disk";
             }
             case WIPE -> damage.wipe(victim);
-            case STORE_BIT_FLIP, JOURNAL_BIT_FLIP, MANIFEST_BIT_FLIP -> damage.flipBit(event.kind(), victim);
+            case STORE_BIT_FLIP, JOURNAL_BIT_FLIP, MANIFEST_BIT_FLIP -> damage.flipBit(event, victim);
             case SLOW_CLOCK -> {
                 cluster.faults(victim).clockRatePerMille(SLOW_CLOCK_PER_MILLE);
                 cluster.isolate(victim, true, true);

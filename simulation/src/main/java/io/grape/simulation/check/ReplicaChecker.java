@@ -41,6 +41,7 @@ final class ReplicaChecker {
 
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[MAX_PAYLOAD_BYTES]);
     private ReplicaView before = new ReplicaView(0, Role.FOLLOWER, 0, -1, -1, 0, 0, 0);
+    private @Nullable RaftGroup raft;
     private @Nullable Membership membersBefore;
     private long firstChangedIndex = 1;
     private long checkedCommit;
@@ -65,7 +66,7 @@ final class ReplicaChecker {
     }
 
     RaftGroup raft() {
-        return node.raft(groupId);
+        return Objects.requireNonNull(raft, "no duty cycle has run yet");
     }
 
     ShadowLog log() {
@@ -117,8 +118,9 @@ final class ReplicaChecker {
         if (!isOpen) {
             return;
         }
-        before = ReplicaView.of(node.raft(groupId));
-        membersBefore = node.raft(groupId).membership();
+        raft = node.raft(groupId);
+        before = ReplicaView.of(raft);
+        membersBefore = raft.membership();
     }
 
     /** Checks the recovered log and hard state against the state at the last sync. */

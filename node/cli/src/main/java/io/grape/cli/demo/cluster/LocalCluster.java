@@ -1,7 +1,6 @@
 package io.grape.cli.demo.cluster;
 
 import io.grape.client.ClientConfig;
-import io.grape.cluster.MemberConfig;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.transport.FreePorts;
@@ -32,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalCluster implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Number of hosts that the shared certificate names. They must fit in a /24 subnet. */
+    private static final int MAX_TLS_HOSTS = 128;
 
     private final ClusterSpec spec;
     private final Hosts hosts;
@@ -143,7 +145,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Makes the nodes use TLS on their Aeron connections, including nodes added later. Call before any node starts. */
     public void enableTls() throws IOException {
-        List<String> addresses = IntStream.rangeClosed(1, MemberConfig.MAX_NODE_ID)
+        List<String> addresses = IntStream.rangeClosed(1, MAX_TLS_HOSTS)
                 .mapToObj(hosts::address)
                 .distinct()
                 .toList();
