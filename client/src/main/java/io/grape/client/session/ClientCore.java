@@ -48,6 +48,7 @@ public final class ClientCore implements AutoCloseable {
     private final SessionPool sessions;
     private final RequestTracker requests;
     private final ReplyAdapter replies;
+    private final ClientNetwork network;
     private final ClientAgent agent;
     private final AgentRunner runner;
     private final IdleStrategy idle;
@@ -70,6 +71,7 @@ public final class ClientCore implements AutoCloseable {
         pool = new RequestPool(config.maxInFlight());
         submissions = new ManyToOneConcurrentArrayQueue<>(Math.max(2, config.maxInFlight()));
         window = new WriteWindow(config.firstSequence());
+        this.network = network;
         CorrelationIds correlationIds = new CorrelationIds(correlationSeed);
         sessions = new SessionPool(config, network, correlationIds, view, leaders);
         requests = new RequestTracker(config, pool, sessions, correlationIds, window, slotRouter);
@@ -184,11 +186,15 @@ public final class ClientCore implements AutoCloseable {
 
     /** Returns whether the client was closed or has lost its media driver. */
     public boolean isClosed() {
+        return isStopped() || network.isFailed();
+    }
+
+    private boolean isStopped() {
         return view.isTerminated() || runner.isClosed();
     }
 
     private void checkOpen() {
-        if (isClosed()) {
+        if (isStopped()) {
             throw new GrapeException(ErrorCode.CLIENT_CLOSED, "the client is closed");
         }
     }

@@ -24,7 +24,7 @@ public interface ClientNetwork {
      */
     int poll(MessageHandler handler, int limit);
 
-    /** Returns whether the transport has failed permanently. */
+    /** Returns whether the transport has failed permanently. May be called from any thread. */
     boolean isFailed();
 
     /** Releases sockets and files. Idempotent. */

@@ -28,6 +28,13 @@ class ClientCoreTest {
             NoOpIdleStrategy.INSTANCE,
             12345);
 
+    @Test
+    void isClosedAfterLosingTheDriver() {
+        assertThat(core.isClosed()).isFalse();
+        cluster.isFailed = true;
+        assertThat(core.isClosed()).isTrue();
+    }
+
     @AfterEach
     void close() {
         core.close();

@@ -78,6 +78,7 @@ public final class ApiException extends RuntimeException {
                     SESSION_UNKNOWN,
                     SESSION_EXPIRED,
                     STALE_CATALOG,
+                    IO_FAILURE,
                     CLIENT_CLOSED -> unavailable(text);
             case MEMORY_LIMIT, STORAGE_FULL -> new ApiException(507, "Insufficient storage: " + text);
             case DATA_CORRUPT -> new ApiException(500, "Service internal error: " + text);

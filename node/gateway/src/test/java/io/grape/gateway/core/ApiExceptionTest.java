@@ -14,4 +14,11 @@ class ApiExceptionTest {
         assertThat(error).hasMessageContaining("segment-0-0");
         assertThat(error.status()).isEqualTo(500);
     }
+
+    @Test
+    void lostDriverIsTransient() {
+        assertThat(ApiException.of(new GrapeException(ErrorCode.IO_FAILURE, "lost"))
+                        .status())
+                .isEqualTo(503);
+    }
 }
