@@ -72,8 +72,9 @@ final class DiskDamage {
         Path data = cluster.processes().dataDirectory(node);
         int firstLine = readLog(node).size();
         Kind kind = event.kind();
-        // A restart discards the rows after the checkpoint, and any damage to them.
-        boolean isRunning = kind == Kind.STORE_BIT_FLIP || !event.killsProcess();
+        // A restart discards the rows after the checkpoint, and any damage to them. A running node would
+        // replace a manifest before its scrub reads it.
+        boolean isRunning = kind == Kind.STORE_BIT_FLIP || (kind == Kind.JOURNAL_BIT_FLIP && !event.killsProcess());
         if (isRunning) {
             cluster.pause(node);
         } else {
