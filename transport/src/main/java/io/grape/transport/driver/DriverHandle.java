@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -59,6 +60,9 @@ public final class DriverHandle implements AutoCloseable {
     private static final long EMBEDDED_TIMEOUT_MS = TimeUnit.NANOSECONDS.toMillis(EMBEDDED_LIVENESS_NS);
     private static final long EMBEDDED_UNBLOCK_NS = TimeUnit.MINUTES.toNanos(15);
     private static final long EXTERNAL_TIMEOUT_MS = TimeUnit.SECONDS.toMillis(5);
+
+    /** Directories of this process's drivers. A pause stops them together with their clients in this process. */
+    private static final Set<Path> EMBEDDED_DIRECTORIES = ConcurrentHashMap.newKeySet();
 
     /** Holds 16,384 counters. A connection uses about ten. */
     private static final int COUNTERS_BYTES = 2 << 20;
@@ -113,6 +117,9 @@ public final class DriverHandle implements AutoCloseable {
         this.aeron = aeron;
         this.directory = directory;
         this.idle = idleStrategies.idle();
+        if (driver != null) {
+            EMBEDDED_DIRECTORIES.add(directory);
+        }
     }
 
     /** Uses an embedded driver's own mapping of the counter, because its receiver outlives the client's. */
@@ -177,10 +184,11 @@ public final class DriverHandle implements AutoCloseable {
                 throw driverUnavailable(directory, "directory does not exist", null);
             }
             Hooks hooks = new Hooks(false);
+            long timeoutMs = EMBEDDED_DIRECTORIES.contains(directory) ? EMBEDDED_TIMEOUT_MS : EXTERNAL_TIMEOUT_MS;
             // No thread uses these idle strategies with an external driver, so waking them is a no-op.
             return new DriverHandle(
                     null,
-                    connect(directory, EXTERNAL_TIMEOUT_MS, null, hooks),
+                    connect(directory, timeoutMs, null, hooks),
                     directory,
                     IdleStrategies.of(config, null),
                     hooks);
@@ -474,6 +482,9 @@ public final class DriverHandle implements AutoCloseable {
     /** Drains pending work in invoker mode, then closes the client and any embedded driver. Idempotent. */
     @Override
     public void close() {
+        if (driver != null) {
+            EMBEDDED_DIRECTORIES.remove(directory);
+        }
         resolver.disableDeepIdle();
         for (int cycle = 0; cycle < MAX_DRAIN_CYCLES && !aeron.isClosed() && doWork() > 0; cycle++) {
             Thread.onSpinWait();

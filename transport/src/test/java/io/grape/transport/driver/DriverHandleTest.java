@@ -34,6 +34,9 @@ class DriverHandleTest {
             try (DriverHandle externalClient = DriverHandle.forClient(DriverConfig.external(directory), 1)) {
                 assertThat(externalClient.isEmbedded()).isFalse();
                 assertThat(externalClient.aeron().isClosed()).isFalse();
+                assertThat(externalClient.aeron().context().driverTimeoutMs())
+                        .as("a client in the driver's process survives the same pauses")
+                        .isEqualTo(driver.aeron().context().driverTimeoutMs());
             }
             assertThat(driver.aeron().isClosed()).isFalse();
         }
