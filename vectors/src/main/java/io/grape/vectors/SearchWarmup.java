@@ -4,7 +4,6 @@ import io.grape.vectors.kernel.JitWarmup;
 import io.grape.vectors.model.Column;
 import io.grape.vectors.model.Row;
 import io.grape.vectors.query.SearchParameters;
-import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -13,12 +12,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class SearchWarmup {
     private static final int K = 10;
 
+    /** A few queries are repeated, because each new one would read more vectors from disk. */
+    private static final int QUERIES = 16;
+
     private final MappedView view;
     private final Column column;
     private final SearchParameters parameters;
     private final UnsafeBuffer query;
     private final Row scratch = new Row();
-    private final SplittableRandom random = new SplittableRandom(1);
+    private long searches;
 
     private SearchWarmup(MappedView view, Column column, SearchParameters parameters) {
         this.view = view;
@@ -48,7 +50,7 @@ final class SearchWarmup {
     private void search() {
         view.begin();
         try {
-            int row = random.nextInt(Math.max(1, view.rowCount()));
+            int row = (int) (searches++ % QUERIES * view.rowCount() / QUERIES);
             if (view.isLive(row) && view.hasVector(row, column.id())) {
                 view.read(row, column.id(), scratch).getDense(column, query, 0);
             }
