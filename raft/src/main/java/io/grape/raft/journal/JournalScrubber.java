@@ -62,6 +62,10 @@ public final class JournalScrubber {
     /** Verifies the frames that start in a range, and returns the offset after them. */
     private int verify(Segment segment, int from, int to) {
         long sequence = segments.sequenceOf(position);
+        if (segment.unreadableEnd() > 0) {
+            // Reading such a page through a mapping would crash the process, again after every restart.
+            return report(sequence, segment.unreadableEnd() - 1);
+        }
         try (Arena arena = Arena.ofConfined();
                 FileChannel file = FileChannel.open(segment.path())) {
             ByteBuffer bytes = file.map(FileChannel.MapMode.READ_ONLY, 0, segment.length(), arena)

@@ -143,6 +143,36 @@ class UnreadableSegmentTest {
     }
 
     @Test
+    void scrubReportsUnreadableSegmentWithoutMappingIt() {
+        files.makeUnreadable(segments(files).getFirst(), JournalFile.PAGE_BYTES);
+        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+            GroupLog log = journal.group(2);
+            append(log, 1, ENTRY_BYTES);
+            journal.newScrubber().step(1);
+            journal.maintain();
+            assertThat(log.suspectThrough()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void unreadableSegmentIsDeletedInsteadOfReused() {
+        Path file = segments(files).getFirst();
+        files.makeUnreadable(file, JournalFile.PAGE_BYTES);
+        try (Journal journal = Journal.openForRepair(CONFIG, files)) {
+            journal.group(1).beginRepair(ENTRIES);
+            GroupLog log = journal.group(2);
+            for (int index = 1; index <= 4 * ENTRIES; index++) {
+                append(log, 1, ENTRY_BYTES);
+                journal.flush();
+                journal.sync();
+                journal.maintain();
+                assertEntry(log, index, 1, ENTRY_BYTES);
+            }
+        }
+        assertThat(files.paths()).doesNotContain(file);
+    }
+
+    @Test
     void unreadablePageAfterLastBatchIsRejected() {
         Path last = segments(files).getLast();
         int page = CONFIG.segmentBytes() - JournalFile.PAGE_BYTES;

@@ -87,11 +87,20 @@ final class SegmentAllocator {
         }
     }
 
-    /** Durably marks a segment as free in its header. */
-    void markFree(Segment segment) throws IOException {
+    /**
+     * Durably marks a segment as free in its header, and returns true. A segment with unreadable pages is deleted
+     * instead, because it is backed by a copy in memory that would not show later writes to the file.
+     */
+    boolean freeOrDelete(Segment segment) throws IOException {
+        if (segment.unreadableEnd() > 0) {
+            remove(segment);
+            files.syncDirectory(settings.directory());
+            return false;
+        }
         segment.file().write(freeHeader().encode(), 0);
         segment.file().sync();
         segment.assign(SegmentDescriptor.FREE, 0);
+        return true;
     }
 
     /** Removes a free segment. */

@@ -134,8 +134,9 @@ public final class SegmentPool implements AutoCloseable {
      * {@link #start}.
      */
     public void addTruncated(Segment segment) throws IOException {
-        allocator.markFree(segment);
-        addLeftover(segment);
+        if (allocator.freeOrDelete(segment)) {
+            addLeftover(segment);
+        }
     }
 
     /**
@@ -314,7 +315,9 @@ public final class SegmentPool implements AutoCloseable {
     private void prepareOne() throws IOException {
         Segment segment = poll(retired);
         if (segment != null) {
-            allocator.markFree(segment);
+            if (!allocator.freeOrDelete(segment)) {
+                return;
+            }
             int retained = readyCount();
             if (retained < MIN_RECYCLED_SEGMENTS || (!threadless && allocator.mayRetain(retained + 1))) {
                 add(ready, segment);
