@@ -17,11 +17,11 @@ import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.model.schema.Metric;
 import io.grape.node.config.PlacementSettings;
+import io.grape.shards.ShardTable;
 import io.grape.simulation.linearizability.CheckReport;
 import io.grape.simulation.linearizability.LinearizabilityChecker;
 import io.grape.simulation.linearizability.history.History.Positions;
 import io.grape.simulation.linearizability.history.HistoryRecorder;
-import io.grape.store.group.OwnedShards;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -34,7 +34,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
@@ -390,6 +389,7 @@ public final class ChaosRun {
         ReplicaPlacement placement = monitorClient.admin().placement();
         return !monitorClient.shards().rebalance().isRunning()
                 && placement.isSettled()
+                && matchesCachedTable(placement)
                 && placement.groups().stream()
                         .allMatch(group -> group.shards() == 0
                                 || (group.phase() == ReplicaPlacement.Phase.SERVING
@@ -398,6 +398,16 @@ public final class ChaosRun {
                                                         cluster.size(),
                                                         PlacementSettings.defaults()
                                                                 .replicas())));
+    }
+
+    /** The ledger check selects nodes by the client's shard table, which may lag behind the last migration. */
+    private boolean matchesCachedTable(ReplicaPlacement placement) {
+        ShardTable table = monitorClient.shards().table();
+        return placement.groups().stream()
+                .allMatch(group -> group.shards()
+                        == IntStream.range(0, table.shardCount())
+                                .filter(shard -> table.groupOf(shard) == group.groupId())
+                                .count());
     }
 
     private void verifyLedger() {
@@ -412,6 +422,7 @@ public final class ChaosRun {
     }
 
     private void verifyLedger(Map<Long, ChaosClient.LedgerEntry> ledger, int batchSize) {
+        LedgerCheck check = new LedgerCheck(ledger);
         CollectionInfo collection = monitorClient.collection(COLLECTION);
         ReplicaPlacement placement = monitorClient.admin().placement();
         for (int node = 1; node <= cluster.size(); node++) {
@@ -428,21 +439,11 @@ public final class ChaosRun {
                 long[] batch = Arrays.copyOfRange(ids, from, Math.min(ids.length, from + batchSize));
                 for (StoredPoint point :
                         monitorClient.node(node).get(collection, batch, true).points()) {
-                    verifyPoint(node, point, Objects.requireNonNull(ledger.get(point.id())));
+                    check.verify(node, point);
                 }
             }
         }
-    }
-
-    private void verifyPoint(int node, StoredPoint point, ChaosClient.LedgerEntry expected) {
-        float[] vector = point.vector();
-        if (vector == null) {
-            violations.add("point " + point.id() + " was acknowledged or read but is missing on node " + node);
-        } else if (OwnedShards.indexOf(point.version()) != expected.version() || vector[0] != expected.value()) {
-            violations.add(
-                    "point " + point.id() + " on node " + node + " has the wrong version or value: found version "
-                            + point.version() + ", expected " + expected.version());
-        }
+        violations.addAll(check.violations());
     }
 
     private CheckReport checkLinearizability() {
