@@ -205,6 +205,21 @@ public final class JournalSet implements AutoCloseable {
         return true;
     }
 
+    /**
+     * Durably copies one group's log into a new journal, for which the directory must be empty or absent.
+     *
+     * @param config the configuration of the journal that holds the log
+     * @throws FaultException DISK_SPACE, STORAGE_FULL or IO_FAILURE if the copy cannot be written
+     */
+    public static void export(GroupLog log, JournalConfig config, Path directory) {
+        JournalConfig target = JournalConfig.defaults(directory, config.nodeId(), config.pipelineId())
+                .withSizes(config.segmentBytes(), config.maxBatchBytes(), config.maxEntryBytes())
+                .withMinFreeAndSalt(config.minFreeBytes(), config.salt());
+        try (Journal journal = Journal.open(target)) {
+            copy(log, journal);
+        }
+    }
+
     private static void copy(GroupLog source, Journal journal) {
         GroupLog target = journal.group(source.groupId());
         GroupState state = source.current();

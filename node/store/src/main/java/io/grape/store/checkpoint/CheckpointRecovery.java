@@ -38,11 +38,11 @@ final class CheckpointRecovery {
     /**
      * Loads the latest checkpoint into an empty state machine and deletes unreferenced files.
      *
-     * <p>A corrupt checkpoint is discarded if no data would be lost, because either the full log can be replayed or
-     * peers can supply the state.
+     * <p>A corrupt checkpoint is discarded if the full log can be replayed, or if there are peers to supply the state.
      *
      * @param log the group's log, which must continue from the checkpoint
-     * @param startRepair given the lost index, resets the log and marks it as under repair; null if there are no peers
+     * @param startRepair given the lost index, saves a copy of the replica, resets the log and marks it as under repair;
+     *     null if there are no peers
      * @return the checkpoint, or null if the state must come from the log or from peers
      * @throws FaultException with {@code DATA_CORRUPT} if recovery is impossible; no files are deleted in that case
      */

@@ -41,6 +41,7 @@ public final class GroupCheckpoints implements AutoCloseable {
     private final Setup setup;
     private final CheckpointDirectory directory;
     private final @Nullable Checkpoint recovered;
+    private final DiscardedReplicas discarded;
     private final CompactionScheduler compactions;
     private final RetiredStores retiredStores;
     private final Checkpointer checkpointer;
@@ -93,9 +94,10 @@ public final class GroupCheckpoints implements AutoCloseable {
     private GroupCheckpoints(Setup setup, CheckpointDirectory directory) {
         this.setup = setup;
         this.directory = directory;
+        discarded = new DiscardedReplicas(setup.directories(), setup.log());
         CheckpointRecovery recovery = new CheckpointRecovery(directory, setup.opener());
         recovered = recovery.recover(
-                setup.machine(), setup.log(), setup.hasPeers() ? index -> startRepair(setup, index) : null);
+                setup.machine(), setup.log(), setup.hasPeers() ? index -> startRepair(setup, discarded, index) : null);
         verifier = new CheckpointVerifier(recovered == null ? null : recovered.manifest(), directory);
         retiredStores = new RetiredStores(setup.shared().writers());
         setup.machine().setDisposal(retiredStores);
@@ -167,7 +169,8 @@ public final class GroupCheckpoints implements AutoCloseable {
     }
 
     /** Durably marks the log as under repair, so that the lost state is fetched from peers. */
-    private static void startRepair(Setup setup, long index) {
+    private static void startRepair(Setup setup, DiscardedReplicas discarded, long index) {
+        discarded.save(setup.journal().config());
         setup.log().beginRepair(index);
         setup.journal().flush();
         setup.journal().sync();
@@ -289,7 +292,7 @@ public final class GroupCheckpoints implements AutoCloseable {
 
     /** Creates the agent that compacts the log after checkpoints. It must run on the pipeline thread. */
     public Agent newLogCompactionAgent(RaftGroup group) {
-        return new LogCompactionAgent(group, setup.journal(), setup.log(), snapshots, setup.clock());
+        return new LogCompactionAgent(group, setup.journal(), setup.log(), snapshots, discarded, worker, setup.clock());
     }
 
     /** Requests a checkpoint as soon as possible. Thread-safe. */
