@@ -2,6 +2,7 @@ package io.grape.store.checkpoint;
 
 import com.lmax.disruptor.Sequence;
 import io.grape.codecs.FaultException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.raft.journal.GroupLog;
 import io.grape.store.state.PlaceholderStore;
 import io.grape.store.state.StateMachine;
@@ -98,8 +99,13 @@ final class CheckpointAgent implements Agent {
             return 1;
         } catch (FaultException ex) {
             // The metadata group cannot be rebuilt online.
-            if (log.groupId() == Checkpointer.METADATA_GROUP
-                    || !machine.quarantine().enterIfCorrupt(ex)) {
+            if (log.groupId() == Checkpointer.METADATA_GROUP) {
+                throw ex;
+            }
+            if (ex.code() == ErrorCode.DATA_CORRUPT && ex.severity() == FaultException.Severity.FAIL_GROUP) {
+                // Only the log uses this severity, and it fails before any part of the entry is applied.
+                machine.quarantine().enterForCorruptEntry(String.valueOf(ex.getMessage()));
+            } else if (!machine.quarantine().enterIfCorrupt(ex)) {
                 throw ex;
             }
             return 1;

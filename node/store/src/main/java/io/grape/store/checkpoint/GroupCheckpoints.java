@@ -151,13 +151,16 @@ public final class GroupCheckpoints implements AutoCloseable {
         }
     }
 
-    /** Invalidates the checkpoints. Without a checkpoint there is nothing to mark, because startup replays the log. */
-    private void onQuarantined(FaultException corruption) {
+    /** Invalidates the checkpoints of corrupt stores. If there is no checkpoint to mark, startup replays the log. */
+    private void onQuarantined(FaultException corruption, boolean affectsStores) {
         LOG.error(
                 "Replica quarantined: node={} group={} error=\"{}\". Check the disk. The replica is rebuilt once a majority of its group is healthy",
                 setup.journal().config().nodeId(),
                 setup.log().groupId(),
                 corruption.getMessage());
+        if (!affectsStores) {
+            return;
+        }
         try {
             worker.execute(() -> directory.markCorrupt(corruption));
         } catch (RejectedExecutionException stopping) {

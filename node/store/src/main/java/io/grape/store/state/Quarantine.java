@@ -6,7 +6,6 @@ import io.grape.platform.HotPath;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,14 +13,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Once the local replica is quarantined, it does not apply entries, serve requests, write checkpoints, exchange
  * snapshots or seek leadership. It is deleted once its leader has removed it from the group. Otherwise the next start
- * discards its stores. Thread-safe.
+ * discards its stores, unless only its log is corrupt. Thread-safe.
  */
 public final class Quarantine {
     private final AtomicReference<@Nullable FaultException> cause = new AtomicReference<>();
-    private volatile Consumer<FaultException> listener = corruption -> {};
+    private volatile Listener listener = (_, _) -> {};
+
+    /** Receives the first corruption. */
+    @FunctionalInterface
+    public interface Listener {
+        /** Reports a corruption, which affects either the stores or only the log. */
+        void onQuarantined(FaultException corruption, boolean affectsStores);
+    }
 
     /** Sets the callback for the first corruption. It runs on the detecting thread and must not block. */
-    public void setListener(Consumer<FaultException> newListener) {
+    public void setListener(Listener newListener) {
         listener = newListener;
     }
 
@@ -39,9 +45,18 @@ public final class Quarantine {
 
     /** Quarantines the local replica. Only the first reason is kept. */
     public void enter(String reason) {
+        activate(reason, true);
+    }
+
+    /** Quarantines a replica that cannot read its next log entry. Its stores and checkpoints remain valid. */
+    public void enterForCorruptEntry(String reason) {
+        activate(reason, false);
+    }
+
+    private void activate(String reason, boolean affectsStores) {
         var corruption = new FaultException(FaultException.Severity.FAIL_GROUP, ErrorCode.DATA_CORRUPT, reason, null);
         if (cause.compareAndSet(null, corruption)) {
-            listener.accept(corruption);
+            listener.onQuarantined(corruption, affectsStores);
         }
     }
 
