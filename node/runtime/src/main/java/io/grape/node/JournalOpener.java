@@ -1,5 +1,7 @@
 package io.grape.node;
 
+import io.grape.cluster.metadata.ClusterState;
+import io.grape.cluster.metadata.ReplicaView;
 import io.grape.codecs.FaultException;
 import io.grape.codecs.sbe.ErrorCode;
 import io.grape.node.config.NodeConfig;
@@ -11,10 +13,16 @@ import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
 import io.grape.raft.journal.JournalSet;
 import io.grape.raft.journal.PipelineLayout;
+import io.grape.shards.ShardRouter;
+import io.grape.shards.ShardTable;
+import io.grape.shards.replicas.GroupPhase;
+import io.grape.shards.replicas.GroupReplicas;
 import io.grape.store.checkpoint.Checkpoint;
 import io.grape.store.checkpoint.GroupCheckpoints;
 import io.grape.store.checkpoint.StoredCheckpoints;
 import io.grape.store.group.HostedGroups;
+import io.grape.store.state.StateCodec;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -34,14 +42,18 @@ final class JournalOpener {
     /** The smallest group that has a quorum without one member, which it needs to remove that member. */
     private static final int MIN_MEMBERS_TO_REJOIN = 3;
 
+    private static final int NOT_A_VOTER = Integer.MAX_VALUE;
+
     private final NodeConfig config;
     private final DataDirectory data;
     private final FileOps files;
+    private final ShardTable initialTable;
 
-    JournalOpener(NodeConfig config, DataDirectory data, FileOps files) {
+    JournalOpener(NodeConfig config, DataDirectory data, FileOps files, ShardTable initialTable) {
         this.config = config;
         this.data = data;
         this.files = files;
+        this.initialTable = initialTable;
     }
 
     /** Opens or creates the journals. Fails like {@link JournalSet#open}, after calling {@link #onFailure}. */
@@ -68,12 +80,7 @@ final class JournalOpener {
 
     /** If a failure shows that a journal is unusable and peers can replace it, has the next start set it aside. */
     FaultException onFailure(FaultException failure) {
-        int members = savedMembers()
-                .map(Membership::memberCount)
-                .orElse(config.members().size());
-        int replicas = config.groups().placement().replicas();
-        int copies = replicas == PlacementSettings.EVERY_NODE ? members : Math.min(members, replicas);
-        if (failure.code() == ErrorCode.DATA_CORRUPT && copies >= MIN_MEMBERS_TO_REJOIN) {
+        if (failure.code() == ErrorCode.DATA_CORRUPT && canRejoin()) {
             LOG.error(
                     "Journal corruption detected; the node rejoins its groups as a new member."
                             + " Check the disk: node={} detail={}",
@@ -82,6 +89,64 @@ final class JournalOpener {
             data.markJournalLost();
         }
         return failure;
+    }
+
+    private boolean canRejoin() {
+        ReplicaView placement = savedPlacement();
+        return fewestVoters(HostedGroups.METADATA, placement) >= MIN_MEMBERS_TO_REJOIN
+                && data.groupIds().stream().allMatch(id -> fewestVoters(id, placement) >= MIN_MEMBERS_TO_REJOIN);
+    }
+
+    /**
+     * Returns the size of a group's smallest voter set that includes this node, or {@link #NOT_A_VOTER}. The desired
+     * voters count too, because they may have taken over since the last checkpoint.
+     */
+    private int fewestVoters(int groupId, ReplicaView placement) {
+        if (groupId == HostedGroups.METADATA) {
+            return savedMembers()
+                    .map(this::fewestVoters)
+                    .orElse(config.members().size());
+        }
+        GroupReplicas group = placement.group(groupId);
+        if (group == null || !group.isReported()) {
+            // Without a report, only the configuration can show that the group has shrunk since its checkpoint.
+            int replicas = config.groups().placement().replicas();
+            int saved = checkpoint(groupId)
+                    .map(Checkpoint::membership)
+                    .map(this::fewestVoters)
+                    .orElse(NOT_A_VOTER);
+            return replicas == PlacementSettings.EVERY_NODE ? saved : Math.min(saved, replicas);
+        }
+        if (group.phase() == GroupPhase.PARKED || group.phase() == GroupPhase.LOST) {
+            return NOT_A_VOTER;
+        }
+        int latest = checkpoint(groupId)
+                .filter(saved -> saved.index() > group.configurationIndex())
+                .map(saved -> fewestVoters(saved.membership()))
+                .orElse(sizeIfVoter(group.voters()));
+        return Math.min(latest, sizeIfVoter(group.desiredVoters()));
+    }
+
+    private int fewestVoters(Membership members) {
+        List<Integer> incoming = IntStream.range(0, members.incomingCount())
+                .mapToObj(members::incoming)
+                .toList();
+        List<Integer> outgoing = IntStream.range(0, members.outgoingCount())
+                .mapToObj(members::outgoing)
+                .toList();
+        return Math.min(sizeIfVoter(incoming), sizeIfVoter(outgoing));
+    }
+
+    private int sizeIfVoter(List<Integer> voters) {
+        return voters.contains(config.nodeId()) ? voters.size() : NOT_A_VOTER;
+    }
+
+    private ReplicaView savedPlacement() {
+        var cluster = new ClusterState(new ShardRouter(initialTable));
+        checkpoint(HostedGroups.METADATA)
+                .ifPresent(saved ->
+                        cluster.load(StateCodec.commands(saved.manifest().state())));
+        return cluster.replicas();
     }
 
     private Journal openForRepair(JournalConfig journalConfig) {
@@ -100,9 +165,9 @@ final class JournalOpener {
     /** A repair would wait forever for entries that no peer has, and recycle the segments that hold the rest of them. */
     private void requireOtherCopy(JournalConfig journal, GroupLog log) {
         int groupId = log.groupId();
-        if (config.groups().placement().replicas() != 1
-                || groupId == HostedGroups.METADATA
-                || !data.groupIds().contains(groupId)) {
+        if (groupId == HostedGroups.METADATA
+                || !data.groupIds().contains(groupId)
+                || fewestVoters(groupId, savedPlacement()) > 1) {
             return;
         }
         long intactIndex = Math.max(

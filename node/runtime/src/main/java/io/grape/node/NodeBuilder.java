@@ -47,6 +47,7 @@ import io.grape.server.session.ReplyPublisher;
 import io.grape.server.session.SessionManager;
 import io.grape.server.session.SessionPolicy;
 import io.grape.server.session.SessionRegistry;
+import io.grape.shards.ShardTable;
 import io.grape.shards.migration.MigrationGuards;
 import io.grape.shards.migration.MigrationLimits;
 import io.grape.shards.table.InitialShardTable;
@@ -324,7 +325,7 @@ final class NodeBuilder {
                         config.groups().placement().weight(),
                         config.groups().placement().zone()),
                 (nodeId, members) -> JoinedConfig.format(config, nodeId, members),
-                InitialShardTable.of(config.groups().shards(), config.groupCount(), config.initialMembers()),
+                initialTable(),
                 config.raftTiming(),
                 RaftLimits.DEFAULT
                         .withMaxEntryBytes(MessageLimits.MAX_ENTRY_BYTES)
@@ -507,7 +508,11 @@ final class NodeBuilder {
     }
 
     private JournalOpener journalOpener(DataDirectory data) {
-        return new JournalOpener(config, data, environment.files());
+        return new JournalOpener(config, data, environment.files(), initialTable());
+    }
+
+    private ShardTable initialTable() {
+        return InitialShardTable.of(config.groups().shards(), config.groupCount(), config.initialMembers());
     }
 
     private JournalConfig journalConfig(Path directory, PipelineLayout layout, int pipelineId) {

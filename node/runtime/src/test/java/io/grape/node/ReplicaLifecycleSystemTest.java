@@ -89,7 +89,7 @@ class ReplicaLifecycleSystemTest {
 
     @Test
     void corruptJournalWithTheOnlyCopyIsLeftAsItIs() throws IOException {
-        try (TestNodes nodes = start(2, 1);
+        try (TestNodes nodes = start(3, 1);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
             load(client);
             Wait.until("one replica", TIMEOUT, () -> members(client).size() == 1);
@@ -113,6 +113,11 @@ class ReplicaLifecycleSystemTest {
             bytes[1_000] ^= 1;
             Files.write(segment, bytes);
             assertThatThrownBy(() -> nodes.start(owner)).hasMessageContaining("holds the only copy");
+            // A higher replica count in the configuration creates no copies, so the journal is not set aside either.
+            nodes.setGroups(groups(3));
+            assertThatThrownBy(() -> nodes.start(owner)).hasMessageContaining("holds the only copy");
+            assertThat(nodes.directoryOf(owner)).isDirectoryNotContaining("glob:**/damaged*");
+            nodes.setGroups(groups(1));
 
             bytes[1_000] ^= 1;
             Files.write(segment, bytes);
@@ -164,10 +169,14 @@ class ReplicaLifecycleSystemTest {
                 directory,
                 new CheckpointSettings(16, 1024, 1, 0, 256),
                 count,
-                new GroupSettings(2, 1, new PlacementSettings(replicas, 0, "", 1)),
+                groups(replicas),
                 OperationSettings.embedded());
         nodes.startAll();
         return nodes;
+    }
+
+    private static GroupSettings groups(int replicas) {
+        return new GroupSettings(2, 1, new PlacementSettings(replicas, 0, "", 1));
     }
 
     private static CollectionInfo load(GrapeClient client) {

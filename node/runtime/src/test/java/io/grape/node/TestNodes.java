@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 final class TestNodes implements AutoCloseable {
     private OperationSettings operation;
     private IndexSettings index = IndexSettings.defaults();
-    private final GroupSettings groups;
+    private GroupSettings groups;
 
     private final Path directory;
     private final CheckpointSettings checkpoints;
@@ -84,6 +84,11 @@ final class TestNodes implements AutoCloseable {
     /** Changes the index settings of the nodes that start from now on. */
     void setIndex(IndexSettings settings) {
         index = settings;
+    }
+
+    /** Changes the group settings of the nodes that start from now on. */
+    void setGroups(GroupSettings settings) {
+        groups = settings;
     }
 
     void startAll() {
