@@ -29,7 +29,12 @@ import org.agrona.collections.Hashing;
  *      4     4  shardCount    S
  *      8   16S  shard         long closedThrough, int owned, int movedTo (-1 if never moved)
  *      +     *  sources       int count, each: int shard, ownership, int spillId, int purgePending, digest, changes
- *      +     *  destinations  int count, each: int shard, ownership, cursor, int verification, digest
+ *      +     *  destinations  int count, each: int shard, ownership, progress, int verification, digest
+ *
+ * ownership, verification, digest: as in ShardViews
+ * spillId:  0 if no changes have been spilled
+ * changes:  int count, each: int collectionId, long idHigh, long idLow, long index
+ * progress: int rounds, long lastRoundRows, long roundEndIndex, long attempt, int nextSequence, long roundRows
  * </pre>
  *
  * <p>Confined to the apply thread, except for {@link #access}, {@link #movedTo} and {@link #changesAfter},

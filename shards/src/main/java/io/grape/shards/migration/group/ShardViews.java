@@ -15,9 +15,9 @@ import org.agrona.ExpandableArrayBuffer;
  * Immutable snapshot of a group's migration state for one shard, for coordinators on other threads or nodes.
  *
  * <pre>
- * Views v1, little-endian
+ * Views v2, little-endian
  * offset  size  field           meaning
- *      0     4  version         1
+ *      0     4  version         2
  *      4    52  source          ownership state
  *     56    24  sealedDigest    long rows, long high, long low
  *     80     4  isPurgePending  1 if the rows of a released shard are not yet deleted
@@ -38,7 +38,7 @@ public record ShardViews(SourceView source, DestinationView destination, ChunkCu
     /** Encoded size in bytes. */
     public static final int ENCODED_BYTES = 172;
 
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
     private static final int VERIFICATION_OFFSET = 148;
     private static final List<Verification> VERIFICATION_BY_CODE =
             List.of(Verification.PENDING, Verification.EQUAL, Verification.DIFFERENT);

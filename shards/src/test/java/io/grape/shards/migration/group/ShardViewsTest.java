@@ -33,8 +33,25 @@ class ShardViewsTest {
         buffer.putInt(148, 3);
         assertThat(ShardViews.canDecode(buffer, 0, bytes.length)).isFalse();
         buffer.putInt(148, 0);
-        buffer.putInt(0, 2);
+        buffer.putInt(0, 1);
         assertThat(ShardViews.canDecode(buffer, 0, bytes.length)).isFalse();
+        buffer.putInt(0, 3);
+        assertThat(ShardViews.canDecode(buffer, 0, bytes.length)).isFalse();
+    }
+
+    @Test
+    void layoutMatchesItsVersion() {
+        ShardViews views = randomViews(new Random(2));
+        UnsafeBuffer buffer = new UnsafeBuffer(views.encode());
+
+        assertThat(buffer.getInt(0)).isEqualTo(2);
+        assertThat(buffer.capacity()).isEqualTo(172);
+        assertThat(buffer.getLong(8)).isEqualTo(views.source().ownership().exporting());
+        assertThat(buffer.getLong(56)).isEqualTo(views.source().sealedDigest().rows());
+        assertThat(buffer.getLong(88)).isEqualTo(views.destination().ownership().exporting());
+        assertThat(buffer.getInt(136)).isEqualTo(views.destination().rounds());
+        assertThat(buffer.getLong(140)).isEqualTo(views.destination().lastRoundRows());
+        assertThat(buffer.getLong(152)).isEqualTo(views.cursor().stagedIndex());
     }
 
     private static ShardViews randomViews(Random random) {
