@@ -196,6 +196,11 @@ public final class GraphIndexer implements AutoCloseable {
         return graph.indexedAcquire();
     }
 
+    /** Returns {@link #indexedRows} plus the {@linkplain GraphMaintenance#progress maintenance work}. Thread-safe. */
+    public long progress() {
+        return indexedRows() + (maintenance == null ? 0 : maintenance.progress());
+    }
+
     /** Returns the number of graph nodes. Thread-safe; the value may be stale. */
     public long nodeCount() {
         return graph.nodeCount();

@@ -114,6 +114,13 @@ final class ColumnIndex {
         return graphIndexer == null ? 0 : graphIndexer.indexedRows();
     }
 
+    /** Returns {@link GraphIndexer#progress}, or 0 if there is no graph. */
+    @HotPath
+    long progress() {
+        GraphIndexer graphIndexer = indexer;
+        return graphIndexer == null ? 0 : graphIndexer.progress();
+    }
+
     /** Returns the size of the vectors waiting to be indexed; see {@link #backlogRows}. */
     @HotPath
     long backlogBytes() {

@@ -182,6 +182,12 @@ public final class VectorCollection implements AutoCloseable {
         return sum(ColumnIndex::indexedRows);
     }
 
+    /** Returns the indexing work so far in rows. Unlike {@link #indexedRows}, it grows during graph maintenance. */
+    @HotPath
+    public long indexingProgress() {
+        return sum(ColumnIndex::progress);
+    }
+
     /** Returns the size of the vectors waiting to be indexed; see {@link #backlogRows}. */
     @HotPath
     public long backlogBytes() {

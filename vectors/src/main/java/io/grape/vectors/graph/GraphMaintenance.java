@@ -4,6 +4,7 @@ import io.grape.platform.HotPath;
 import io.grape.vectors.model.Reason;
 import io.grape.vectors.model.VectorsException;
 import java.lang.foreign.MemorySegment;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +28,12 @@ public final class GraphMaintenance {
     private static final int MIN_DELETED_NODES = 64;
     private static final int READ_AHEAD_NODES = 1024;
 
+    /**
+     * Exceeds {@link #DELETED_FRACTION_DIVISOR}, so that a consolidation counts for less than the overwrites that caused
+     * it. Otherwise, writes that are admitted by progress could grow the backlog without bound.
+     */
+    private static final int NODES_PER_INSERTION = 16;
+
     /** Phase of a consolidation. */
     private enum Phase {
         IDLE,
@@ -38,6 +45,7 @@ public final class GraphMaintenance {
     private final GraphInserter inserter;
     private final NodeFiles nodes;
     private final RowVectors rows;
+    private final AtomicLong processedNodes = new AtomicLong();
     private Phase phase = Phase.IDLE;
     private int cursor;
     private int readableUpTo;
@@ -88,6 +96,11 @@ public final class GraphMaintenance {
             graph.dirtyMarker().endUpdate();
         }
         return cursor == 0 ? limit : Math.max(1, cursor - from);
+    }
+
+    /** Returns the work of verification and consolidation so far, as an equivalent number of insertions. Thread-safe. */
+    public long progress() {
+        return processedNodes.get() / NODES_PER_INSERTION;
     }
 
     /** Returns whether a reopened graph is still being read and verified. */
@@ -143,11 +156,13 @@ public final class GraphMaintenance {
         if (phase == Phase.REPAIR) {
             if (live) {
                 inserter.repair(node, sequence);
+                processedNodes.incrementAndGet();
                 fallbackEntry = node;
             }
         } else if (!live && hasNeighbors(node)) {
             inserter.remove(node, sequence);
             removedCount++;
+            processedNodes.incrementAndGet();
         }
     }
 
@@ -242,6 +257,7 @@ public final class GraphMaintenance {
         }
         graph.addInserted(connected);
         int verifiedCount = cursor - from;
+        processedNodes.addAndGet(verifiedCount);
         if (cursor == end) {
             cursor = 0;
             graph.entries().regroup(nodes, rows);

@@ -82,7 +82,7 @@ public final class IndexingBackpressure implements IndexingPolicy {
 
     /** Admits writes to one collection. Confined to the thread that samples the workload. */
     final class Gate {
-        private long requiredIndexedRows;
+        private long requiredProgress;
         private long requiredStoredRows;
         private long lastBatchNs;
         private int lastBatchPoints;
@@ -98,17 +98,17 @@ public final class IndexingBackpressure implements IndexingPolicy {
         boolean shouldThrottle(VectorCollection collection, int points) {
             if (collection.isBacklogFull()) {
                 // An exempt bulk load may have left hours of work, so slow other writes down instead of stopping them.
-                if (collection.indexedRows() < requiredIndexedRows) {
+                if (collection.indexingProgress() < requiredProgress) {
                     return true;
                 }
-                requiredIndexedRows = collection.indexedRows() + (long) INDEXED_ROWS_PER_WRITTEN_ROW * points;
+                requiredProgress = collection.indexingProgress() + (long) INDEXED_ROWS_PER_WRITTEN_ROW * points;
                 return false;
             }
             if (!workload.hasRecentSearches()) {
                 return false;
             }
             boolean isBatch = points >= MIN_BATCH_POINTS;
-            long indexedRows = collection.indexedRows();
+            long progress = collection.indexingProgress();
             if (!workload.isBulkLoading()) {
                 workload.onBatchAdmitted(isBatch ? points : 0);
                 if (!workload.isBulkLoading()) {
@@ -117,7 +117,7 @@ public final class IndexingBackpressure implements IndexingPolicy {
                 // This batch starts a bulk load. Admit it and make the next batch wait.
             } else if (collection.backlogBytes() > 2 * duringSearchBytes) {
                 // Large backlog: wait until indexing has made up for the previous write.
-                if (indexedRows < requiredIndexedRows && !isLowRate(points)) {
+                if (progress < requiredProgress && !isLowRate(points)) {
                     return true;
                 }
             } else if (isBatch && (isBatchPending(collection) || isRateLimited())) {
@@ -125,7 +125,7 @@ public final class IndexingBackpressure implements IndexingPolicy {
                 return true;
             }
             lastAdmittedNs = workload.lastSampleNs();
-            requiredIndexedRows = indexedRows + (long) INDEXED_ROWS_PER_WRITTEN_ROW * points;
+            requiredProgress = progress + (long) INDEXED_ROWS_PER_WRITTEN_ROW * points;
             if (isBatch) {
                 lastBatchPoints = points;
                 requiredStoredRows = collection.points().rowCount() + points;

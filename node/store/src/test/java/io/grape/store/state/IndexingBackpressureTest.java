@@ -223,6 +223,42 @@ class IndexingBackpressureTest {
     }
 
     @Test
+    void fullBacklogAdmitsWritesDuringVerification(@TempDir Path directory) {
+        try (VectorCollection points = openWithFullBacklog(directory)) {
+            indexRows(points, Integer.MAX_VALUE);
+            points.checkpoint(1);
+        }
+        try (VectorCollection points = openWithFullBacklog(directory)) {
+            assertThat(writesAdmittedWithoutInsertions(points)).isBetween(5, 15);
+        }
+    }
+
+    @Test
+    void fullBacklogAdmitsWritesDuringConsolidation(@TempDir Path directory) {
+        try (VectorCollection points = openWithFullBacklog(directory)) {
+            indexRows(points, Integer.MAX_VALUE);
+            for (int id = 0; id < 200; id++) {
+                points.remove(0, id);
+            }
+            fill(points, 16, 300, 100);
+
+            assertThat(writesAdmittedWithoutInsertions(points)).isBetween(5, 15);
+        }
+    }
+
+    private static int writesAdmittedWithoutInsertions(VectorCollection points) {
+        IndexingBackpressure.Gate gate = IndexingBackpressure.NONE.newGate();
+        assertThat(points.isBacklogFull()).isTrue();
+        long indexedRows = points.indexedRows();
+        int admitted = 0;
+        while (points.indexedRows() == indexedRows) {
+            admitted += gate.shouldThrottle(points, 1) ? 0 : 1;
+            assertThat(points.buildWork(1)).isPositive();
+        }
+        return admitted;
+    }
+
+    @Test
     void bulkUpsertsIgnoreFullBacklog(@TempDir Path directory) {
         VectorCollection points = openWithFullBacklog(directory);
         try (StateMachine machine = new StateMachine((_, _) -> new MappedStore(points), new IgnoredReplies(), 4, 4)) {
