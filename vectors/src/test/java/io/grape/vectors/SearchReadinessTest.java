@@ -7,6 +7,7 @@ import static io.grape.vectors.VectorCollectionTest.fill;
 import static io.grape.vectors.VectorCollectionTest.indexConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grape.platform.JavaCommand;
 import io.grape.vectors.collection.IndexBuilder;
 import io.grape.vectors.collection.IndexingPolicy;
 import io.grape.vectors.collection.VectorCollection;
@@ -14,6 +15,7 @@ import io.grape.vectors.kernel.DistanceKernel;
 import io.grape.vectors.kernel.Kernels;
 import io.grape.vectors.model.Metric;
 import io.grape.vectors.unindexed.ScanWarmup;
+import java.io.BufferedReader;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -120,7 +122,7 @@ class SearchReadinessTest {
     }
 
     @Test
-    void searchWarmUpSkipsStoresWithoutGraphAndEndsWhenCompiledOrStopped() {
+    void searchWarmUpSkipsStoresWithoutGraphAndCanBeStopped() {
         try (VectorCollection collection = open(100, 100_000)) {
             fill(collection, 0, 300);
             assertThat(SearchWarmup.run(collection.points(), () -> true)).isTrue();
@@ -129,9 +131,36 @@ class SearchReadinessTest {
             AtomicInteger checks = new AtomicInteger();
             assertThat(SearchWarmup.run(collection.points(), () -> checks.incrementAndGet() > 3))
                     .isFalse();
-            long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-            assertThat(SearchWarmup.run(collection.points(), () -> System.nanoTime() - deadlineNs > 0))
-                    .isTrue();
+        }
+    }
+
+    /** Uses a new JVM, because coverage probes and the profiles of other tests can keep compiled SIMD code allocating. */
+    @Test
+    void searchWarmUpEndsWhenCompiled() throws Exception {
+        Process child = new ProcessBuilder(JavaCommand.of(WarmUpProcess.class.getName(), List.of("-Xmx256m")))
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
+        try (BufferedReader output = child.inputReader()) {
+            assertThat(output.lines()).contains("compiled=true");
+        } finally {
+            child.destroyForcibly().waitFor();
+        }
+    }
+
+    static final class WarmUpProcess {
+        private WarmUpProcess() {}
+
+        public static void main(String[] arguments) {
+            try (VectorCollection collection = VectorCollection.open(
+                    config(Path.of("store").toAbsolutePath(), DIMENSION, Metric.EUCLIDEAN),
+                    indexConfig(DIMENSION, 100, 100_000))) {
+                fill(collection, 0, 300);
+                drain(collection);
+                long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+                System.out.println(
+                        "compiled=" + SearchWarmup.run(collection.points(), () -> System.nanoTime() - deadlineNs > 0));
+            }
         }
     }
 
