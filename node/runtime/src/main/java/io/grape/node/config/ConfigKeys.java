@@ -236,7 +236,8 @@ public final class ConfigKeys {
                     "threads",
                     "pipelines",
                     INTEGER,
-                    "Dedicated pipeline threads, at most 16; 0 uses one per four available processors, from 1 to 4",
+                    "Dedicated pipeline threads, at most 16; 0 uses one per four available processors, from 1 to 4."
+                            + " Each has a journal of at least two segments, which remains if the number is lowered",
                     config -> config.operation().threads().pipelines()),
             new ConfigKey(
                     "threads",
@@ -249,7 +250,7 @@ public final class ConfigKeys {
                     "threads",
                     "query-workers",
                     INTEGER,
-                    "Threads that read points; 0 uses one fewer than the available processors, from 1 to 32",
+                    "Threads that read points, at most 256; 0 uses one fewer than the available processors, from 1 to 32",
                     config -> config.operation().threads().queryWorkers()),
             new ConfigKey(
                     "limits",

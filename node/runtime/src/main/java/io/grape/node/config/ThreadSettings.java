@@ -9,6 +9,7 @@ package io.grape.node.config;
  */
 public record ThreadSettings(ThreadingMode mode, int pipelines, int queryWorkers) {
     private static final int MAX_PIPELINES = 16;
+    private static final int MAX_QUERY_WORKERS = 256;
     private static final int MAX_AUTOMATIC_QUERY_WORKERS = 32;
 
     /** A busy pipeline and its apply thread use two processors. As many remain for searches and indexing. */
@@ -19,14 +20,17 @@ public record ThreadSettings(ThreadingMode mode, int pipelines, int queryWorkers
 
     /** Validates the settings. */
     public ThreadSettings {
-        NodeConfig.requireAtLeast("threads.query-workers", queryWorkers, 0);
-        if (pipelines < 0 || pipelines > MAX_PIPELINES) {
-            throw NodeConfig.invalid(
-                    "threads.pipelines must be between 0 and " + MAX_PIPELINES + ", but is " + pipelines);
-        }
+        requireCount("threads.query-workers", queryWorkers, MAX_QUERY_WORKERS);
+        requireCount("threads.pipelines", pipelines, MAX_PIPELINES);
         if (pipelines > 0 && mode == ThreadingMode.SHARED) {
             throw NodeConfig.invalid("threads.pipelines: " + pipelines
                     + " has no effect because threading is shared; remove the key or change that setting");
+        }
+    }
+
+    private static void requireCount(String key, int count, int max) {
+        if (count < 0 || count > max) {
+            throw NodeConfig.invalid(key + " must be between 0 and " + max + ", but is " + count);
         }
     }
 

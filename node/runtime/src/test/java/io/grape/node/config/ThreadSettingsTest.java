@@ -33,6 +33,7 @@ class ThreadSettingsTest {
                 "{threading: many} | is not one of shared, dedicated, auto",
                 "{threading: shared, threads: {pipelines: 2}} | has no effect",
                 "{threads: {pipelines: 17}} | between 0 and 16",
+                "{threads: {query-workers: 2000}} | between 0 and 256",
                 "{threads: {pipelines: 3}, cluster: {groups: 2}} | exceeds cluster.groups",
                 "{threads: {pipelines: 1, processors: {apply-2: 0}}} | [ingress, pipeline-1, sync-1, apply-1, query]"
             })
