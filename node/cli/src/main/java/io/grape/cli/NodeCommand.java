@@ -66,11 +66,7 @@ final class NodeCommand implements Runnable {
                     print(out, client.node(nodeId).statusAsync(0).join());
                     for (int groupId : client.groupIds()) {
                         if (client.shards().table().isMember(groupId, nodeId)) {
-                            if (client.shards().table().isMember(groupId, nodeId)) {
-                                print(
-                                        out,
-                                        client.node(nodeId).statusAsync(groupId).join());
-                            }
+                            print(out, client.node(nodeId).statusAsync(groupId).join());
                         }
                     }
                 } catch (GrapeException | CompletionException unreachable) {
@@ -86,11 +82,11 @@ final class NodeCommand implements Runnable {
     private static void print(PrintWriter out, NodeStatus status) {
         out.printf(
                 Locale.ROOT,
-                "  group %d: %s, applied %d of %d, %d points%n",
+                "  group %d: %s, applied %d of %d, %s%n",
                 status.groupId(),
                 status.isLeader() ? "leader" : "follower of node " + status.leaderNodeId(),
                 status.appliedIndex(),
                 status.commitIndex(),
-                status.points());
+                status.groupId() == 0 ? "metadata" : status.points() + " points");
     }
 }

@@ -168,6 +168,7 @@ class ReplicasSystemTest {
                 String listing = run("node", "list");
                 assertThat(listing)
                         .contains("group 0 (metadata): replicas on 0, 1, 2, 3, 4")
+                        .doesNotContainPattern("group 0: .* points")
                         .contains("group 5 (home node 4): serving, 0 shards, replicas on 0, 1, 2, 3, 4");
                 assertThatThrownBy(() -> client.admin().removeNode(4)).hasMessageContaining("grape node drain 4");
                 // The node's home group owns no shards, so it may be parked before the first poll and not be counted.

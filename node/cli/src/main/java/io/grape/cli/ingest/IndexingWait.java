@@ -23,10 +23,12 @@ public record IndexingWait(Supplier<CollectionInfo> collection, IngestProgress p
         long total = backlog();
         long remaining = total;
         IngestProgress display = progress.nextPhase(startNs);
-        display.note(String.format(
-                Locale.ROOT,
-                "Indexing %,d points, which are already searchable; Ctrl-C only stops this display",
-                total));
+        if (total > 0) {
+            display.note(String.format(
+                    Locale.ROOT,
+                    "Indexing %,d points, which are already searchable; Ctrl-C only stops this display",
+                    total));
+        }
         while (remaining > 0 && System.nanoTime() - lastProgressNs < stallTimeout.toNanos()) {
             display.update(System.nanoTime(), 1 - (double) remaining / total, total - remaining, 0);
             LockSupport.parkNanos(POLL_INTERVAL_NS);
