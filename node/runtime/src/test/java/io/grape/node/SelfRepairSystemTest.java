@@ -7,6 +7,7 @@ import io.grape.client.CollectionInfo;
 import io.grape.client.Consistency;
 import io.grape.client.GrapeClient;
 import io.grape.client.PointBatch;
+import io.grape.client.ReplicaPlacement;
 import io.grape.client.WriteResult;
 import io.grape.cluster.MemberConfig;
 import io.grape.cluster.monitor.BalanceSettings;
@@ -158,7 +159,7 @@ class SelfRepairSystemTest {
                 "three voters",
                 TIMEOUT,
                 () -> NODES.values().stream().allMatch(SelfRepairSystemTest::isReady)
-                        && client.admin().placement().isSettled());
+                        && hasThreeVoters(client.admin().placement()));
         Consistency current = Consistency.atLeast(write(1).positions());
         for (int id : NODES.keySet()) {
             assertThat(client.node(id)
@@ -168,6 +169,13 @@ class SelfRepairSystemTest {
                     .hasSize((int) count)
                     .allMatch(point -> Arrays.equals(point.vector(), vector(point.id())));
         }
+    }
+
+    /** The placement is also settled before the controller has planned a replica for a new node. */
+    private static boolean hasThreeVoters(ReplicaPlacement placement) {
+        return placement.isSettled()
+                && placement.groups().stream()
+                        .allMatch(group -> group.replicas().size() == 3);
     }
 
     private static boolean isHealthy(Journal journal) {
