@@ -114,7 +114,10 @@ public final class PlacementController implements Agent {
     private int reconcile(long nowNs) {
         ReplicaView view = cluster.replicas();
         List<Integer> nodes = cluster.nodes();
-        List<Integer> unreachable = policy.unreachableNodes(metadata, nodes, nowNs);
+        // A node under repair briefly leaves the metadata group. That must not cost it its assignments.
+        List<Integer> unreachable = policy.unreachableNodes(metadata, nodes, nowNs).stream()
+                .filter(node -> metadata.membership().isMember(node) || !view.usesNode(node))
+                .toList();
         PlanInputs inputs = new PlanInputs(
                 view,
                 nodes,

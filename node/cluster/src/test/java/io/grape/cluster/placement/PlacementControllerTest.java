@@ -7,6 +7,7 @@ import io.grape.cluster.metadata.MetadataMembershipReconciler;
 import io.grape.cluster.rebalance.RebalanceSettings;
 import io.grape.codecs.sbe.ReplicaRole;
 import io.grape.raft.core.RaftGroup;
+import io.grape.raft.core.membership.Membership;
 import io.grape.shards.planner.PlannerLimits;
 import io.grape.shards.planner.UnitStats;
 import io.grape.shards.replicas.Drain;
@@ -454,6 +455,23 @@ class PlacementControllerTest {
             assertThat(new StorageIdentityCheck(metadata, () -> configurationIndex).getAsBoolean())
                     .isTrue();
             cluster.assertCommits(4);
+        }
+    }
+
+    @Test
+    void nodeKeepsItsAssignmentsWhileItIsAddedToTheMetadataGroupAgain() throws Exception {
+        try (PlacementCluster cluster = new PlacementCluster(directory, 3, 1, FULL_REPLICATION)) {
+            cluster.changeNode(4, "host:4", false);
+            cluster.advance(600);
+            RaftGroup metadata = cluster.metadataLeader().raft(0);
+            // Remove the node as a repair does, at every phase of the planner's 200 ms cycle.
+            for (int removal = 0; removal < 200; removal++) {
+                metadata.changeMembership(
+                        Membership.of(List.of(1, 2, 3), List.of()), metadata.configurationIndex(), cluster.nowNs());
+                cluster.advance(100);
+                assertThat(cluster.placement(1).desiredVoters()).contains(4);
+                cluster.advance(101);
+            }
         }
     }
 
