@@ -53,7 +53,7 @@ class ReplicasSystemTest {
     private final List<MemberConfig> members = new ArrayList<>();
     private final Map<Integer, GrapeNode> running = new TreeMap<>();
     private GroupSettings groups = new GroupSettings(
-            1024, GroupSettings.ONE_PER_NODE, new PlacementSettings(PlacementSettings.EVERY_NODE, 0, "", 1));
+            1024, GroupSettings.ONE_PER_NODE, 1, new PlacementSettings(PlacementSettings.EVERY_NODE, 0, "", 1));
 
     @AfterEach
     void closeAll() {
