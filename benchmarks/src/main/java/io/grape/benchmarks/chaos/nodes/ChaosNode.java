@@ -2,6 +2,7 @@ package io.grape.benchmarks.chaos.nodes;
 
 import io.grape.cli.ServedNode;
 import io.grape.codecs.GrapeException;
+import io.grape.node.GrapeNode;
 import io.grape.node.NodeEnvironment;
 import io.grape.node.config.NodeConfig;
 import io.grape.node.config.NodeConfigFile;
@@ -38,24 +39,36 @@ final class ChaosNode {
                 new FaultyLinks(faults, ProcessHandle.current().pid()),
                 new FaultyFiles(faults, directory.resolve(UNSYNCED_DIRECTORY)),
                 new FaultyClock(faults, System::nanoTime));
-        try (ServedNode served = ServedNode.launch(config, BootstrapPolicy.ALL_MEMBERS, environment)) {
-            Runtime.getRuntime().addShutdownHook(new Thread(served::close, "stop-node"));
-            System.out.println("Node started: node=" + config.nodeId());
-            served.awaitGateway();
-            served.node().awaitShutdown();
+        try {
+            if (System.getProperty(HTTP_HOST_PROPERTY) == null) {
+                try (GrapeNode node = GrapeNode.launch(config, BootstrapPolicy.ALL_MEMBERS, environment)) {
+                    onStarted(config, node::close);
+                    node.awaitShutdown();
+                }
+            } else {
+                try (ServedNode served = ServedNode.launch(config, BootstrapPolicy.ALL_MEMBERS, environment)) {
+                    onStarted(config, served::close);
+                    served.awaitGateway();
+                    served.node().awaitShutdown();
+                }
+            }
         } catch (GrapeException e) {
             System.out.println("Node exited: code=" + e.code() + " text=" + e.getMessage());
             System.exit(EXIT_FAILURE);
         }
     }
 
+    private static void onStarted(NodeConfig config, Runnable onShutdown) {
+        Runtime.getRuntime().addShutdownHook(new Thread(onShutdown, "stop-node"));
+        System.out.println("Node started: node=" + config.nodeId());
+    }
+
     private static Map<String, String> variables() {
         Map<String, String> variables = new HashMap<>(System.getenv());
         String host = System.getProperty(HTTP_HOST_PROPERTY);
-        variables.putAll(
-                host == null
-                        ? Map.of("GRAPE_HTTP_ENABLED", "false")
-                        : Map.of("GRAPE_HTTP_HOST", host, "GRAPE_HTTP_INSECURE", "true"));
+        if (host != null) {
+            variables.putAll(Map.of("GRAPE_HTTP_HOST", host, "GRAPE_HTTP_INSECURE", "true"));
+        }
         return variables;
     }
 
