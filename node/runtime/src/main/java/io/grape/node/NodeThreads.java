@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.Agent;
@@ -288,11 +289,13 @@ final class NodeThreads {
     /** Creates the thread of an agent, bound to a processor if {@code threads.processors} names one for its role. */
     private Thread newThread(String name, Runnable work) {
         Integer processor = config.aeron().processors().get(name);
+        // With assertions enabled, the Disruptor retains producer threads forever. They must not retain the node.
+        AtomicReference<Runnable> task = new AtomicReference<>(work);
         return Thread.ofPlatform().daemon().name(name).unstarted(() -> {
             if (processor != null && !CpuAffinity.bind(processor)) {
                 LOG.warn("Could not set CPU affinity: thread={} processor={}", name, processor);
             }
-            work.run();
+            task.getAndSet(() -> {}).run();
         });
     }
 

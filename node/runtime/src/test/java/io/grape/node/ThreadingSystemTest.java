@@ -18,6 +18,7 @@ import io.grape.node.config.ThreadingMode;
 import io.grape.store.testing.TestPayloads;
 import io.grape.store.testing.Wait;
 import java.lang.management.ManagementFactory;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +67,25 @@ class ThreadingSystemTest {
                 .filter(name -> name.matches("ingress|pipeline.*"))
                 .sorted()
                 .toList();
+    }
+
+    @Test
+    void stoppedNodeCanBeGarbageCollected() {
+        WeakReference<Object> replica;
+        try (var nodes =
+                new TestNodes(directory, CHECKPOINTS, 1, GroupSettings.defaults(), OperationSettings.embedded())) {
+            start(nodes, 1, 1);
+            try (GrapeClient client =
+                    GrapeClient.connect(nodes.node(1).clientConfig().build())) {
+                writeAndVerify(client);
+            }
+            replica = new WeakReference<>(nodes.node(1).replicas().get(1).raft());
+            nodes.stop(1);
+        }
+        Wait.until("the replica to be collected", TIMEOUT, () -> {
+            System.gc();
+            return replica.get() == null;
+        });
     }
 
     @Test
