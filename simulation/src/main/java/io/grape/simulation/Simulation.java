@@ -16,8 +16,6 @@ import io.grape.simulation.move.MigrationStage;
 import io.grape.simulation.move.ReplicaStage;
 import io.grape.simulation.node.ReplicaTracer;
 import io.grape.simulation.workload.SimClient;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -159,9 +157,8 @@ public final class Simulation {
             violation = failure;
         } catch (RuntimeException | AssertionError failure) {
             // Clients, node startup and the replica lifecycle run outside the duty cycles.
-            StringWriter stackTrace = new StringWriter();
-            failure.printStackTrace(new PrintWriter(stackTrace));
-            violation = new Violation(Violation.Invariant.NODE_FAILURE, stackTrace.toString(), failure);
+            violation = new Violation(
+                    Violation.Invariant.NODE_FAILURE, failure + " at " + List.of(failure.getStackTrace()), failure);
         }
         return new RunResult(seed, script, violation, cluster.checker().eventHash(), cluster.stats(), cluster.trace());
     }
