@@ -4,22 +4,17 @@ import io.grape.benchmarks.process.ChildJvm;
 import io.grape.transport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A running Aeron Cluster of three member processes. */
-final class AeronSystem implements SystemUnderTest {
+/** An Aeron Cluster of three member processes. */
+final class AeronSystem {
     static final String NAME = "aeron-cluster";
-    private final List<Integer> ports;
-    private final List<ChildJvm> members = new ArrayList<>();
 
-    private AeronSystem(List<Integer> ports) {
-        this.ports = ports;
-    }
+    private AeronSystem() {}
 
     /** Launches Aeron Cluster at a file sync level: 0 writes to the page cache only, while 1 and 2 sync to disk. */
-    record AeronLauncher(int syncLevel, String idle, int mtuLength) implements Launcher {
+    record AeronLauncher(int syncLevel, String idle, int mtuLength) implements SystemUnderTest.Launcher {
         @Override
         public String name() {
             return "Aeron Cluster 1.51.0, file sync level " + syncLevel;
@@ -32,37 +27,23 @@ final class AeronSystem implements SystemUnderTest {
 
         @Override
         public SystemUnderTest start(Path directory) throws IOException {
-            AeronSystem system =
-                    new AeronSystem(FreePorts.find(ReplicationBenchmark.MEMBERS * AeronMember.PORTS_PER_MEMBER));
+            List<Integer> ports = FreePorts.find(ReplicationBenchmark.MEMBERS * AeronMember.PORTS_PER_MEMBER);
+            MemberProcesses system = new MemberProcesses(AeronMember.ingressEndpoints(ports));
             for (int member = 0; member < ReplicationBenchmark.MEMBERS; member++) {
                 Path home = directory.resolve("member-" + member);
-                system.members.add(ChildJvm.start(
-                        AeronMember.class,
-                        AeronTuning.jvmOptions(mtuLength),
-                        home.resolve("member.log"),
-                        List.of(
-                                Integer.toString(member),
-                                system.ports.stream().map(String::valueOf).collect(Collectors.joining(",")),
-                                home.toString(),
-                                Integer.toString(syncLevel),
-                                idle)));
+                system.members()
+                        .add(ChildJvm.start(
+                                AeronMember.class,
+                                AeronTuning.jvmOptions(mtuLength),
+                                home.resolve("member.log"),
+                                List.of(
+                                        Integer.toString(member),
+                                        ports.stream().map(String::valueOf).collect(Collectors.joining(",")),
+                                        home.toString(),
+                                        Integer.toString(syncLevel),
+                                        idle)));
             }
             return system;
         }
-    }
-
-    @Override
-    public String address() {
-        return AeronMember.ingressEndpoints(ports);
-    }
-
-    @Override
-    public List<Long> processIds() {
-        return members.stream().map(ChildJvm::pid).toList();
-    }
-
-    @Override
-    public void close() {
-        members.forEach(ChildJvm::close);
     }
 }

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -15,11 +14,13 @@ import java.util.stream.Stream;
  * A lower bound on the cost of a replicated write: three processes that copy bytes over TCP, sync them and store them
  * as points. There are no elections, sessions, validation, log checksums, checkpoints or recovery.
  */
-record BareLogSystem(String address, List<ChildJvm> members) implements SystemUnderTest {
+final class BareLogSystem {
     static final String NAME = "bare-store";
 
+    private BareLogSystem() {}
+
     /** Launches the members. The first one is the leader. */
-    record BareLauncher(boolean sync) implements Launcher {
+    record BareLauncher(boolean sync) implements SystemUnderTest.Launcher {
         @Override
         public String name() {
             return "Bare storing log, " + (sync ? "force" : "none");
@@ -33,18 +34,19 @@ record BareLogSystem(String address, List<ChildJvm> members) implements SystemUn
         @Override
         public SystemUnderTest start(Path directory) throws IOException {
             List<Integer> ports = FreePorts.find(ReplicationBenchmark.MEMBERS);
-            BareLogSystem system = new BareLogSystem(ports.getFirst().toString(), new ArrayList<>());
+            MemberProcesses system = new MemberProcesses(ports.getFirst().toString());
             try {
                 for (int member = 0; member < ports.size(); member++) {
                     Path home = directory.resolve("member-" + member);
                     List<String> arguments = Stream.concat(Stream.of(home, sync, member), ports.stream())
                             .map(Object::toString)
                             .toList();
-                    system.members.add(ChildJvm.start(
-                            BareLogMember.class,
-                            ReplicationBenchmark.HEAP_OPTIONS,
-                            home.resolve("member.log"),
-                            arguments));
+                    system.members()
+                            .add(ChildJvm.start(
+                                    BareLogMember.class,
+                                    ReplicationBenchmark.HEAP_OPTIONS,
+                                    home.resolve("member.log"),
+                                    arguments));
                     Await.until(
                             "the member in " + home,
                             Duration.ofMinutes(1),
@@ -56,15 +58,5 @@ record BareLogSystem(String address, List<ChildJvm> members) implements SystemUn
             }
             return system;
         }
-    }
-
-    @Override
-    public List<Long> processIds() {
-        return members.stream().map(ChildJvm::pid).toList();
-    }
-
-    @Override
-    public void close() {
-        members.forEach(ChildJvm::close);
     }
 }

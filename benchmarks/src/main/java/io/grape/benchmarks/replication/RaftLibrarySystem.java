@@ -15,16 +15,11 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /**
- * A running cluster of three {@link RaftLibrary} member processes. Dependencies are fetched, and the member and
+ * A cluster of three {@link RaftLibrary} member processes. Dependencies are fetched, and the member and
  * client are compiled, on demand into a directory that only these processes have on their class path.
  */
-final class RaftLibrarySystem implements SystemUnderTest {
-    private final List<ChildJvm> members = new ArrayList<>();
-    private final String endpoints;
-
-    private RaftLibrarySystem(String endpoints) {
-        this.endpoints = endpoints;
-    }
+final class RaftLibrarySystem {
+    private RaftLibrarySystem() {}
 
     /**
      * Launches a Raft library with the given durability.
@@ -32,7 +27,7 @@ final class RaftLibrarySystem implements SystemUnderTest {
      * @param sync whether log writes are synced to disk
      * @param cacheDir directory for the library's jars and compiled classes
      */
-    record LibraryLauncher(RaftLibrary library, boolean sync, Path cacheDir) implements Launcher {
+    record LibraryLauncher(RaftLibrary library, boolean sync, Path cacheDir) implements SystemUnderTest.Launcher {
         @Override
         public String name() {
             return library.displayName() + ", sync " + (sync ? "on" : "off");
@@ -71,17 +66,18 @@ final class RaftLibrarySystem implements SystemUnderTest {
             for (int member = 0; member < ReplicationBenchmark.MEMBERS; member++) {
                 endpoints.add("127.0.0.1:" + ports.get(member));
             }
-            RaftLibrarySystem system = new RaftLibrarySystem(String.join(",", endpoints));
+            MemberProcesses system = new MemberProcesses(String.join(",", endpoints));
             List<String> options = new ArrayList<>(ReplicationBenchmark.HEAP_OPTIONS);
             options.addAll(library.jvmOptions());
             for (String endpoint : endpoints) {
                 Path home = directory.resolve("member-" + endpoints.indexOf(endpoint));
-                system.members.add(ChildJvm.start(
-                        library.memberClass(),
-                        clientClassPath(),
-                        options,
-                        home.resolve("member.log"),
-                        List.of(endpoint, system.endpoints, home.toString(), Boolean.toString(sync))));
+                system.members()
+                        .add(ChildJvm.start(
+                                library.memberClass(),
+                                clientClassPath(),
+                                options,
+                                home.resolve("member.log"),
+                                List.of(endpoint, system.address(), home.toString(), Boolean.toString(sync))));
             }
             return system;
         }
@@ -109,20 +105,5 @@ final class RaftLibrarySystem implements SystemUnderTest {
                 throw new IOException("failed to compile the " + library.displayName() + " member and client");
             }
         }
-    }
-
-    @Override
-    public String address() {
-        return endpoints;
-    }
-
-    @Override
-    public List<Long> processIds() {
-        return members.stream().map(ChildJvm::pid).toList();
-    }
-
-    @Override
-    public void close() {
-        members.forEach(ChildJvm::close);
     }
 }
