@@ -6,7 +6,7 @@
 
     <groupId>io.grape</groupId>
     <artifactId>grape</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
     <packaging>pom</packaging>
     <name>Grape</name>
     <description>A replicated, sharded vector store for the JVM</description>

@@ -6,7 +6,7 @@
     <parent>
         <groupId>io.grape</groupId>
         <artifactId>grape</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>0.2.0</version>
     </parent>
     <artifactId>grape-raft</artifactId>
     <name>Grape raft</name>

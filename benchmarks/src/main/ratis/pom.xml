@@ -4,7 +4,7 @@
     <modelVersion>4.0.0</modelVersion>
     <groupId>io.grape</groupId>
     <artifactId>grape-peer-ratis</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
     <properties>
         <ratis.version>3.3.0</ratis.version>
     </properties>
