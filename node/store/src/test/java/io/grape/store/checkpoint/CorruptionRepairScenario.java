@@ -258,12 +258,15 @@ class CorruptionRepairScenario {
             // Corrupt a payload, which normal operation does not read.
             flipBit(newest(cluster.directory(corruptNode).resolve("collections"), "payload-0"), 64 + 2);
             CheckpointReplica failing = cluster.start(corruptNode);
-            cluster.write(1, 0, 10);
-            cluster.runUntil(
-                    "the entries",
-                    () -> failing.appliedIndex() > failing.checkpoints().recoveredIndex());
-            failing.checkpoints().request();
-            assertFailure(cluster, "payload-0", () -> {});
+                        // If the replayed log is long enough, the policy starts the checkpoint before it is requested.
+            assertFailure(cluster, "payload-0", () -> {
+                cluster.write(1, 0, 10);
+                cluster.runUntil(
+                        "the entries",
+                        () -> failing.appliedIndex() > failing.checkpoints().recoveredIndex());
+                failing.checkpoints().request();
+            });
+
             assertThat(failing.checkpoints().counters().completed()).isZero();
             cluster.kill(corruptNode);
             cluster.start(corruptNode);
