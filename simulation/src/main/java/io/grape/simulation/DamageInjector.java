@@ -13,11 +13,15 @@ final class DamageInjector {
     private static final int MIN_VOTERS = 3;
 
     private final SimCluster cluster;
+    private final boolean keepsTooFewVoters;
     private final Queue<Fault> pending = new ArrayDeque<>();
     private long injected;
 
-    DamageInjector(SimCluster cluster) {
+    /** @param replicas the replica count of {@link io.grape.simulation.node.PlacementConfig} */
+    DamageInjector(SimCluster cluster, int replicas) {
         this.cluster = cluster;
+        // Groups start on every initial member, so they can have enough voters just before they shrink.
+        this.keepsTooFewVoters = replicas > 0 && replicas < MIN_VOTERS;
     }
 
     void add(Fault fault) {
@@ -34,6 +38,7 @@ final class DamageInjector {
 
     void doWork() {
         if (pending.isEmpty()
+                || keepsTooFewVoters
                 || !isRepaired()
                 || !cluster.placement().isSettled()
                 || !IntStream.range(0, cluster.groups()).allMatch(this::canLoseReplica)) {

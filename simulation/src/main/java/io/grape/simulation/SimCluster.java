@@ -59,7 +59,7 @@ final class SimCluster implements AutoCloseable {
     private final List<SimClient> clients = new ArrayList<>();
     private final Documents documents;
     private final FaultInjector injector;
-    private final DamageInjector damage = new DamageInjector(this);
+    private final DamageInjector damage;
     private final MigrationOperator migrations;
     private final PlacementOperator placement;
     private final SimulationConfig config;
@@ -90,6 +90,7 @@ final class SimCluster implements AutoCloseable {
         this.trace = new Trace(isTraced, clock);
         this.injector = new FaultInjector(this, network);
         this.config = config;
+        this.damage = new DamageInjector(this, config.placement().replicas());
         this.documents = new Documents(config.shards());
         this.groups = config.groupCapacity() + 1;
         this.restartAtNs = new long[config.totalNodes()];
