@@ -7,6 +7,7 @@ import io.aeron.Subscription;
 import io.grape.codecs.MessageLimits;
 import io.grape.transport.driver.DriverConfig;
 import io.grape.transport.driver.DriverHandle;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
@@ -15,6 +16,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerPublisherTest {
     private static final int TERM_LENGTH = 64 * 1024;
@@ -60,6 +63,19 @@ class PeerPublisherTest {
                         .isNull();
                 return publisher.openCount() == 2;
             });
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {StreamId.RAFT, StreamId.RAFT + StreamId.TLS_OFFSET})
+    void probeDetectsWaitingPeerButNotWaitingClient(int peerStreamId) {
+        String endpoint = Polling.freeEndpoint();
+        String channel = Channels.publicationUri(endpoint, TERM_LENGTH);
+        try (var _ = aeron().addPublication(channel, StreamId.INGRESS)) {
+            assertThat(PeerProbe.listen(endpoint, Duration.ofMillis(500))).isEmpty();
+            try (var _ = aeron().addPublication(channel, peerStreamId)) {
+                assertThat(PeerProbe.listen(endpoint, Duration.ofMinutes(1))).isPresent();
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.grape.cli;
 
 import io.grape.cluster.MemberConfig;
+import io.grape.node.WipedFounderCheck;
 import io.grape.node.config.ConfigPrinter;
 import io.grape.node.config.JoinedConfig;
 import io.grape.node.config.NodeConfig;
@@ -145,7 +146,7 @@ final class ServeCommand implements Callable<Integer> {
         return NodeRunner.run(config, bootstrapPolicy(), spec.commandLine().getOut());
     }
 
-    /** Returns the node's configuration, after joining the cluster if that is requested and has not happened yet. */
+    /** Returns the node's configuration, after preparing an empty data directory to join or rejoin a cluster. */
     NodeConfig configure() {
         NodeConfig config = config();
         if (!seeds.isEmpty() && !JoinedConfig.exists(config.dataDirectory())) {
@@ -161,6 +162,10 @@ final class ServeCommand implements Callable<Integer> {
         OptionRules.of(spec)
                 .noEffectIf(port != null && port != MemberConfig.portOf(config.endpoint()), registered, "--port")
                 .noEffectIf(!config.endpoint().startsWith(host + ":"), registered, "--host");
+        if (!printConfig) {
+            WipedFounderCheck.run(config);
+        }
+
         return config;
     }
 

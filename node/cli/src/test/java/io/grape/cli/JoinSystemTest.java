@@ -71,10 +71,8 @@ class JoinSystemTest {
             String lostDisk = "--join " + third.endpoint() + " --data @empty --port "
                     + stop("a").port();
             assertThat(serve("a", lostDisk).nodeId()).isZero();
-            Await.until(
-                    "the repair of node 0",
-                    TIMEOUT,
-                    () -> running.get("a").statusPages().get("/readyz", "").status() == 200);
+            awaitReady("a");
+
             assertThat(awaitBalanced(client, 3)).containsExactly(POINTS, POINTS, POINTS);
 
             assertThat(run(ExitCode.OK, "node remove 0 -e " + seed))
@@ -87,6 +85,26 @@ class JoinSystemTest {
                     .isEqualTo(3);
             assertThat(awaitBalanced(client, 3)).containsExactly(POINTS, POINTS, POINTS);
             assertAllPresent(client, points, POINTS);
+        }
+    }
+
+    @Test
+    void founderWithEmptyDiskRejoinsWithoutNamingAPeer() throws IOException {
+        String seed = startFirst("shards: 16", "");
+        try (GrapeClient client = connect(seed)) {
+            CollectionInfo points = load(client);
+            serve("b", "--join " + seed + " --data @b --port " + TestPorts.free());
+            serve("c", "--join " + seed + " --data @c --port " + TestPorts.free());
+            awaitBalanced(client, 3);
+
+            Files.move(stop("a").dataDirectory(), directory.resolve("lost"));
+            serve("a", "--config @a.yaml");
+
+            awaitReady("a");
+            assertThat(awaitBalanced(client, 3)).containsExactly(POINTS, POINTS, POINTS);
+            stop("b");
+            write(client, points, POINTS, 100);
+            assertAllPresent(client, points, POINTS + 100);
         }
     }
 
@@ -164,6 +182,13 @@ class JoinSystemTest {
             }
             assertAllPresent(client, points, written);
         }
+    }
+
+    private void awaitReady(String name) {
+        Await.until(
+                "the repair of node " + name,
+                TIMEOUT,
+                () -> running.get(name).statusPages().get("/readyz", "").status() == 200);
     }
 
     private void joinInZones(String seed, String... zones) {

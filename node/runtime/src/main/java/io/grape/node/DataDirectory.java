@@ -101,6 +101,11 @@ public final class DataDirectory implements AutoCloseable {
      *     INVALID_CONFIGURATION
      */
     public static DataDirectory open(Path path, int nodeId, ClusterParams clusterParams) {
+        return open(path, nodeId, clusterParams, false);
+    }
+
+    private static DataDirectory open(Path path, int nodeId, ClusterParams clusterParams, boolean isRejoining) {
+
         try {
             DurableFile.createDirectories(path);
             LockFile lock = LockFile.tryAcquire(path, "node.lock");
@@ -111,7 +116,7 @@ public final class DataDirectory implements AutoCloseable {
             }
             try {
                 checkNoIncompleteCopy(path);
-                Identity identity = nextIdentity(path, nodeId, clusterParams);
+                Identity identity = nextIdentity(path, nodeId, clusterParams, isRejoining);
                 if (isJournalLost(path)) {
                     identity = setJournalAside(path, nodeId, identity);
                 } else {
@@ -125,6 +130,11 @@ public final class DataDirectory implements AutoCloseable {
         } catch (IOException ex) {
             throw cannotOpen(path, ex);
         }
+    }
+
+    /** Initializes the directory of a member that has lost its previous one; see {@link #hasRejoined}. */
+    static void createForRejoin(Path path, int nodeId, ClusterParams clusterParams) {
+        open(path, nodeId, clusterParams, true).close();
     }
 
     /** Returns the initial number of data groups of an existing directory, without locking it. */
@@ -158,11 +168,12 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static Identity nextIdentity(Path path, int nodeId, ClusterParams clusterParams) throws IOException {
+    private static Identity nextIdentity(Path path, int nodeId, ClusterParams clusterParams, boolean isRejoining)
+            throws IOException {
         Path file = path.resolve(IDENTITY_FILE);
         long incarnation = 1;
         long storageId = 0;
-        boolean hasRejoined = false;
+        boolean hasRejoined = isRejoining;
         if (Files.exists(file)) {
             Map<String, String> identity = readIdentity(file);
             long format = parseLong(file, identity, "format");
@@ -378,7 +389,7 @@ public final class DataDirectory implements AutoCloseable {
         return identity.isNew();
     }
 
-    /** Returns whether a journal has ever been set aside. Such a node must not bootstrap the initial groups again. */
+    /** Returns whether the node has ever lost its journal. Such a node must not bootstrap the initial groups again. */
     boolean hasRejoined() {
         return identity.hasRejoined();
     }

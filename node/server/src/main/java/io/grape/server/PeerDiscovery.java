@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * cycle, the known peers are queried while any group has an unknown leader or the metadata group remains leaderless.
  *
  * <p>A founder whose metadata is under repair may know no peer to query, so addresses are also sent to silent members. A
- * founder that was wiped ignores them, because it has formed a cluster of its own.
+ * founder that was wiped and has formed a cluster of its own reports them as an error.
  *
  * <p>Confined to the ingress thread.
  */
@@ -175,7 +175,12 @@ public final class PeerDiscovery {
         }
         if (endpoints.isEmpty()) {
             peers.send(source, buffer, 0, encode(nodes.members()));
-        } else if ((!nodes.peers().isEmpty() || !isParticipating.getAsBoolean()) && nodes.addDiscovered(endpoints)) {
+        } else if (nodes.peers().isEmpty() && isParticipating.getAsBoolean()) {
+            LOG.error(
+                    "This node has founded its own cluster, but another cluster expects a member at its address."
+                            + " To rejoin, restart it with --join and an empty data directory: nodes={}",
+                    endpoints);
+        } else if (nodes.addDiscovered(endpoints)) {
             LOG.info("Peers discovered: from={} nodes={}", source, endpoints);
         }
     }
