@@ -4,6 +4,7 @@ import io.grape.cluster.MemberConfig;
 import io.grape.cluster.metadata.ClusterRecovery;
 import io.grape.codecs.GrapeException;
 import io.grape.codecs.sbe.ErrorCode;
+import io.grape.node.DataDirectory;
 import io.grape.store.checkpoint.CheckpointCopier;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,18 +50,16 @@ final class RecoverCommand implements Callable<Integer> {
                     ErrorCode.INVALID_CONFIGURATION,
                     "--node: node id " + soleNodeId + " is not between 0 and " + MemberConfig.MAX_NODE_ID);
         }
+        if (DataDirectory.isInUse(source)) {
+            throw new GrapeException(
+                    ErrorCode.DATA_LOCKED,
+                    source + " is in use by a running node: stop it cleanly, so that it writes its final checkpoints");
+        }
         List<CheckpointCopier.Summary> summaries = ClusterRecovery.recover(source, data, soleNodeId);
         spec.commandLine().getOut().println("Recovered " + CheckpointCommand.summarize(summaries) + " to " + data);
-        int groups = summaries.stream()
-                .mapToInt(CheckpointCopier.Summary::groupId)
-                .max()
-                .orElse(0);
-        if (groups > 1) {
-            // Otherwise a single node may have too few group slots, or retire the groups of the removed nodes.
-            spec.commandLine()
-                    .getOut()
-                    .println("Set 'cluster.groups: " + groups + "' in the node's configuration before starting it.");
-        }
+        spec.commandLine()
+                .getOut()
+                .println("If the node was not stopped cleanly, writes since its last checkpoints are missing.");
         return ExitCode.OK;
     }
 }

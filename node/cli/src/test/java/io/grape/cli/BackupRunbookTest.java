@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.cli.demo.cluster.Await;
 import io.grape.client.GrapeClient;
+import io.grape.client.ReplicaPlacement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,17 +45,40 @@ class BackupRunbookTest {
             nodes.wipe(2, 3);
             nodes.stop(1);
             Files.move(nodes.data(1), Path.of(nodes.data(1) + ".old"));
-            assertThat(runNext(nodes)).contains("250 points", "cluster.groups: 3");
+            assertThat(runNext(nodes)).contains("250 points");
         }
         try (RecoveryFixture single = new RecoveryFixture(directory, 1)) {
-            single.startWithGroups(3, 1);
+            single.start(1);
             assertPoints(single, 150);
-            single.wipe(1);
+            assertNewNodeAdoptsRecoveredGroup(single);
+            single.wipe(1, 2);
             single.start(1);
             runNext(single);
             assertPoints(single, 100);
         }
         runbook.close();
+    }
+
+    private static void assertNewNodeAdoptsRecoveredGroup(RecoveryFixture nodes) {
+        try (GrapeClient client = nodes.connect(1)) {
+            assertThat(homes(client)).containsExactly(1, 1, 1);
+            nodes.join(client, 2);
+            Await.until(
+                    "a home group on node 2",
+                    RecoveryFixture.TIMEOUT,
+                    () -> homes(client).contains(2));
+            assertThat(homes(client)).containsExactlyInAnyOrder(1, 1, 2);
+            Await.until(
+                    "node 2 to receive every point",
+                    RecoveryFixture.TIMEOUT,
+                    () -> client.node(2).statusAsync(0).join().points() == 251);
+        }
+    }
+
+    private static List<Integer> homes(GrapeClient client) {
+        return client.admin().placement().groups().stream()
+                .map(ReplicaPlacement.Group::homeNodeId)
+                .toList();
     }
 
     private static void assertPoints(RecoveryFixture nodes, int count) {

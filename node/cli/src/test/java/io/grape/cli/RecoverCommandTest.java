@@ -81,18 +81,23 @@ class RecoverCommandTest {
     }
 
     @Test
-    void reportsGroupCountAndServesAllGroups() throws IOException {
+    void rejectsRunningNodeAndThenServesAllGroups() throws IOException {
         Path data = directory.resolve("several");
+        Path restored = directory.resolve("alone");
+
         try (GrapeNode node = GrapeNode.launch(threeGroups(data));
                 GrapeClient client = connect(port(node))) {
             CollectionInfo points = client.createCollection("points", 2, Metric.EUCLIDEAN);
             client.upsert(points, new PointBatch(2).add(1, new float[] {1, 1}).add(2, new float[] {2, 1}));
+            assertThat(run("recover", data.toString(), "--data", restored.toString(), "--node", "0"))
+                    .isNotZero();
+            assertThat(err.toString()).contains("is in use by a running node");
         }
-        Path restored = directory.resolve("alone");
+
         assertThat(run("recover", data.toString(), "--data", restored.toString(), "--node", "0"))
                 .as("%s", err)
                 .isEqualTo(ExitCode.OK);
-        assertThat(out.toString()).contains("Set 'cluster.groups: 3'");
+        assertThat(out.toString()).contains("2 points");
         try (GrapeNode node = GrapeNode.launch(threeGroups(restored));
                 GrapeClient client = connect(port(node))) {
             assertThat(client.collection("points").points()).isEqualTo(2);

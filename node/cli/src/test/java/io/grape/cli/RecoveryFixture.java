@@ -98,10 +98,7 @@ final class RecoveryFixture implements AutoCloseable {
     }
 
     void start(int... nodeIds) {
-        startWithGroups(0, nodeIds);
-    }
 
-    void startWithGroups(int groups, int... nodeIds) {
         for (int nodeId : nodeIds) {
             String members = IntStream.rangeClosed(1, Math.max(initialMembers, nodeId))
                     .mapToObj(id ->
@@ -109,11 +106,11 @@ final class RecoveryFixture implements AutoCloseable {
                     .collect(Collectors.joining(", "));
             String text = """
                     node: {id: %d}
-                    cluster: {shards: 8, groups: %d, replicas: 0, members: [%s]}
+                    cluster: {shards: 8,  replicas: 0, members: [%s]}
                     rebalance: {automatic: false}
                     data: {directory: '%s'}
                     journal: {segment-mib: 16}
-                    """.formatted(nodeId, groups, members, data(nodeId));
+                    """.formatted(nodeId, members, data(nodeId));
             try {
                 Path file = Files.writeString(directory.resolve("node.yaml"), text);
                 running.put(

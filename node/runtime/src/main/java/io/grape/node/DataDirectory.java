@@ -47,6 +47,7 @@ public final class DataDirectory implements AutoCloseable {
     public static final int FORMAT = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+    private static final String LOCK_FILE = "node.lock";
     private static final String IDENTITY_FILE = "node.identity";
     private static final String IDENTITY_COPY = "node.identity.copy";
     private static final String JOURNAL = "journal";
@@ -88,6 +89,18 @@ public final class DataDirectory implements AutoCloseable {
         return Files.exists(path.resolve(IDENTITY_FILE)) || Files.exists(path.resolve("checkpoints"));
     }
 
+    /** Returns whether a running node has locked the directory. Returns false if this process cannot write to it. */
+    public static boolean isInUse(Path path) {
+        if (!Files.isWritable(path.resolve(LOCK_FILE))) {
+            return false;
+        }
+        try (LockFile lock = LockFile.tryAcquire(path, LOCK_FILE)) {
+            return lock == null;
+        } catch (IOException ex) {
+            throw cannotOpen(path, ex);
+        }
+    }
+
     /** Opens the directory with the default shard count and one data group. */
     public static DataDirectory open(Path path, int nodeId) {
         return open(path, nodeId, new ClusterParams(ShardTable.DEFAULT_SHARD_COUNT, 1));
@@ -108,7 +121,7 @@ public final class DataDirectory implements AutoCloseable {
 
         try {
             DurableFile.createDirectories(path);
-            LockFile lock = LockFile.tryAcquire(path, "node.lock");
+            LockFile lock = LockFile.tryAcquire(path, LOCK_FILE);
             if (lock == null) {
                 throw new GrapeException(
                         ErrorCode.DATA_LOCKED,

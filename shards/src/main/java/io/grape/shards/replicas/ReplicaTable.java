@@ -220,7 +220,9 @@ public final class ReplicaTable {
 
     /**
      * Records the membership of a restored cluster. A group keeps its desired voters if all of them were restored, and
-     * is lost if the surviving node does not contain it.
+     * is lost if the surviving node does not contain it. The survivor becomes the home of the other nodes' groups, which
+     * would otherwise be retired.
+     *
      *
      * @param voters the voters of every restored group
      * @param checkpointIndexes checkpoint index of each restored group, by group id
@@ -235,7 +237,7 @@ public final class ReplicaTable {
             boolean keepsTarget = voters.containsAll(group.desiredVoters());
             put(activateIfConverged(new GroupReplicas(
                     group.groupId(),
-                    group.homeNodeId(),
+                    voters.contains(group.homeNodeId()) ? group.homeNodeId() : voters.getFirst(),
                     group.phase(),
                     keepsTarget && group.isPinned(),
                     keepsTarget ? group.desiredVoters() : voters,
