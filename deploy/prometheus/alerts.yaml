@@ -133,6 +133,13 @@ groups:
           summary: "{{ $labels.instance }} reports {{ $value }} authentication failures per second"
           description: "Check for clients with revoked API keys and for unauthorized connection attempts."
           runbook: docs/how-to/troubleshooting.md#authentication-fails
+      - alert: GrapeCertificateExpiring
+        expr: (grape_tls_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires within 14 days"
+          description: "New connections fail once it has expired."
+          runbook: docs/how-to/security.md#rotate-certificates
       - alert: GrapeRepliesDropped
         expr: rate(grape_replies_dropped_total[5m]) > 10
         for: 5m

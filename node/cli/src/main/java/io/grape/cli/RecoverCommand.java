@@ -40,7 +40,7 @@ final class RecoverCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private Path data;
 
-    @Option(names = "--node", required = true, paramLabel = "ID", description = "Id of the surviving node")
+    @Option(names = "--node", required = true, paramLabel = "ID", description = "Id of the node in the new cluster")
     private int soleNodeId;
 
     @Override

@@ -435,6 +435,7 @@ final class NodeBuilder {
                 transport::oversizedRequests,
                 transport::refusedStreams,
                 transport::tlsFailures,
+                transport::certificateExpiry,
                 ingress.routingMetrics());
     }
 

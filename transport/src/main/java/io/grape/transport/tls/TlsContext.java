@@ -92,6 +92,14 @@ public final class TlsContext {
         return current;
     }
 
+    /** Returns the earliest expiry in the current certificate chain, in Unix seconds, or 0 if there is none. */
+    public long certificateExpiry() {
+        return material().chain().stream()
+                .mapToLong(certificate -> certificate.getNotAfter().toInstant().getEpochSecond())
+                .min()
+                .orElse(0);
+    }
+
     private void reload() {
         try {
             KeyMaterial next = KeyMaterial.read(files);

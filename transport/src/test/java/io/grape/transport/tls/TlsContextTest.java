@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -36,6 +37,16 @@ class TlsContextTest {
                 .hasToString("CN=old");
         assertThat(keys.getCertificateChain(after)[0].getSubjectX500Principal()).hasToString("CN=new");
         assertThat(keys.getClientAliases("RSA", null)).isEmpty();
+    }
+
+    @Test
+    void reportsExpiryOfTheCertificateRatherThanOfItsAuthority() {
+        TlsFiles files = DevelopmentCa.issue(directory, "node", HOSTS);
+        Instant issued =
+                KeyMaterial.read(files).chain().getFirst().getNotBefore().toInstant();
+
+        assertThat(TlsContext.load(files, () -> 0).certificateExpiry())
+                .isEqualTo(issued.plus(DevelopmentCa.VALIDITY).getEpochSecond());
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
  * @param oversized messages that exceeded the maximum length
  * @param refusedStreams refused attempts to open a stream
  * @param tlsFailures incoming connections that ended with a TLS error
+ * @param certificateExpiry expiry of the node's certificate in Unix seconds, or 0
  * @param routing routing outcomes of sharded requests
  */
 public record IngressMetrics(
@@ -26,6 +27,7 @@ public record IngressMetrics(
         LongSupplier oversized,
         LongSupplier refusedStreams,
         LongSupplier tlsFailures,
+        LongSupplier certificateExpiry,
         RoutingMetrics routing) {
     /** Registers the ingress metrics. */
     public void register(MetricRegistrar registrar) {
@@ -54,6 +56,10 @@ public record IngressMetrics(
                 "grape_tls_failures_total",
                 "Incoming Aeron connections that failed the TLS handshake or carried an invalid record.",
                 tlsFailures);
+        registrar.longGauge(
+                "grape_tls_certificate_expiry_timestamp_seconds",
+                "Unix time at which the node's certificate expires, or 0 without TLS.",
+                certificateExpiry);
         routing.register(registrar);
     }
 }

@@ -77,7 +77,8 @@ public final class CollectionAuthorizer {
             return ErrorCode.STALE_CATALOG;
         }
         String target = request.has(RequestField.COLLECTION_ID) ? " of collection id " + request.collectionId() : "";
-        return request.reject(ErrorCode.FORBIDDEN, principal.describeDenial("this " + request.operation() + target));
+        return request.reject(
+                ErrorCode.FORBIDDEN, principal.describeDenial("the operation " + request.operation() + target));
     }
 
     private static boolean namesAreInScope(Principal principal, RequestView request, Catalog catalog) {

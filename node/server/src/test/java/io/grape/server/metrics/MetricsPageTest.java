@@ -40,6 +40,7 @@ public class MetricsPageTest {
                         () -> 0,
                         () -> 0,
                         () -> 0,
+                        () -> 0,
                         new RoutingMetrics())
                 .register(registrar);
         new QueryMetrics(1, new QueryCounters()).register(registrar);
