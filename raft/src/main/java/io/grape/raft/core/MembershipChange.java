@@ -45,7 +45,7 @@ final class MembershipChange {
     /**
      * Returns whether a majority of the target's voters is active. A configuration takes effect when it is appended,
      * so without that majority the change would stall a healthy group. A peer counts only after it has responded to
-     * this leader.
+     * this leader, and no longer once another storage id responds in its name.
      */
     boolean isQuorumActive(Membership target, long nowNs) {
         int activeVoters = 0;
@@ -53,6 +53,7 @@ final class MembershipChange {
             int nodeId = target.incoming(i);
             Progress peer = state.peers.find(nodeId);
             boolean isActive = peer != null
+                    && !peer.hasOtherStorage()
                     && peer.state() == ProgressState.REPLICATE
                     && nowNs - peer.lastContactNs() <= state.config.timing().electionTimeoutNs();
             activeVoters += isActive || nodeId == state.config.nodeId() ? 1 : 0;

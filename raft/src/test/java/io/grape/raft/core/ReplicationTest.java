@@ -7,6 +7,7 @@ import static io.grape.raft.core.TestReplica.singleTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grape.codecs.sbe.AppendOutcome;
+import io.grape.raft.core.membership.Membership;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -318,6 +319,24 @@ class ReplicationTest {
         leader.storageId = 5;
         leader.appendAccepted(1, 1, 1);
         assertThat(leader.group.hasLostStorage(1, laterNs)).isFalse();
+    }
+
+    @Test
+    void groupDoesNotShrinkToAQuorumThatNeedsAWipedMember() {
+        TestReplica leader = new TestReplica(3);
+        leader.storageId = 5;
+        leader.becomeLeader();
+        leader.sync();
+        leader.appendAccepted(1, 1, 1);
+        leader.appendAccepted(2, 1, 1);
+        leader.storageId = 6;
+        leader.appendConflict(1, 1, -1, 1);
+        long index = leader.group.configurationIndex();
+
+        assertThat(leader.group.changeMembership(Membership.ofVoters(List.of(0, 1)), index, leader.nowNs))
+                .isEqualTo(RaftGroup.NOT_READY);
+        assertThat(leader.group.changeMembership(Membership.ofVoters(List.of(0, 2)), index, leader.nowNs))
+                .isPositive();
     }
 
     @Test
