@@ -40,7 +40,7 @@ public final class PeerProbe {
                 }
             } while (deadlineNs - System.nanoTime() > 0);
             return Optional.empty();
-        } catch (IOException _) {
+        } catch (IOException e) {
             return Optional.empty();
         }
     }

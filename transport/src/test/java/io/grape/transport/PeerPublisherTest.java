@@ -71,10 +71,13 @@ class PeerPublisherTest {
     void probeDetectsWaitingPeerButNotWaitingClient(int peerStreamId) {
         String endpoint = Polling.freeEndpoint();
         String channel = Channels.publicationUri(endpoint, TERM_LENGTH);
-        try (var _ = aeron().addPublication(channel, StreamId.INGRESS)) {
+        try (var client = aeron().addPublication(channel, StreamId.INGRESS)) {
             assertThat(PeerProbe.listen(endpoint, Duration.ofMillis(500))).isEmpty();
-            try (var _ = aeron().addPublication(channel, peerStreamId)) {
+            try (var peer = aeron().addPublication(channel, peerStreamId)) {
                 assertThat(PeerProbe.listen(endpoint, Duration.ofMinutes(1))).isPresent();
+                assertThat(client.isConnected() || peer.isConnected())
+                        .as("the probe has replied")
+                        .isFalse();
             }
         }
     }
