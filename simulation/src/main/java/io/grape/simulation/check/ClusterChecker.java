@@ -88,6 +88,11 @@ public final class ClusterChecker implements NodeObserver {
     }
 
     @Override
+    public void onInternalCommand(int groupId, long index, StateMachine state) {
+        migrations.recordDroppedColumns(groupId, index, state);
+    }
+
+    @Override
     public void onPlacementEntry(ReplicaMoveTracker.ReplicaEntry entry) {
         replicaMoveTracker.onEntry(entry, true);
     }

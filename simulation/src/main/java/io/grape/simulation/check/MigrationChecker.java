@@ -17,11 +17,13 @@ import io.grape.vectors.PointReader;
 import io.grape.vectors.model.Row;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Checks the invariants of shard migration at every applied index:
@@ -41,13 +43,15 @@ final class MigrationChecker {
 
     private record MigrationKey(int shard, long migrationId) {}
 
+    private record ColumnKey(int collectionId, int columnId) {}
+
     private record GroupShard(int groupId, int shard) {}
 
     /** The row count of a shard and an order-independent hash of its rows. */
     private record Content(long rows, long hash) {}
 
-    /** The content of a shard when it was sealed, and the position of the seal in version order. */
-    private record SealedShard(Content content, long position) {}
+    /** The content and columns of a shard when it was sealed, and the position of the seal in the log and in version order. */
+    private record SealedShard(Content content, int groupId, long index, Set<ColumnKey> columns, long position) {}
 
     /** A group's epoch for a shard from some log index onward, and the fixed read position if writes are frozen. */
     private record OwnershipPeriod(long epoch, long frozenAt) {
@@ -68,6 +72,7 @@ final class MigrationChecker {
     private final Map<GroupShard, TreeMap<Long, Boolean>> readableHistory = new HashMap<>();
     private final Map<MigrationKey, SealedShard> sealed = new HashMap<>();
     private final Map<MigrationKey, MigrationRecord.State> closed = new HashMap<>();
+    private final Set<MigrationKey> droppedAfterSeal = new HashSet<>();
     private long commits;
     private long aborts;
 
@@ -144,7 +149,8 @@ final class MigrationChecker {
                     "shard " + shard + " is writable in groups " + writers + " and readable in groups " + readers
                             + " after entry " + index + " of group " + groupId + ", " + command);
         }
-        if (shards.views(shard).destination().verification() == DestinationView.Verification.DIFFERENT) {
+        if (shards.views(shard).destination().verification() == DestinationView.Verification.DIFFERENT
+                && (ownership.owner() || !droppedAfterSeal.contains(key))) {
             throw violation(command, "has a copy that was reported complete but differs from the sealed source");
         }
         if (epochs[groupId][shard] != shards.shardEpoch(shard)) {
@@ -159,7 +165,7 @@ final class MigrationChecker {
         }
         if (ownership.sealedFor() == command.migrationId() && ownership.sealedIndex() == index) {
             long position = OwnedShards.versionOf(epoch, index);
-            sealed.put(key, new SealedShard(content(shard, state), position));
+            sealed.put(key, new SealedShard(content(shard, state), groupId, index, columns(state), position));
             periods.put(index, new OwnershipPeriod(epoch, position));
         }
         boolean isOwned =
@@ -172,6 +178,27 @@ final class MigrationChecker {
             }
             periods.put(index, new OwnershipPeriod(epoch, source.position()));
         }
+    }
+
+    /**
+     * Records the migrations whose source has dropped a column since the seal. Their final round cannot read it, so the
+     * copy may differ, and must then not be owned.
+     */
+    void recordDroppedColumns(int groupId, long index, StateMachine state) {
+        sealed.forEach((key, source) -> {
+            if (source.groupId() == groupId
+                    && index > source.index()
+                    && !columns(state).containsAll(source.columns())) {
+                droppedAfterSeal.add(key);
+            }
+        });
+    }
+
+    private static Set<ColumnKey> columns(StateMachine state) {
+        return state.catalog().all().stream()
+                .flatMap(collection ->
+                        collection.columns().stream().map(column -> new ColumnKey(collection.id(), column.id())))
+                .collect(Collectors.toSet());
     }
 
     private static void updateSet(Set<Integer> groups, int groupId, boolean isMember) {

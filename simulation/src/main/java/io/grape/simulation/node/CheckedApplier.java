@@ -116,6 +116,9 @@ final class CheckedApplier implements EntryApplier, Replies {
                 && LoggedMigrationCommand.isMigrationTemplate(LoggedMigrationCommand.templateOf(payload, offset))) {
             observer.onMigrationCommand(nodeId, groupId, index, payload, offset, length, state);
         }
+        if (entryType == EntryType.COMMAND.value() && !isWrite(payload, offset)) {
+            observer.onInternalCommand(groupId, index, state);
+        }
         if (ReplicaMoveTracker.isPlacementEntry(entryType, payload, offset)) {
             observer.onPlacementEntry(
                     new ReplicaMoveTracker.ReplicaEntry(nodeId, groupId, index, entryType, payload, offset, length));

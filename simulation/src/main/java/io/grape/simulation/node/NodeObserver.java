@@ -36,4 +36,7 @@ public interface NodeObserver {
 
     /** Called when everything written to a node's journal has become durable. */
     void onSynced(int nodeId);
+
+    /** Called after a replica has applied a command other than a client write, such as a schema change. */
+    void onInternalCommand(int groupId, long index, StateMachine state);
 }
