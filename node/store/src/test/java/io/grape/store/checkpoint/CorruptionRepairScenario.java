@@ -258,7 +258,7 @@ class CorruptionRepairScenario {
             // Corrupt a payload, which normal operation does not read.
             flipBit(newest(cluster.directory(corruptNode).resolve("collections"), "payload-0"), 64 + 2);
             CheckpointReplica failing = cluster.start(corruptNode);
-                        // If the replayed log is long enough, the policy starts the checkpoint before it is requested.
+            // If the replayed log is long enough, the policy starts the checkpoint before it is requested.
             assertFailure(cluster, "payload-0", () -> {
                 cluster.write(1, 0, 10);
                 cluster.runUntil(
