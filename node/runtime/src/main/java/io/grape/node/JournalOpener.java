@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Opens a node's journals, and decides what becomes of a damaged one.
  *
- * <p>Lost records are fetched from peers if the remaining ones bound what the node has acknowledged. Otherwise its votes
+ * <p>Lost records are fetched from peers if the journal can be read past them. Otherwise the node's votes
  * and acknowledgements are unknown, and it may take part again only as a new member: the journals are
  * {@linkplain DataDirectory#markJournalLost set aside} and the leaders treat it like a node with an empty disk. Its
  * checkpoints contain only committed entries, so it keeps them. Thread-safe.
@@ -162,21 +162,16 @@ final class JournalOpener {
         return journal;
     }
 
-    /** A repair would wait forever for entries that no peer has, and recycle the segments that hold the rest of them. */
+    /**
+     * Only a peer can supply the lost entries, or show that there were none: a corrupt record may have held the last
+     * ones. A repair would also recycle the segments that hold the rest.
+     */
     private void requireOtherCopy(JournalConfig journal, GroupLog log) {
         int groupId = log.groupId();
-        if (groupId == HostedGroups.METADATA
-                || !data.groupIds().contains(groupId)
-                || fewestVoters(groupId, savedPlacement()) > 1) {
-            return;
-        }
-        long intactIndex = Math.max(
-                log.hardState().commitIndex(),
-                checkpoint(groupId).map(Checkpoint::index).orElse(0L));
-        if (intactIndex < log.repairThrough()) {
-            throw corrupt("the journal in " + journal.directory() + " is corrupt and holds the only copy of entries "
-                    + (intactIndex + 1) + " to " + log.repairThrough() + " of group " + groupId
-                    + ". Locate the damage with 'grape journal verify', and restore a backup. No records were changed");
+        if (data.groupIds().contains(groupId) && fewestVoters(groupId, savedPlacement()) == 1) {
+            throw corrupt("the journal in " + journal.directory() + " is corrupt and holds the only copy of group "
+                    + groupId + ", so acknowledged writes may be lost. Locate the damage with 'grape journal verify',"
+                    + " and restore a backup. No records were changed");
         }
     }
 

@@ -16,8 +16,10 @@ import io.grape.node.config.PlacementSettings;
 import io.grape.raft.journal.GroupLog;
 import io.grape.raft.journal.Journal;
 import io.grape.raft.journal.JournalConfig;
+import io.grape.store.group.HostedGroups;
 import io.grape.store.testing.Wait;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,17 +99,7 @@ class ReplicaLifecycleSystemTest {
             JournalConfig config = nodes.node(owner).replicas().journalOf(GROUP).config();
             nodes.stop(owner);
             // Imitates a crash, which leaves entries that no checkpoint covers.
-            try (Journal journal = Journal.open(config)) {
-                GroupLog log = journal.group(GROUP);
-                log.append(
-                        log.lastIndex() + 1,
-                        log.hardState().term(),
-                        EntryType.NO_OP.value(),
-                        new UnsafeBuffer(new byte[0]),
-                        0,
-                        0);
-                journal.flush();
-            }
+            appendEntry(config, GROUP, new byte[0]);
             Path segment = config.directory().resolve("00000000.journal");
             byte[] bytes = Files.readAllBytes(segment);
             bytes[1_000] ^= 1;
@@ -130,6 +122,28 @@ class ReplicaLifecycleSystemTest {
     }
 
     @Test
+    void corruptLastEntryOfTheOnlyCopyIsNotSilentlyDropped() throws IOException {
+        try (TestNodes nodes = start(3, 1);
+                GrapeClient client = nodes.connect(TIMEOUT)) {
+            load(client);
+            Wait.until("one replica", TIMEOUT, () -> members(client).size() == 1);
+            int owner = members(client).getFirst();
+            JournalConfig config = nodes.node(owner).replicas().journalOf(GROUP).config();
+            nodes.stop(owner);
+            String lastEntry = "the last entry of its group";
+            appendEntry(config, GROUP, lastEntry.getBytes(StandardCharsets.US_ASCII));
+            // A later batch shows that the entry was synced, but nothing about its group.
+            appendEntry(config, HostedGroups.METADATA, new byte[0]);
+            Path segment = config.directory().resolve("00000000.journal");
+            byte[] bytes = Files.readAllBytes(segment);
+            bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf(lastEntry)] ^= 1;
+            Files.write(segment, bytes);
+
+            assertThatThrownBy(() -> nodes.start(owner)).hasMessageContaining("holds the only copy");
+        }
+    }
+
+    @Test
     void wipedMemberIsReadyOnlyWithItsDataAndVotesAgain() {
         try (TestNodes nodes = start(3, 3);
                 GrapeClient client = nodes.connect(TIMEOUT)) {
@@ -146,6 +160,20 @@ class ReplicaLifecycleSystemTest {
             client.createCollection("more", 1, Metric.DOT);
             assertThat(client.on(points).count(Consistency.LINEARIZABLE).points())
                     .isEqualTo(POINTS + 1);
+        }
+    }
+
+    private static void appendEntry(JournalConfig config, int groupId, byte[] payload) {
+        try (Journal journal = Journal.open(config)) {
+            GroupLog log = journal.group(groupId);
+            log.append(
+                    log.lastIndex() + 1,
+                    log.hardState().term(),
+                    EntryType.NO_OP.value(),
+                    new UnsafeBuffer(payload),
+                    0,
+                    payload.length);
+            journal.flush();
         }
     }
 

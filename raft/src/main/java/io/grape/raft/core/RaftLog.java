@@ -85,7 +85,10 @@ public interface RaftLog {
     /** Returns whether possibly acknowledged entries were lost to corruption and have not all been replicated again. */
     boolean isUnderRepair();
 
-    /** Returns the highest index that may have been acknowledged before the corruption. Valid only during repair. */
+    /**
+     * Returns the highest index that the remaining records show may have been acknowledged. The lost ones may have held
+     * later entries. Valid only during repair.
+     */
     long repairThrough();
 
     /** Stages the completion of the repair. The last staged commit index must be at least {@link #repairThrough}. */

@@ -76,6 +76,12 @@ final class RaftState {
     /** Time until which a restarted voter withholds votes, to honor any lease that it granted before the restart. */
     long withholdVotesUntilNs = Long.MIN_VALUE;
 
+    /** The term of the leader from which {@link #leaderRepairIndex} was taken. */
+    private long leaderRepairTerm = RaftLog.NULL_TERM;
+
+    /** Upper bound of the entries for which that leader has counted acknowledgements from before the corruption. */
+    private long leaderRepairIndex;
+
     private long stagedCommitIndex;
     private long lastIndexAtBatchEnd;
 
@@ -224,12 +230,43 @@ final class RaftState {
         return config.identity().mayLoseWrites() || log.isUnderRepair();
     }
 
+    /**
+     * Takes the extent of a repair from the first AppendEntries request of each term. Its previous index is at least
+     * the leader's match index for this replica. If the leader has already reset that, its commit index covers whatever
+     * the lost acknowledgements helped to commit.
+     */
+    @HotPath
+    void boundRepair(long prevLogIndex, long leaderCommit) {
+        if (log.isUnderRepair() && leaderRepairTerm != term) {
+            leaderRepairTerm = term;
+            leaderRepairIndex = Math.max(prevLogIndex, leaderCommit);
+        }
+    }
+
     /** Completes the repair if all possibly acknowledged entries have been restored. */
     void maybeCompleteRepair() {
-        if (log.isUnderRepair() && rules.isRepaired(commitIndex, log.repairThrough())) {
+        if (log.isUnderRepair() && rules.isRepaired(commitIndex, repairTarget())) {
             stageHardState();
             log.markRepaired();
         }
+    }
+
+    /**
+     * Returns the index that must commit before a repair ends, or {@link Long#MAX_VALUE} while it is unknown. The log
+     * alone cannot tell, because a corrupt record may have held its last entries. A leader's commit index covers
+     * earlier terms only once it has reached an entry of the leader's own (Raft paper, section 8).
+     */
+    private long repairTarget() {
+        if (hasSoleVoter() && membership().isVoter(config.nodeId())) {
+            // There is no leader to ask. A node does not start if it has lost records of such a group.
+            return log.repairThrough();
+        }
+        boolean isBounded = leaderRepairTerm == term && log.termAt(commitIndex) == term;
+        return isBounded ? Math.max(log.repairThrough(), leaderRepairIndex) : Long.MAX_VALUE;
+    }
+
+    private boolean hasSoleVoter() {
+        return membership().incomingCount() == 1 && !membership().isJoint();
     }
 
     /** Returns whether the leader lease is valid (Raft thesis, section 6.4.1). */
@@ -300,7 +337,7 @@ final class RaftState {
      * (section 8).
      */
     void initLeaderState(long nowNs) {
-        electedAsSoleVoter = membership().incomingCount() == 1 && !membership().isJoint();
+        electedAsSoleVoter = hasSoleVoter();
         for (int i = 0; i < peers.count(); i++) {
             peers.peer(i).reset(log.lastIndex(), config.timing().heartbeatIntervalNs(), nowNs);
         }

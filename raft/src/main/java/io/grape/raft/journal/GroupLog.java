@@ -314,7 +314,6 @@ public final class GroupLog implements RaftLog {
         return current.underRepair;
     }
 
-    /** Returns the highest index that the group may have acknowledged before the corruption. */
     @Override
     public long repairThrough() {
         return current.repairThrough;

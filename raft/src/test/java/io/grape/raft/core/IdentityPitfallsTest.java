@@ -355,14 +355,59 @@ class IdentityPitfallsTest extends PitfallTests {
         replica.append(1, 3, 2, 1, 3, 2);
         assertThat(replica.group.commitIndex()).isEqualTo(3);
         assertThat(replica.log.isUnderRepair()).as("one entry is still missing").isTrue();
-        SentMessage.AppendReply reply = single(replica.append(1, 3, 3, 2, 4, 2), SentMessage.AppendReply.class);
-        assertThat(reply.matchIndex()).isEqualTo(4);
+        SentMessage.AppendReply reply = single(replica.append(1, 3, 3, 2, 5, 2, 3), SentMessage.AppendReply.class);
+        assertThat(reply.matchIndex()).isEqualTo(5);
         assertThat(replica.log.isUnderRepair()).isFalse();
         replica.sync();
         replica.nowNs += 500 * MS;
         assertThat(single(replica.voteRequest(1, 4, 9, 3, false, false), SentMessage.VoteReply.class)
                         .granted())
                 .isTrue();
+    }
+
+    @Test
+    void pitfall28RepairWaitsForALeaderBecauseTheLastEntriesMayBeLostWithoutTrace() {
+        TestReplica replica = replicaWithUnknownLossAfterIndex2();
+        replica.tick(500 * MS);
+        assertThat(replica.voteRequest(2, 3, 2, 2, false, false)).isEmpty();
+        assertThat(replica.log.isUnderRepair()).isTrue();
+    }
+
+    @Test
+    void pitfall28RepairCoversEntriesThatTheLeaderMayStillCommitWithTheLostAcknowledgement() {
+        TestReplica replica = replicaWithUnknownLossAfterIndex2();
+        replica.append(1, 2, 4, 2, 2);
+        replica.append(1, 2, 2, 2, 3, 2);
+        assertThat(replica.log.isUnderRepair()).as("entry 4 is missing").isTrue();
+        replica.append(1, 2, 3, 2, 9, 2);
+        assertThat(replica.log.isUnderRepair())
+                .as("later entries are not awaited")
+                .isFalse();
+    }
+
+    @Test
+    void pitfall28RepairDoesNotTrustTheCommitIndexOfANewLeader() {
+        TestReplica replica = replicaWithUnknownLossAfterIndex2();
+        replica.append(1, 3, 2, 2, 2);
+        assertThat(replica.log.isUnderRepair()).isTrue();
+        replica.append(1, 3, 2, 2, 4, 2, 3);
+        assertThat(replica.log.isUnderRepair()).isFalse();
+    }
+
+    @Test
+    void pitfall28RepairDoesNotAwaitEntriesOfADeposedLeader() {
+        TestReplica replica = replicaWithUnknownLossAfterIndex2();
+        replica.append(1, 2, 9, 2, 2);
+        replica.append(2, 3, 2, 2, 3, 3);
+        assertThat(replica.log.isUnderRepair()).isFalse();
+    }
+
+    /** Returns a replica under repair whose remaining entries are all committed. */
+    private TestReplica replicaWithUnknownLossAfterIndex2() {
+        TestReplica replica = replica(3).withLog(new HardState(2, -1, 2), 1, 2);
+        replica.log.corruptFrom(3);
+        replica.restart();
+        return replica;
     }
 
     @Test
