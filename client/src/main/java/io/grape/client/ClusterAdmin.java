@@ -69,8 +69,8 @@ public final class ClusterAdmin {
      *
      * @param nodeId an id that no other node has ever used
      * @param endpoint the node's address as {@code host:port}
-     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the endpoint is blank, or the id belongs to a node
-     *     at another endpoint
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the endpoint is blank, or the id belongs to an
+     *     initial member or to a node at another endpoint
      */
     public void addNode(int nodeId, String endpoint) {
         if (endpoint.isBlank()) {

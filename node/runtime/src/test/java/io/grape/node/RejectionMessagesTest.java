@@ -193,6 +193,12 @@ class RejectionMessagesTest {
                         "'nowhere'",
                         "host:port"),
                 rejection(
+                        ErrorCode.INVALID_CONFIGURATION,
+                        () -> client.admin().addNode(0, "localhost:1"),
+                        "node 0",
+                        "initial member",
+                        "another id"),
+                rejection(
                         ErrorCode.NODE_NOT_EMPTY,
                         () -> client.admin().removeNode(0),
                         "groups [1]",

@@ -179,7 +179,13 @@ public final class ClusterState implements GroupCommands {
 
     @Override
     public ErrorCode validateNode(int nodeId, String endpoint) {
-        return MemberConfig.isValid(nodeId, endpoint) ? ErrorCode.OK : ErrorCode.INVALID_CONFIGURATION;
+        boolean isValid = MemberConfig.isValid(nodeId, endpoint) && (endpoint.isEmpty() || !isInitialMember(nodeId));
+        return isValid ? ErrorCode.OK : ErrorCode.INVALID_CONFIGURATION;
+    }
+
+    /** The registry does not hold the endpoints of such members, so it cannot detect a conflict with them. */
+    private boolean isInitialMember(int nodeId) {
+        return !registry.nodes().containsKey(nodeId) && nodes().contains(nodeId);
     }
 
     @Override
@@ -190,7 +196,10 @@ public final class ClusterState implements GroupCommands {
                     .formatted(nodeId, endpoint, MemberConfig.MAX_NODE_ID);
         }
         if (!endpoint.isEmpty()) {
-            return registry.describeRejection(nodeId, endpoint);
+            return isInitialMember(nodeId)
+                    ? "cannot add node " + nodeId + " at " + endpoint
+                            + ": the id belongs to an initial member; choose another id"
+                    : registry.describeRejection(nodeId, endpoint);
         }
         List<Integer> groupIds = replicas.view().groups().stream()
                 .filter(group -> group.references(nodeId))
