@@ -1,9 +1,9 @@
 package io.grape.cli;
 
+import io.grape.client.ClusterStatus;
 import io.grape.client.GrapeClient;
 import io.grape.client.Rebalance;
 import io.grape.client.ShardAdmin;
-import io.grape.shards.ShardGroup;
 import io.grape.shards.ShardTable;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -51,7 +51,7 @@ final class RebalanceCommand {
 
         abstract Rebalance execute(ShardAdmin shards);
 
-        void print(PrintWriter out, Rebalance rebalance, ShardAdmin shards) {
+        void print(PrintWriter out, Rebalance rebalance, GrapeClient client) {
             RebalanceReport.printStatus(out, rebalance);
         }
 
@@ -59,12 +59,11 @@ final class RebalanceCommand {
         public Integer call() {
             PrintWriter out = spec.commandLine().getOut();
             try (GrapeClient client = options.connect()) {
-                ShardAdmin shards = client.shards();
-                Rebalance rebalance = execute(shards);
+                Rebalance rebalance = execute(client.shards());
                 if (output.isJson()) {
                     OutputOptions.print(out, json -> RebalanceReport.write(json, rebalance));
                 } else {
-                    print(out, rebalance, shards);
+                    print(out, rebalance, client);
                 }
             }
             out.flush();
@@ -87,7 +86,7 @@ final class RebalanceCommand {
         }
 
         @Override
-        void print(PrintWriter out, Rebalance rebalance, ShardAdmin shards) {
+        void print(PrintWriter out, Rebalance rebalance, GrapeClient client) {
             RebalanceReport.printPlan(out, rebalance);
         }
     }
@@ -107,7 +106,7 @@ final class RebalanceCommand {
         }
 
         @Override
-        void print(PrintWriter out, Rebalance rebalance, ShardAdmin shards) {
+        void print(PrintWriter out, Rebalance rebalance, GrapeClient client) {
             RebalanceReport.printPlan(out, rebalance);
             if (rebalance.isRunning()) {
                 out.printf(
@@ -151,22 +150,15 @@ final class RebalanceCommand {
         }
 
         @Override
-        void print(PrintWriter out, Rebalance rebalance, ShardAdmin shards) {
-            ShardTable table = shards.table();
+        void print(PrintWriter out, Rebalance rebalance, GrapeClient client) {
+            ShardTable table = client.shards().table();
             out.printf(Locale.ROOT, "%d shards, shard table epoch %d%n", table.shardCount(), table.epoch());
             out.printf(Locale.ROOT, "%5s  %6s  %6s%n", "group", "shards", "leader");
-            for (ShardGroup group : table.groups()) {
-                int shardCount = 0;
-                for (int shard = 0; shard < table.shardCount(); shard++) {
-                    shardCount += table.groupOf(shard) == group.groupId() ? 1 : 0;
-                }
+            // A node's table names the leaders only of the groups that the node hosts.
+            for (ClusterStatus.Group group : client.admin().status().groups()) {
                 if (group.groupId() != METADATA_GROUP_ID) {
-                    out.printf(
-                            Locale.ROOT,
-                            "%5d  %6d  %6d%n",
-                            group.groupId(),
-                            shardCount,
-                            table.leaderOf(group.groupId()));
+                    String leader = group.leaderNodeId() < 0 ? "none" : Integer.toString(group.leaderNodeId());
+                    out.printf(Locale.ROOT, "%5d  %6d  %6s%n", group.groupId(), group.shards(), leader);
                 }
             }
             RebalanceReport.printStatus(out, rebalance);

@@ -161,6 +161,9 @@ class JoinSystemTest {
                 awaitBalanced(client, 6);
             });
             assertEvenShares(client, 6, written);
+            assertThat(run(ExitCode.OK, "rebalance status -e " + seed))
+                    .as("leaders of groups that the seed does not host")
+                    .doesNotContain(" -1", "none");
             assertThat(client.admin().placement().groups())
                     .allSatisfy(group -> assertThat(group.replicas())
                             .extracting(replica -> replica.nodeId() / 2)
