@@ -146,6 +146,10 @@ public final class ServedNode implements Host, AutoCloseable {
     @Override
     public void onDenied(Principal caller, String request, ErrorCode reason) {
         audit.record(caller, "REQUEST", request, reason);
+        GrapeNode started = node;
+        if (started != null && reason == ErrorCode.AUTHENTICATION_FAILED) {
+            started.countAuthenticationFailure();
+        }
     }
 
     @Override

@@ -65,6 +65,7 @@ class AuditTest {
             send(http, carol, "GET", url + "a");
             send(http, carol, "DELETE", url + "a");
             send(http, alice + "x", "DELETE", url + alice);
+            assertThat(served.page("/metrics", "").body()).contains("grape_authentication_failures_total 1.0");
             send(http, bob, "DELETE", url + "a");
             send(http, bob, "DELETE", url + "c");
             assertThatThrownBy(() ->

@@ -117,6 +117,11 @@ public final class GrapeNode implements AutoCloseable {
         return Objects.requireNonNull(telemetry).pages();
     }
 
+    /** Adds a request that a gateway rejected for a missing or invalid key to the node's metrics. Thread-safe. */
+    public void countAuthenticationFailure() {
+        Objects.requireNonNull(telemetry).gatewayAuthenticationFailures().increment();
+    }
+
     /** Returns the version of Grape. */
     public static String version() {
         String version = GrapeNode.class.getPackage().getImplementationVersion();

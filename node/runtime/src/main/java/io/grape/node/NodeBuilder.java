@@ -79,6 +79,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
@@ -423,12 +424,13 @@ final class NodeBuilder {
                 GroupScheduler.ofGroups("compaction", compaction, _ -> false, new ReadySlots(0), clock));
     }
 
-    private static IngressMetrics ingressMetrics(
+    private IngressMetrics ingressMetrics(
             SessionRegistry registry, SessionManager sessions, InboundAgent ingress, NodeTransport transport) {
+        LongAdder gatewayFailures = telemetry.gatewayAuthenticationFailures();
         return new IngressMetrics(
                 registry::size,
                 sessions::rejectedConnects,
-                sessions::failedAuthentications,
+                () -> sessions.failedAuthentications() + gatewayFailures.sum(),
                 ingress::unknownSessions,
                 ingress::malformedFrames,
                 ingress::ringFullCount,

@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
@@ -60,6 +61,7 @@ final class NodeTelemetry {
     private final NodeBudget budget;
     private final Map<Integer, LatencyRecorder> syncLatencies = new HashMap<>();
     private final List<ProgressTimer> timers = new ArrayList<>();
+    private final LongAdder gatewayAuthenticationFailures = new LongAdder();
     private final String syncPolicy;
     private final StatusPages pages;
     private volatile @Nullable ShardView shards;
@@ -97,6 +99,11 @@ final class NodeTelemetry {
     /** Returns the request metrics. */
     RequestMetrics requests() {
         return requests;
+    }
+
+    /** Returns the thread-safe count of REST and gRPC requests without a valid key, which never open a session. */
+    LongAdder gatewayAuthenticationFailures() {
+        return gatewayAuthenticationFailures;
     }
 
     /** Returns the capacity budget shared by all stores. */

@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
  *
  * @param sessions open sessions
  * @param rejectedSessions rejected connection attempts
- * @param failedAuthentications connection attempts with invalid credentials
+ * @param failedAuthentications connection attempts and gateway requests with invalid credentials
  * @param unknownSessions frames for unknown sessions
  * @param malformed frames that could not be decoded
  * @param ringFull peer frames deferred because the pipeline's ring was full
@@ -38,7 +38,7 @@ public record IngressMetrics(
                 rejectedSessions);
         registrar.counter(
                 "grape_authentication_failures_total",
-                "Client connection attempts with missing or invalid credentials.",
+                "Client connection attempts, and REST and gRPC requests, with missing or invalid credentials.",
                 failedAuthentications);
         registrar.counter(
                 "grape_unknown_session_frames_total", "Frames received for unknown sessions.", unknownSessions);
