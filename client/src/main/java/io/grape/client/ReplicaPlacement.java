@@ -109,8 +109,8 @@ public record ReplicaPlacement(List<Node> nodes, List<Replica> metadata, List<Gr
     }
 
     /**
-     * Returns whether every group, including the metadata group, has its desired membership. Until then, do not rely
-     * on a newly added node for fault tolerance.
+     * Returns whether every group, including the metadata group, has its desired membership and no further change to it
+     * is planned. Until then, do not rely on a newly added node for fault tolerance.
      */
     public boolean isSettled() {
         return areVoters(metadata) && groups.stream().allMatch(Group::isSettled);

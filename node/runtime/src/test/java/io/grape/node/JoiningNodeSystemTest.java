@@ -14,7 +14,7 @@ import io.grape.model.schema.Metric;
 import io.grape.node.config.NodeConfig;
 import io.grape.raft.journal.JournalSet;
 import io.grape.server.TestPorts;
-import io.grape.store.checkpoint.CheckpointCounters;
+import io.grape.server.status.StatusPages;
 import io.grape.store.testing.Wait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -154,10 +154,8 @@ class JoiningNodeSystemTest {
             corruptFirstRecord(journal);
         }
         launch(0);
-        for (int groupId = 0; groupId <= 1; groupId++) {
-            CheckpointCounters group = running.get(0).checkpointCounters(groupId);
-            Wait.until("the repair of group " + groupId, TIMEOUT, () -> !group.isUnderRepair());
-        }
+        StatusPages pages = running.get(0).statusPages();
+        Wait.until("node 0 to be ready", TIMEOUT, () -> pages.get("/readyz", "").status() == 200);
         try (GrapeClient client = connect(0, 1, 2)) {
             CollectionInfo points = client.collection("points");
             running.remove(1).close();

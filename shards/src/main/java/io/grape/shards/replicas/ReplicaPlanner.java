@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -126,6 +127,16 @@ public record ReplicaPlanner(
             }
         }
         return assignments;
+    }
+
+    /** Returns the groups as they will be once the {@link #nextAssignments} are committed. */
+    public List<GroupReplicas> plannedGroups() {
+        Map<Integer, List<Integer>> planned = new HashMap<>();
+        nextAssignments().forEach(assignment -> planned.put(assignment.groupId(), assignment.nodes()));
+        return groups.stream()
+                .map(group -> group.withDesiredVoters(
+                        planned.getOrDefault(group.groupId(), group.desiredVoters()), group.isPinned()))
+                .toList();
     }
 
     /** Returns whether the cluster is healthy and stable, and has nodes that hold different groups. */

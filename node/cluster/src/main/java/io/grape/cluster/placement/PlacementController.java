@@ -114,10 +114,7 @@ public final class PlacementController implements Agent {
     private int reconcile(long nowNs) {
         ReplicaView view = cluster.replicas();
         List<Integer> nodes = cluster.nodes();
-        // A node under repair briefly leaves the metadata group. That must not cost it its assignments.
-        List<Integer> unreachable = policy.unreachableNodes(metadata, nodes, nowNs).stream()
-                .filter(node -> metadata.membership().isMember(node) || !view.usesNode(node))
-                .toList();
+        List<Integer> unreachable = policy.unassignableNodes(metadata, view, nodes, nowNs);
         PlanInputs inputs = new PlanInputs(
                 view,
                 nodes,

@@ -1,5 +1,6 @@
 package io.grape.cluster.placement;
 
+import io.grape.cluster.metadata.ClusterState;
 import io.grape.cluster.metadata.NodeRegistry;
 import io.grape.cluster.metadata.ReplicaView;
 import io.grape.raft.core.RaftGroup;
@@ -51,6 +52,27 @@ public record PlacementPolicy(
                 .filter(node -> node != metadata.config().nodeId()
                         && !metadata.isRecentlyActive(node, UNREACHABLE_AFTER_TIMEOUTS * electionTimeoutNs, nowNs))
                 .toList();
+    }
+
+    /**
+     * Returns the unreachable nodes, except those under repair. Such a node briefly leaves the metadata group, which
+     * must not cost it its assignments.
+     */
+    List<Integer> unassignableNodes(RaftGroup metadata, ReplicaView view, List<Integer> nodes, long nowNs) {
+        return unreachableNodes(metadata, nodes, nowNs).stream()
+                .filter(node -> metadata.membership().isMember(node) || !view.usesNode(node))
+                .toList();
+    }
+
+    /**
+     * Returns the placement including the assignments that the controller is about to propose. Between two
+     * assignments, the committed placement alone looks settled although a group may still lack a replica.
+     */
+    ReplicaView plannedView(RaftGroup metadata, ClusterState cluster, long nowNs) {
+        ReplicaView view = cluster.replicas();
+        List<Integer> nodes = cluster.nodes();
+        ReplicaPlanner plan = plan(view, nodes, unassignableNodes(metadata, view, nodes, nowNs), cluster.registry());
+        return new ReplicaView(plan.plannedGroups(), view.drains());
     }
 
     /**

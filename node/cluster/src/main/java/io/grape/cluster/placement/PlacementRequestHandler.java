@@ -247,7 +247,7 @@ public final class PlacementRequestHandler implements AdminRequests {
     }
 
     private void sendPlacement(long sessionId, long correlationId) {
-        ReplicaView view = cluster.replicas();
+        ReplicaView view = policy.plannedView(metadataRaft, cluster, clock.nanoTime());
         List<Integer> clusterNodes = cluster.nodes();
         Map<Integer, ReplicaRole> metadataRoles = MetadataMembershipReconciler.roles(metadataRaft, clusterNodes);
         TreeSet<Integer> nodes = new TreeSet<>(clusterNodes);

@@ -50,6 +50,34 @@ class PlacementControllerTest {
     }
 
     @Test
+    void placementIsNotReportedAsSettledWhileAGroupLacksAReplica() throws Exception {
+        // A group that is still changing when the third node joins gets its third replica in a later assignment.
+        for (int delayMs = 0; delayMs < 1_000; delayMs += 100) {
+            try (PlacementCluster cluster =
+                    new PlacementCluster(directory.resolve("" + delayMs), 1, 1, THREE_REPLICAS)) {
+                cluster.changeNode(2, "host:2", false);
+                cluster.start(2);
+                cluster.advance(delayMs);
+                cluster.start(3);
+                cluster.changeNode(3, "host:3", false);
+                PlacementNode leader = cluster.metadataLeader();
+                Supplier<List<GroupReplicas>> reported = () -> THREE_REPLICAS
+                        .plannedView(leader.raft(0), leader.cluster(), cluster.nowNs())
+                        .groups();
+
+                cluster.runUntil(
+                        "a settled report",
+                        () -> cluster.voters(0).contains(3)
+                                && reported.get().stream().allMatch(GroupReplicas::isConverged));
+
+                assertThat(reported.get())
+                        .as("joined %d ms later", delayMs)
+                        .allSatisfy(group -> assertThat(group.voters()).containsExactly(1, 2, 3));
+            }
+        }
+    }
+
+    @Test
     void homeNodeReportsNewGroupBeforeIdling() throws Exception {
         // The reconciler could idle only if all its other groups are settled, which depends on the start time.
         for (int delayMs = 0; delayMs < 200; delayMs += 40) {
