@@ -20,6 +20,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Registers a new node with a running cluster, and saves the configuration that it receives. */
 final class ClusterJoiner {
@@ -28,6 +30,7 @@ final class ClusterJoiner {
 
     private static final int AUTOMATIC_PORTS = 1000;
     private static final int MAX_PORT = 65_535;
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterJoiner.class);
 
     private ClusterJoiner() {}
 
@@ -87,9 +90,11 @@ final class ClusterJoiner {
         int last = port != null ? port : Math.min(first + AUTOMATIC_PORTS, MAX_PORT);
         String reason = "";
         for (int candidate = first; candidate <= last; candidate++) {
-            // A member's endpoint confers its id. Where nodes share a host, that member may merely be stopped.
+            // A node that joins at a member's endpoint takes over its id. On a shared host, that member may only be
+            // stopped.
             boolean isGuess = port == null && (candidate != first || isLoopback);
             if (isGuess && client.memberEndpoints().containsValue(host + ":" + candidate)) {
+                warnIfStopped(host, candidate);
                 continue;
             }
             try {
@@ -101,6 +106,19 @@ final class ClusterJoiner {
         throw new GrapeException(
                 ErrorCode.PORT_IN_USE,
                 "cannot listen on " + host + ":" + first + ": " + reason + "; choose another --host or --port");
+    }
+
+    private static void warnIfStopped(String host, int port) {
+        try (var _ = new DatagramSocket(new InetSocketAddress(host, port))) {
+            LOG.warn(
+                    "The member at {}:{} is not running, and this node joins as an additional member. A node that"
+                            + " replaces its disk must be started with --port {}",
+                    host,
+                    port,
+                    port);
+        } catch (IOException _) {
+            // The member is running.
+        }
     }
 
     private static GrapeException invalid(String message) {
