@@ -126,6 +126,7 @@ final class BackupCommand implements Runnable {
     @Command(mixinStandardHelpOptions = true, description = "Lists the backups, oldest first.")
     void list(@Mixin Location location, @Mixin OutputOptions output) {
         try (BackupRepository repository = location.open()) {
+            repository.requireExists();
             print(output, repository, inspect(repository, repository.list().complete(), "complete", _ -> {}));
         }
     }

@@ -8,6 +8,7 @@ import io.grape.model.Checks;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The backups in one directory or S3 prefix. A backup is complete only while both its start marker and its manifest
- * exist. Processes share a repository without locks; docs/design/backup.md gives the format and the argument.
+ * exist. Processes share a repository without locks; docs/design/backup.md gives the format and explains why that is safe.
  *
  * <p>Thread-safe. Methods throw {@link GrapeException} with {@code IO_FAILURE} or {@code DATA_CORRUPT}.
  */
@@ -90,6 +91,19 @@ public final class BackupRepository implements AutoCloseable {
                     "backup location '" + location + "' is not supported; use a directory or s3://BUCKET/PREFIX");
         }
         return new BackupRepository(new DirectoryStore(Path.of(location)), location);
+    }
+
+    /**
+     * Rejects a directory that is mistyped or not mounted. S3 reports a missing bucket on first use.
+     *
+     * @throws GrapeException with {@code INVALID_CONFIGURATION} if the directory does not exist
+     */
+    public void requireExists() {
+        if (!location.startsWith(S3_SCHEME) && !Files.isDirectory(Path.of(location))) {
+            throw new GrapeException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    location + " is not a directory; check the path, and that its disk is mounted");
+        }
     }
 
     /** Lists the backups. */
@@ -168,7 +182,9 @@ public final class BackupRepository implements AutoCloseable {
         }
         Set<String> used = new HashSet<>();
         for (String id : complete.subList(firstKept, complete.size())) {
-            requireChunks(manifest(id), chunk -> !used.add(chunk.key()) || isIntact(chunk, chunks));
+            Manifest kept = manifest(id);
+            requireChunks(kept, chunk -> used.contains(chunk.key()) || isIntact(chunk, chunks));
+            kept.chunks().forEach(chunk -> used.add(chunk.key()));
         }
         List<String> deleted = new ArrayList<>(complete.subList(0, firstKept));
         // A backup may have completed during the checks.

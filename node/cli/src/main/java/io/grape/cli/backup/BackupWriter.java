@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class BackupWriter {
     private static final int CHUNK_BYTES = 4 << 20;
 
-    /** Bounds the pursuit of collections that are created during the backup. */
+    /** Maximum number of passes that copy the collections created during the previous pass. */
     private static final int MAX_CATALOG_ROUNDS = 4;
 
     private final GrapeClient client;

@@ -89,12 +89,13 @@ public final class Restorer {
         for (Manifest.Entry entry : entries) {
             for (String name : entry.definition().names()) {
                 String owner = owners.get(name);
-                boolean isSameKind =
-                        name.equals(owner) == name.equals(entry.definition().name());
+                boolean isAliasInCluster = !name.equals(owner);
+                boolean isAliasInBackup = !name.equals(entry.definition().name());
+                boolean isSameKind = isAliasInCluster == isAliasInBackup;
                 if (owner != null && !(mayOverwrite && isSameKind)) {
                     throw new GrapeException(
                             ErrorCode.COLLECTION_EXISTS,
-                            (name.equals(owner) ? "collection '" : "alias '") + name
+                            (isAliasInCluster ? "alias '" : "collection '") + name
                                     + "' already exists, so nothing was restored; "
                                     + (isSameKind ? "replace it with --overwrite" : "delete it")
                                     + ", or choose another name with --collection and --as");
@@ -154,7 +155,7 @@ public final class Restorer {
             String prefix = REPLACED_PREFIX + hashOfName(entries.get(i)) + "-";
             Set<String> aliases = new TreeSet<>(entries.get(i).definition().aliases());
             for (CollectionInfo old : existing) {
-                // The second kind remains from an interrupted restore.
+                // A collection with the prefix was renamed by an earlier restore that was interrupted.
                 if (old.name().equals(name) || (old.name().startsWith(prefix) && !restoredNames.contains(old.name()))) {
                     replaced.add(client.on(old).rename(prefix + old.id()));
                     old.aliases().stream()

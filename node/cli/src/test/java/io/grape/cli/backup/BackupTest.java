@@ -374,6 +374,8 @@ class BackupTest {
         assertThat(cli(ExitCode.CONFIGURATION, "list", "s3://")).contains("no bucket");
         assertThat(cli(ExitCode.CONFIGURATION, "list", "s3://b", "--s3-endpoint", "host:1"))
                 .contains("not a URL");
+        assertThat(cli(ExitCode.CONFIGURATION, "list", directory.resolve("mistyped")))
+                .contains("is not a directory");
         cli(ExitCode.USAGE, "list", directory, "--s3-endpoint", "http://localhost");
         cli(ExitCode.CONFIGURATION, "prune", directory, "--keep", 1);
     }
