@@ -292,7 +292,7 @@ final class NodeBuilder {
         node.pipelines().forEach(pipeline -> files.add(pipeline.journal().newScrubber()::step));
         Scrubber scrubber = new Scrubber(
                 groups::dataGroups, files, (long) config.operation().scrubMibPerSecond() << 20, clock);
-        telemetry.register(scrubber, node.pipelines());
+        telemetry.register(scrubber, groups, node.pipelines());
         stores.indexAgents().forEach(builder -> nodeThreads.start(builder, NodeThreads.index(groupCount)));
         nodeThreads.start(
                 NodeThreads.composite(

@@ -200,9 +200,7 @@ record NodeShardView(HostedGroups groups, ClusterState cluster, ClusterMonitor m
                 monitor.migrations().seals().sumNs(),
                 monitor.migrations().seals().maxNs(),
                 monitor.migrations().throttle().bytesPerSecond(),
-                monitor.migrations().throttle().halvings(),
-                monitor.digestsCompared(),
-                monitor.digestMismatches());
+                monitor.migrations().throttle().halvings());
     }
 
     @Override

@@ -30,6 +30,8 @@ import io.grape.server.status.StatusPages;
 import io.grape.shards.health.ShardView;
 import io.grape.store.Scrubber;
 import io.grape.store.checkpoint.CheckpointStep;
+import io.grape.store.group.HostedGroup;
+import io.grape.store.group.HostedGroups;
 import io.grape.store.state.DiskSpaceMonitor;
 import io.grape.store.state.NodeBudget;
 import io.grape.transport.NodeTransport;
@@ -86,9 +88,10 @@ final class NodeTelemetry {
         queries.register(registrar);
     }
 
-    void register(Scrubber scrubber, List<Pipeline> pipelines) {
+    void register(Scrubber scrubber, HostedGroups hosted, List<Pipeline> pipelines) {
         new IntegrityMetrics(
                         this::groups,
+                        () -> hosted.all().stream().map(HostedGroup::digests).toList(),
                         scrubber::verifiedBytes,
                         () -> pipelines.stream()
                                 .mapToLong(pipeline -> pipeline.lifecycle().repairs())
@@ -155,7 +158,8 @@ final class NodeTelemetry {
                 .toList();
         ProgressTimer.register(timers, registrar);
         new GroupMetrics(this::groups).register(registrar);
-        new CheckpointMetrics(this::groups).register(registrar);
+        // Includes replicas that are not members, which would otherwise be counted again if they rejoined.
+        new CheckpointMetrics(groups).register(registrar);
         new StoreMetrics(this::groups, budget).register(registrar);
         new JournalMetrics(journals, syncPolicy).register(registrar);
         new ShardMetrics(shards).register(registrar);

@@ -48,6 +48,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damages one node of three at a time. Node 0 founded the cluster alone, so its configuration names no peer. */
 class SelfRepairSystemTest {
@@ -119,9 +121,11 @@ class SelfRepairSystemTest {
         assertRepaired();
     }
 
-    @Test
-    void replicaInTheMinorityOfDigestsIsRebuilt() {
-        LocalReplicas.Replica diverged = NODES.get(0).replicas().get(GROUP);
+    @ParameterizedTest(name = "leader: {0}")
+    @ValueSource(booleans = {true, false})
+    void replicaInTheMinorityOfDigestsIsRebuilt(boolean isLeader) {
+        double mismatchesBefore = digestMismatches();
+        LocalReplicas.Replica diverged = replicaWithRole(isLeader);
         // No write is in progress, so this thread can act as a faulty apply thread. All checksums stay valid.
         CollectionStore store = Objects.requireNonNull(
                         diverged.hosted().state().catalog().byId(points.id()))
@@ -132,6 +136,9 @@ class SelfRepairSystemTest {
         Wait.until("the quarantine", TIMEOUT, diverged.hosted()::isQuarantined);
         assertThat(diverged.hosted().state().quarantine().reason()).contains("differ from those of a majority");
         assertRepaired();
+        assertThat(digestMismatches())
+                .as("the alert's counter after the rebuild")
+                .isGreaterThan(mismatchesBefore);
     }
 
     @Test
@@ -188,6 +195,26 @@ class SelfRepairSystemTest {
 
     private static boolean isReady(GrapeNode node) {
         return node.statusPages().get("/readyz", "").body().contains("\"ok\"");
+    }
+
+    private static LocalReplicas.Replica replicaWithRole(boolean isLeader) {
+        List<LocalReplicas.Replica> found = new ArrayList<>();
+        Wait.until("a replica in the role", TIMEOUT, () -> {
+            NODES.values().stream()
+                    .map(node -> node.replicas().get(GROUP))
+                    .filter(replica -> replica.hosted().status().isLeader() == isLeader)
+                    .forEach(found::add);
+            return !found.isEmpty();
+        });
+        return found.getFirst();
+    }
+
+    private static double digestMismatches() {
+        return NODES.values().stream()
+                .flatMap(node -> node.statusPages().get("/metrics", "").body().lines())
+                .filter(line -> line.startsWith("grape_digest_mismatches_total "))
+                .mapToDouble(line -> Double.parseDouble(line.split(" ")[1]))
+                .sum();
     }
 
     private static WriteResult write(int more) {

@@ -113,18 +113,9 @@ public interface ShardView {
      * @param maxSealedNs duration of the longest freeze
      * @param rateLimit current migration rate limit, in bytes per second in each direction
      * @param halvings number of times the rate limit was halved
-     * @param digestsCompared number of shard digests compared with the leader's
-     * @param digestMismatches number of digests that differed
      */
-    record Totals(
-            long seals,
-            long sealedNs,
-            long maxSealedNs,
-            double rateLimit,
-            long halvings,
-            long digestsCompared,
-            long digestMismatches) {
-        static final Totals NONE = new Totals(0, 0, 0, 0, 0, 0, 0);
+    record Totals(long seals, long sealedNs, long maxSealedNs, double rateLimit, long halvings) {
+        static final Totals NONE = new Totals(0, 0, 0, 0, 0);
     }
 
     /**

@@ -116,14 +116,4 @@ public record ClusterMonitor(
                 group.members().stream().filter(peers.suspected()::contains).count();
         return unreachable * 2 < group.members().size() || group.members().isEmpty();
     }
-
-    /** Returns the number of shard digests that differed from the leader's. */
-    public long digestMismatches() {
-        return digests.get().stream().mapToLong(GroupDigests::mismatches).sum();
-    }
-
-    /** Returns the number of shard digests compared with the leader's. */
-    public long digestsCompared() {
-        return digests.get().stream().mapToLong(GroupDigests::comparisons).sum();
-    }
 }

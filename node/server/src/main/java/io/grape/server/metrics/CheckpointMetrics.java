@@ -123,8 +123,7 @@ public final class CheckpointMetrics {
         registrar.counter(
                 name,
                 help,
-                () -> groups.get().stream()
-                        .mapToLong(group -> extractor.applyAsLong(group.checkpoints()))
-                        .sum());
+                new ReplicaTotal<>(
+                        () -> groups.get().stream().map(GroupView::checkpoints).toList(), extractor));
     }
 }

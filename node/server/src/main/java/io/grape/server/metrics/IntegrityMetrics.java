@@ -1,5 +1,6 @@
 package io.grape.server.metrics;
 
+import io.grape.store.digest.GroupDigests;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -8,10 +9,15 @@ import java.util.function.Supplier;
  * Metrics of corruption detection and repair.
  *
  * @param groups supplies the local replicas
+ * @param digests supplies the consistency check state of the local replicas
  * @param scrubbedBytes bytes verified in the background
  * @param repairs number of quarantined replicas that were discarded
  */
-public record IntegrityMetrics(Supplier<List<GroupView>> groups, LongSupplier scrubbedBytes, LongSupplier repairs) {
+public record IntegrityMetrics(
+        Supplier<List<GroupView>> groups,
+        Supplier<List<GroupDigests>> digests,
+        LongSupplier scrubbedBytes,
+        LongSupplier repairs) {
     /** Registers the integrity metrics. */
     public void register(MetricRegistrar registrar) {
         registrar.longGauge(
@@ -26,5 +32,13 @@ public record IntegrityMetrics(Supplier<List<GroupView>> groups, LongSupplier sc
                 repairs);
         registrar.counter(
                 "grape_scrubbed_bytes_total", "Stored bytes verified by the background scrub.", scrubbedBytes);
+        registrar.counter(
+                "grape_digests_compared_total",
+                "Local shard digests compared with the leader's at the same log index.",
+                new ReplicaTotal<>(digests, GroupDigests::comparisons));
+        registrar.counter(
+                "grape_digest_mismatches_total",
+                "Shard digests that differed from the leader's, which indicates corruption on either replica.",
+                new ReplicaTotal<>(digests, GroupDigests::mismatches));
     }
 }

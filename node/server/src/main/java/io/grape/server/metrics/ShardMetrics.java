@@ -139,13 +139,5 @@ public final class ShardMetrics {
                 "grape_distribution_load_bound",
                 "Lower bound on the load deviation of any shard placement.",
                 () -> deviation.get().loadBound());
-        registrar.counter(
-                "grape_digests_compared_total",
-                "Local shard digests compared with the leader's at the same log index.",
-                () -> shards.totals().digestsCompared());
-        registrar.counter(
-                "grape_digest_mismatches_total",
-                "Shard digests that differed from the leader's, which indicates corruption on either replica.",
-                () -> shards.totals().digestMismatches());
     }
 }

@@ -49,7 +49,7 @@ public class MetricsPageTest {
                 List.of(new ProgressTimer(List::of, new ReadySlots(0), () -> 0, (_, _, _, _) -> {})), registrar);
         new JournalMetrics(List.of(), "force").register(registrar);
         new StoreMetrics(List::of, new NodeBudget(1 << 20)).register(registrar);
-        new IntegrityMetrics(List::of, () -> 0, () -> 0).register(registrar);
+        new IntegrityMetrics(List::of, List::of, () -> 0, () -> 0).register(registrar);
         new CheckpointMetrics(List::of).register(registrar);
         new ShardMetrics(new ShardView() {
                     @Override
