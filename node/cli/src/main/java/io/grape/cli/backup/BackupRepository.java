@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backups in one directory or S3 prefix. A backup is complete only while both its start marker and its manifest
+ * The backups in one directory or S3 prefix. A backup is usable only while both its start marker and its manifest
  * exist. Processes share a repository without locks; docs/design/backup.md gives the format and explains why that is safe.
  *
  * <p>Thread-safe. Methods throw {@link GrapeException} with {@code IO_FAILURE} or {@code DATA_CORRUPT}.
@@ -56,7 +56,7 @@ public final class BackupRepository implements AutoCloseable {
     /**
      * The ids of the backups, oldest first.
      *
-     * @param complete backups that can be restored
+     * @param complete backups that have a manifest
      * @param incomplete backups that are running or were interrupted
      */
     public record Listing(List<String> complete, List<String> incomplete) {}
@@ -113,8 +113,13 @@ public final class BackupRepository implements AutoCloseable {
         List<String> incomplete = new ArrayList<>();
         for (String key : new TreeSet<>(keys)) {
             Matcher name = KEY.matcher(key);
-            if (name.matches() && key.endsWith(MARKER)) {
-                (keys.contains(key(name.group(1), MANIFEST)) ? complete : incomplete).add(name.group(1));
+            if (!name.matches()) {
+                continue;
+            }
+            if (key.endsWith(MANIFEST)) {
+                complete.add(name.group(1));
+            } else if (key.endsWith(MARKER) && !keys.contains(key(name.group(1), MANIFEST))) {
+                incomplete.add(name.group(1));
             }
         }
         return new Listing(complete, incomplete);
@@ -141,8 +146,14 @@ public final class BackupRepository implements AutoCloseable {
         return ids;
     }
 
-    /** Reads the manifest of a complete backup. */
+    /** Reads the manifest of a complete backup. A missing marker counts as corruption. */
     public Manifest manifest(String id) {
+        if (!hasMarker(id)) {
+            throw new GrapeException(
+                    ErrorCode.DATA_CORRUPT,
+                    key(id, MARKER) + " is missing from " + location
+                            + "; create it as an empty file, and run 'grape backup verify'");
+        }
         return ManifestCodec.decode(id, get(key(id, MANIFEST)));
     }
 
@@ -176,8 +187,8 @@ public final class BackupRepository implements AutoCloseable {
         List<String> complete = listing.complete();
         int firstKept = Math.max(0, complete.size() - keep);
         Map<String, Long> chunks = chunkSizes();
-        if (chunks.isEmpty() && listing.incomplete().isEmpty()) {
-            // Reports a mistyped location.
+        if (listing.incomplete().isEmpty()) {
+            // Rejects a location that is mistyped, or whose manifests have not been copied yet.
             select(null);
         }
         Set<String> used = new HashSet<>();
@@ -192,7 +203,11 @@ public final class BackupRepository implements AutoCloseable {
                 .filter(listing.incomplete()::contains)
                 .filter(id -> allIncomplete || (!complete.isEmpty() && id.compareTo(complete.getLast()) < 0))
                 .forEach(deleted::add);
-        deleted.forEach(id -> store.delete(key(id, MARKER)));
+        for (String id : deleted) {
+            // In this order, an interruption leaves an incomplete backup rather than a corrupt one.
+            store.delete(key(id, MANIFEST));
+            store.delete(key(id, MARKER));
+        }
         Set<String> unused = new HashSet<>(store.list(BACKUPS).keySet());
         unused.addAll(chunks.keySet());
 
@@ -279,8 +294,13 @@ public final class BackupRepository implements AutoCloseable {
                 problem + "; use another backup, or take a new one with 'grape backup create --full'");
     }
 
+    private boolean hasMarker(String id) {
+        return store.get(key(id, MARKER)) != null;
+    }
+
     private void requireNotPruned(String id) {
-        if (store.get(key(id, MARKER)) == null) {
+        if (!hasMarker(id)) {
+            store.delete(key(id, MANIFEST));
             throw new GrapeException(
                     ErrorCode.IO_FAILURE, "backup " + id + " was pruned while it was running; create it again");
         }

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Copies a running cluster into a repository, one range of ids at a time. */
 public final class BackupWriter {
@@ -23,6 +25,8 @@ public final class BackupWriter {
 
     /** Maximum number of passes that copy the collections created during the previous pass. */
     private static final int MAX_CATALOG_ROUNDS = 4;
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupWriter.class);
 
     private final GrapeClient client;
     private final BackupRepository repository;
@@ -59,14 +63,26 @@ public final class BackupWriter {
         client.status();
         // The marker comes first, so that a concurrent prune keeps the chunks of the parent.
         String id = repository.begin(Instant.now());
-        List<String> complete = repository.list().complete();
-        List<Manifest.Entry> parent = isFull || complete.isEmpty()
-                ? List.of()
-                : repository.manifest(complete.getLast()).collections();
+        List<Manifest.Entry> parent = isFull ? List.of() : latestCollections(repository);
         Manifest manifest =
                 new BackupWriter(client, repository, id, chunkBytes, repository.chunkSizes()).copyAll(parent);
         repository.commit(manifest);
         return manifest;
+    }
+
+    private static List<Manifest.Entry> latestCollections(BackupRepository repository) {
+        List<String> complete = repository.list().complete();
+        try {
+            return complete.isEmpty()
+                    ? List.of()
+                    : repository.manifest(complete.getLast()).collections();
+        } catch (GrapeException failure) {
+            if (failure.code() != ErrorCode.DATA_CORRUPT) {
+                throw failure;
+            }
+            LOG.warn("Copying everything, because the latest backup is corrupt: id={}", complete.getLast());
+            return List.of();
+        }
     }
 
     /**

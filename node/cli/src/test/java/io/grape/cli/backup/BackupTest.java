@@ -369,6 +369,40 @@ class BackupTest {
     }
 
     @Test
+    void backupWithoutItsMarkerIsReportedAndKept() throws IOException {
+        fill("points", 0, 20);
+        backUp();
+        fill("points", 20, 40);
+        Manifest latest = backUp();
+        Path marker = directory.resolve("backups/" + latest.id() + ".started");
+        Files.delete(marker);
+
+        assertThat(cli(ExitCode.FAULT, "prune", directory, "--keep", 7)).contains(".started is missing");
+        assertThat(cli(ExitCode.CHECK_FAILED, "verify", directory)).contains(latest.id() + "  corrupt");
+        cli(ExitCode.FAULT, "restore", directory, "--overwrite", "-e", endpoint());
+
+        Files.createFile(marker);
+        assertRestores(latest, "points");
+    }
+
+    @Test
+    void pruneKeepsTheChunksIfItFindsNoBackup() throws IOException {
+        fill("points", 0, 20);
+        backUp();
+        Files.move(directory.resolve("backups"), directory.resolve("not-copied-yet"));
+
+        cli(ExitCode.CONFIGURATION, "prune", directory, "--keep", 7);
+        assertThat(repository().chunkSizes()).isNotEmpty();
+    }
+
+    @Test
+    void backupAfterACorruptManifestCopiesEverything() throws IOException {
+        fill("points", 0, 20);
+        flipBit("backups/" + backUp().id() + ".manifest");
+        assertRestores(backUp(), "points");
+    }
+
+    @Test
     void invalidLocationsAreRejected() {
         assertThat(cli(ExitCode.CONFIGURATION, "list", "gs://bucket")).contains("not supported");
         assertThat(cli(ExitCode.CONFIGURATION, "list", "s3://")).contains("no bucket");
