@@ -22,6 +22,7 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -116,6 +117,19 @@ record KeyMaterial(
             case AccessDeniedException denied -> "permission denied";
             default -> String.valueOf(cause.getMessage());
         };
+    }
+
+    /** Returns why a peer with the same authorities would reject the local certificate now, if it would. */
+    Optional<String> certificateProblem() {
+        try {
+            if (!chain.isEmpty()) {
+                // TLS 1.3 has no key exchange algorithm by which to check the key usage.
+                trustManager().checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
+            }
+            return Optional.empty();
+        } catch (GeneralSecurityException e) {
+            return Optional.of(reason(e));
+        }
     }
 
     X509TrustManager trustManager() throws GeneralSecurityException {

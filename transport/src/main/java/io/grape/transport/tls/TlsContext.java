@@ -63,7 +63,24 @@ public final class TlsContext {
      * @throws GrapeException with {@code INVALID_CONFIGURATION} if one is unusable
      */
     public static TlsContext load(TlsFiles files, NanoClock clock) {
-        return new TlsContext(files, clock, contentsOf(files), KeyMaterial.read(files));
+        return new TlsContext(files, clock, contentsOf(files), read(files));
+    }
+
+    /**
+     * An untrusted certificate is reported but used. Keeping the previous files instead could keep a withdrawn CA
+     * trusted, or ignore a certificate that becomes valid a moment later.
+     */
+    private static KeyMaterial read(TlsFiles files) {
+        KeyMaterial material = KeyMaterial.read(files);
+        material.certificateProblem()
+                .ifPresent(problem -> LOG.error(
+                        "TLS certificate is not trusted: certificate={} ca={} error=\"{}\". Peers and clients with"
+                                + " this CA file will reject new connections; add the issuer to it, or renew the"
+                                + " certificate",
+                        files.certificate(),
+                        files.ca(),
+                        problem));
+        return material;
     }
 
     private static List<String> contentsOf(TlsFiles files) {
@@ -102,7 +119,7 @@ public final class TlsContext {
 
     private void reload() {
         try {
-            KeyMaterial next = KeyMaterial.read(files);
+            KeyMaterial next = read(files);
             previous = current;
             current = next;
             generation++;

@@ -50,6 +50,20 @@ class TlsContextTest {
     }
 
     @Test
+    void detectsCertificateThatItsOwnAuthoritiesDoNotTrust() {
+        TlsFiles files = DevelopmentCa.issue(directory, "node", HOSTS);
+        Path otherCa =
+                DevelopmentCa.issue(directory.resolve("other"), "node", HOSTS).ca();
+
+        assertThat(KeyMaterial.read(files).certificateProblem()).isEmpty();
+        assertThat(KeyMaterial.read(TlsFiles.trusting(otherCa)).certificateProblem())
+                .isEmpty();
+        assertThat(KeyMaterial.read(new TlsFiles(otherCa, files.certificate(), files.key()))
+                        .certificateProblem())
+                .isPresent();
+    }
+
+    @Test
     void errorsNameTheFileAndTheCause() {
         TlsFiles files = DevelopmentCa.issue(directory, "node", HOSTS);
         assertThatThrownBy(() -> KeyMaterial.read(TlsFiles.trusting(directory.resolve("absent.pem"))))
