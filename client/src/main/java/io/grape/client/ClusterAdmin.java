@@ -33,6 +33,8 @@ public final class ClusterAdmin {
     /**
      * Queries every replica concurrently. Needs no quorum: a node that does not respond within the
      * {@linkplain #withTimeout time limit} is reported as unreachable.
+     *
+     * @throws GrapeException with {@code FORBIDDEN} if the key is limited to some collections
      */
     public ClusterStatus status() {
         client.checkNotPollingThread();

@@ -1,6 +1,7 @@
 package io.grape.client;
 
 import io.grape.codecs.GrapeException;
+import io.grape.codecs.sbe.ErrorCode;
 import io.grape.shards.ShardTable;
 import io.grape.shards.health.ClusterHealth;
 import java.util.ArrayList;
@@ -149,7 +150,7 @@ public record ClusterStatus(List<Node> nodes, List<Group> groups, int shards) {
         new TreeMap<>(endpoints)
                 .forEach((nodeId, endpoint) -> requests.add(query.apply(nodeId, RequestRouter.METADATA_GROUP)
                         .handle((status, failure) -> new Node(nodeId, endpoint, status, describe(failure)))));
-        List<Node> nodes = requests.stream().map(CompletableFuture::join).toList();
+        List<Node> nodes = requests.stream().map(GrapeClient::await).toList();
         List<NodeStatus> reachable =
                 nodes.stream().map(Node::status).filter(Objects::nonNull).toList();
 
@@ -181,7 +182,11 @@ public record ClusterStatus(List<Node> nodes, List<Group> groups, int shards) {
                 .toList();
     }
 
+    /** Rethrows a denial, which concerns the caller's key and must not look like an outage. */
     private static String describe(@Nullable Throwable failure) {
+        if (failure instanceof GrapeException denial && denial.code() == ErrorCode.FORBIDDEN) {
+            throw denial;
+        }
         return failure instanceof GrapeException rejection
                 ? rejection.code() + ": " + rejection.getMessage()
                 : Objects.toString(failure, "");

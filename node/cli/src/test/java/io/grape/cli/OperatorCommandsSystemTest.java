@@ -158,6 +158,10 @@ class OperatorCommandsSystemTest {
         assertThat(out.toString())
                 .contains("[{\"name\":\"reader\",\"role\":\"read\"},{\"name\":\"boss\",\"role\":\"admin\"}]");
 
+        assertThat(run("keys", "add", "shop", "--role=admin", "--collections=shop", "--file", keys.toString()))
+                .isEqualTo(ExitCode.OK);
+        Path scoped = Files.writeString(directory.resolve("shop.key"), out.toString());
+
         NodeConfig config = NodeConfigFile.single(
                 directory.resolve("data"),
                 port,
@@ -168,6 +172,9 @@ class OperatorCommandsSystemTest {
             assertThat(err.toString()).contains("AUTHENTICATION_FAILED");
             assertThat(run("status", "-e", endpoint, "--api-key-file", reader.toString()))
                     .isEqualTo(ExitCode.OK);
+            assertThat(run("status", "-e", endpoint, "--api-key-file", scoped.toString()))
+                    .isEqualTo(ExitCode.REJECTED);
+            assertThat(err.toString()).contains("FORBIDDEN");
             String[] create = {"collection", "create", "words", "--dimension", "2", "--metric", "dot", "-e", endpoint};
             assertThat(run(concat(create, "--api-key-file", reader.toString()))).isEqualTo(ExitCode.REJECTED);
             assertThat(err.toString()).contains("FORBIDDEN", "CREATE_COLLECTION", "admin role");
