@@ -33,7 +33,6 @@ public final class Simulation {
     /** Virtual time within which a healed cluster must elect leaders, catch up and respond. */
     private static final long PROGRESS_TIMEOUT_NS = 6_000 * MS;
 
-    private static final int MAX_CONFIGURATIONS = 200_000;
     private static final int SCRIPT_STREAM = 1;
     private static final int MIGRATION_STREAM = 2;
     private static final int PLACEMENT_STREAM = 3;
@@ -229,8 +228,8 @@ public final class Simulation {
     }
 
     private static void checkHistory(SimCluster cluster) {
-        CheckReport report = new LinearizabilityChecker(MAX_CONFIGURATIONS)
-                .check(cluster.history().history(History.Positions.EXACT));
+        CheckReport report =
+                new LinearizabilityChecker().check(cluster.history().history(History.Positions.EXACT));
         // An undecided result also fails the run, because linearizability was not established.
         if (!report.isLinearizable()) {
             throw new Violation(Violation.Invariant.LINEARIZABILITY, report.toString());
