@@ -643,6 +643,7 @@
         <field name="mayHaveLostEntries" id="12" type="int32" sinceVersion="2" description="1 if the follower may have lost acknowledged entries because it is under repair or uses a relaxed sync policy"/>
         <field name="isBehind" id="13" type="int32" sinceVersion="3" description="1 if the follower's state machine is lagging or has just started, so that clients would wait if it became leader"/>
         <field name="promiseNs" id="14" type="int64" sinceVersion="4" description="Time after leader contact during which the follower votes for no other node, even across a restart; 0 if none. Leader leases depend on it"/>
+        <field name="isUnderRepair" id="15" type="int32" sinceVersion="4" description="1 if the follower cannot vote until it has recovered a log that was corrupt or discarded"/>
     </sbe:message>
     <sbe:message name="TimeoutNow" id="64" description="Raft: transfers leadership by making an up-to-date voter start an election">
         <field name="groupId" id="1" type="int32" description="Raft group id"/>

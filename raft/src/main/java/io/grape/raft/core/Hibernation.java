@@ -120,7 +120,7 @@ final class Hibernation {
             Progress peer = state.peers.peer(i);
             if (peer.state() != ProgressState.REPLICATE
                     || peer.match() != state.log.lastIndex()
-                    || !peer.supportsCoalescing()) {
+                    || !peer.mayCoalesce()) {
                 return false;
             }
         }

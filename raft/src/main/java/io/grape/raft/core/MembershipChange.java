@@ -132,7 +132,8 @@ final class MembershipChange {
 
     /**
      * Returns whether the node is already a voter, or a learner that has caught up. Promoting a lagging learner could
-     * block commits for a long time.
+     * block commits for a long time. One under repair cannot vote and needs a leader to finish, so promoting it could
+     * leave the group unable to elect one.
      */
     boolean isPromotable(int nodeId) {
         if (state.membership().isVoter(nodeId)) {
@@ -143,6 +144,7 @@ final class MembershipChange {
                 && (!state.incarnations.isTracked() || hasReplicatedBinding(peer))
                 && peer.state() == ProgressState.REPLICATE
                 && !peer.slowStart().isActive()
+                && !peer.isUnderRepair()
                 && state.log.lastIndex() - peer.match() <= state.config.limits().maxEntriesPerAppend();
     }
 

@@ -154,7 +154,8 @@ final class RaftPublisher {
                 .hintIndex(hintIndex)
                 .mayHaveLostEntries(state.mayHaveLostEntries() ? 1 : 0)
                 .isBehind(state.applyLag.isBehind() ? 1 : 0)
-                .promiseNs(state.config.timing().promiseNs());
+                .promiseNs(state.config.timing().promiseNs())
+                .isUnderRepair(state.log.isUnderRepair() ? 1 : 0);
         commit(list, offset, nodeId, HEADER_LENGTH + AppendReplyEncoder.BLOCK_LENGTH);
     }
 

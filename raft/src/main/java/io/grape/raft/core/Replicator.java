@@ -191,7 +191,7 @@ final class Replicator {
      */
     @HotPath
     private void sendHeartbeat(Progress peer, long nowNs, RaftOutput out) {
-        if (!coalesceHeartbeats || !peer.supportsCoalescing()) {
+        if (!coalesceHeartbeats || !peer.mayCoalesce()) {
             sendEmpty(peer, nowNs, out);
             return;
         }
@@ -289,7 +289,7 @@ final class Replicator {
     @HotPath
     private long heartbeatDueNs(Progress peer) {
         long intervalNs = state.config.timing().heartbeatIntervalNs();
-        if (coalesceHeartbeats && peer.supportsCoalescing()) {
+        if (coalesceHeartbeats && peer.mayCoalesce()) {
             return (Math.floorDiv(peer.lastSentNs(), intervalNs) + 1) * intervalNs;
         }
         return peer.lastSentNs() + intervalNs;

@@ -96,6 +96,20 @@ class LearnerCatchUpTest {
     }
 
     @Test
+    void learnerUnderRepairIsPromotableOnlyAfterItReportsTheEnd() {
+        leader.isUnderRepair = 1;
+        addLaggingLearner(10);
+        runFor(1_500, 0);
+        assertThat(leader.group.isPromotable(LEARNER)).isFalse();
+
+        leader.isUnderRepair = 0;
+        runFor(100, 0);
+        assertThat(leader.group.isPromotable(LEARNER))
+                .as("without any new entry")
+                .isTrue();
+    }
+
+    @Test
     void caughtUpLearnerIsNotThrottledAgain() {
         addLaggingLearner(10);
         runFor(100, 1);

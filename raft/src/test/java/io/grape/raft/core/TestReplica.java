@@ -51,6 +51,8 @@ final class TestReplica {
     long incarnation = 1;
     long storageId;
     int mayHaveLostEntries;
+
+    int isUnderRepair;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[64 * 1024]);
 
@@ -393,7 +395,8 @@ final class TestReplica {
                 .hintTerm(hintTerm)
                 .hintIndex(hintIndex)
                 .mayHaveLostEntries(mayHaveLostEntries)
-                .promiseNs(config.timing().promiseNs());
+                .promiseNs(config.timing().promiseNs())
+                .isUnderRepair(isUnderRepair);
         return step(MessageHeaderEncoder.ENCODED_LENGTH + AppendReplyEncoder.BLOCK_LENGTH);
     }
 

@@ -41,6 +41,13 @@ class SimulateCommandTest {
     }
 
     @Test
+    void groupRecoversIfItsLeaderCrashesWhileARecreatedReplicaIsBeingAdded() {
+        assertThat(run("--seeds", "1", "--from", "1025818", "--keep-going"))
+                .as(out::toString)
+                .isEqualTo(ExitCode.OK);
+    }
+
+    @Test
     void columnDroppedAfterTheSealAbortsTheMigration() {
         assertThat(run("--seeds", "1", "--from", "1015707")).as(out::toString).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains(" 1 migrations aborted");

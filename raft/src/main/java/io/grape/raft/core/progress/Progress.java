@@ -36,6 +36,7 @@ public final class Progress {
     private boolean supportsLease;
     private boolean hibernating;
     private boolean behind;
+    private boolean underRepair;
     private boolean hasOtherStorage;
     private long hibernationRequestId = Long.MAX_VALUE;
     private long snapshotIndex;
@@ -268,9 +269,23 @@ public final class Progress {
         supportsCoalescing = supported;
     }
 
-    /** Returns whether the peer supports coalesced heartbeats. */
-    public boolean supportsCoalescing() {
-        return supportsCoalescing;
+    /**
+     * Returns whether heartbeats to the peer may be coalesced. A peer under repair gets empty appends instead, because
+     * only their responses report, durably, that the repair has ended.
+     */
+    public boolean mayCoalesce() {
+        return supportsCoalescing && !underRepair;
+    }
+
+    /** Records whether the peer is recovering its log. */
+    @HotPath
+    public void isUnderRepair(boolean isUnderRepair) {
+        underRepair = isUnderRepair;
+    }
+
+    /** Returns whether the peer last reported that it is recovering its log, and therefore cannot vote. */
+    public boolean isUnderRepair() {
+        return underRepair;
     }
 
     /** Sets whether the peer's current incarnation withholds votes for as long as the leader's lease requires. */
