@@ -89,6 +89,8 @@ class IngestCrashSystemTest {
                 String output = Files.readString(log());
                 assertThat(second.exitValue()).as(output).isEqualTo(ExitCode.OK);
                 assertThat(output).contains("\"rows\":" + count + ",\"points\":" + count + ",\"rejected\":0");
+                // If the import ended before the second kill, two nodes may still be starting.
+                monitor.awaitConvergence(TIMEOUT);
                 CollectionInfo collection = client.collection("words");
                 assertThat(collection.points()).isEqualTo(count);
                 assertThat(client.groupIds()).hasSize(3);
@@ -99,7 +101,7 @@ class IngestCrashSystemTest {
                         .allSatisfy((id, version) -> assertThat(finalVersions.get(id))
                                 .as("point %d", id)
                                 .isEqualTo(version));
-                verifyAllNodes(monitor, client, words, collection);
+                verifyAllNodes(client, words, collection);
             }
         }
     }
@@ -136,9 +138,7 @@ class IngestCrashSystemTest {
         });
     }
 
-    private static void verifyAllNodes(
-            ClusterMonitor monitor, GrapeClient client, WordVectors words, CollectionInfo collection) {
-        monitor.awaitConvergence(TIMEOUT);
+    private static void verifyAllNodes(GrapeClient client, WordVectors words, CollectionInfo collection) {
         BitSet all = new BitSet();
         all.set(0, words.count());
         for (int nodeId = 1; nodeId <= 3; nodeId++) {
