@@ -196,6 +196,11 @@ public final class Simulation {
                 () -> cluster.clients().stream().allMatch(SimClient::isGoalMet));
         await(cluster, "all members to catch up", cluster::isConverged);
         if (config.migrations() > 0 || config.placement().isEnabled()) {
+            // A request that was in flight during the earlier wait may have started another migration.
+            await(
+                    cluster,
+                    "late migrations to finish",
+                    () -> cluster.migrations().isSettled() && cluster.isConverged());
             cluster.checkShards();
         }
         cluster.clients().getFirst().setGoal(SimClient.Goal.READ);

@@ -48,6 +48,11 @@ class SimulateCommandTest {
     }
 
     @Test
+    void finalCheckWaitsForAMigrationThatStartsAfterHealing() {
+        assertThat(run("--seed", "1040591")).as(out::toString).isEqualTo(ExitCode.OK);
+    }
+
+    @Test
     void columnDroppedAfterTheSealAbortsTheMigration() {
         assertThat(run("--seeds", "1", "--from", "1015707")).as(out::toString).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains(" 1 migrations aborted");
